@@ -6,7 +6,7 @@ import {
   OBJECT_LEVELS,
 } from "../src/checkers/index.ts";
 import { readHistory, toOperations, type HistoryEntry } from "../src/history/index.ts";
-import { createKinds } from "../test/checkers/kinds.ts";
+import { createModelWorkloads } from "../test/checkers/model-workloads.ts";
 import { createDraw, randomHistory, type Shape } from "../test/checkers/random-history.ts";
 import { listLabeledHistories, readCorpusFile } from "../test/setup/corpora.ts";
 import { cpuMs, isServing, measure, type BenchmarkCase } from "./measure.ts";
@@ -147,7 +147,7 @@ async function reportGrowth(): Promise<void> {
 }
 
 function history(model: string, about: string, seed: number, shape: Shape): HistoryEntry[] {
-  const kind = createKinds().find((one) => one.model === model && one.about === about)!;
+  const kind = createModelWorkloads().find((one) => one.model === model && one.about === about)!;
   return randomHistory(kind, shape, createDraw(seed));
 }
 

@@ -1,4 +1,4 @@
-import { withEnding } from "../src/cli/cancellation.ts";
+import { withCancellation } from "../src/cli/cancellation.ts";
 import { searchOnThreads, type Search } from "../src/cli/execution/search-on-threads.ts";
 import {
   formatScenarioYaml,
@@ -58,7 +58,10 @@ async function findsBug(subject: FuzzTarget): Promise<boolean> {
       if ("campaign" in response) isFound ||= response.campaign.finds.some(isCausedByBug);
     },
   };
-  await withEnding((ending) => searchOnThreads(search, worker, 2, () => undefined, ending), TIME_LIMIT_MS);
+  await withCancellation(
+    (ending) => searchOnThreads(search, worker, 2, () => undefined, ending),
+    TIME_LIMIT_MS,
+  );
   return isFound;
 }
 

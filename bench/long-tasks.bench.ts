@@ -1,5 +1,5 @@
 import type { Browser, Page } from "playwright-core";
-import { goBehind, predict, scrubTo } from "../test/browser/lab-steps.ts";
+import { placeCursorAfter, predict, scrubTo } from "../test/browser/run-page-steps.ts";
 import { mainThreadWhile, type Task } from "../test/browser/main-thread.ts";
 import { MILLION_EVENTS_SCENARIO, withBuiltApp, type BuiltApp } from "./models/built-app.ts";
 import { reportFigure, reportMissing } from "./row.ts";
@@ -170,7 +170,7 @@ async function openEditor(page: Page): Promise<void> {
 }
 
 async function write(page: Page): Promise<void> {
-  await goBehind(page, "heartbeatInterval: 50ms");
+  await placeCursorAfter(page, "heartbeatInterval: 50ms");
   await page.keyboard.type(", preVote: tr", { delay: 60 });
   await page.waitForTimeout(600);
   await page.keyboard.type("ue", { delay: 60 });

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
 import type { Page, Response } from "playwright-core";
-import { scrubTo } from "../test/browser/lab-steps.ts";
+import { scrubTo } from "../test/browser/run-page-steps.ts";
 import { isQuick } from "./measure.ts";
 import {
   MILLION_EVENTS_SCENARIO,

@@ -35,7 +35,7 @@ const long = measureRun(store(requests * 10), "metrics");
 const counted = measureRun(store(requests), "metrics");
 const full = measureRun(store(requests), "full");
 reportFigure({
-  what: "a million requests to a store, counted: processor time",
+  what: "a million requests to a store, counted: CPU time",
   value: first.seconds,
   unit: "s",
   atMost: isQuick ? 2 : 5,

@@ -9,8 +9,8 @@ export const isThorough = process.env["THOROUGH"] === "1";
  * Returns the number of random cases for a property test: the given number in the full test suite, and one tenth of it
  * otherwise. Cases that random inputs rarely hit have dedicated tests.
  */
-export function tries(atLarge: number): number {
-  return isThorough ? atLarge : Math.ceil(atLarge / 10);
+export function scaledRuns(fullCount: number): number {
+  return isThorough ? fullCount : Math.ceil(fullCount / 10);
 }
 
 /** Returns all items in the full test suite, and every fifth item otherwise. */

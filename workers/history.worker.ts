@@ -5,7 +5,7 @@ import { checkHistoryFile, type HistoryCheckOptions } from "../src/checkers/repo
  * Reads and checks a history in the worker, so that the UI thread never holds its bytes. Multiple files form a single
  * history, with one file per client.
  */
-async function judge(
+async function checkHistoryBlob(
   source: Blob | readonly File[],
   name: string,
   question: HistoryCheckOptions,
@@ -19,7 +19,7 @@ async function judge(
 
 const bytesOf = async (file: Blob): Promise<Uint8Array> => new Uint8Array(await file.arrayBuffer());
 
-export type JudgeHistory = typeof judge;
+export type HistoryWorkerApi = typeof checkHistoryBlob;
 
 /** The web worker that parses and checks a recorded history. */
-expose(judge);
+expose(checkHistoryBlob);

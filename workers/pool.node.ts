@@ -4,7 +4,7 @@ import type { SweepTask } from "../src/experiments/index.ts";
 import runBatch from "./sweep.node.ts";
 
 /** Wall-clock time after which a task returns the rows that it has so far, in milliseconds. */
-const ANSWER_AFTER_MS = 3_000;
+const BATCH_TIME_LIMIT_MS = 3_000;
 
 let redis: Redis | undefined;
 
@@ -12,7 +12,7 @@ let redis: Redis | undefined;
  * Runs a queued task in a worker thread of `lightcone worker` and appends the result to the sweep's stream. Skips the
  * task if the stream no longer exists, because the sweep has ended.
  */
-export default async function answer({
+export default async function processTask({
   id,
   data,
 }: {
@@ -23,7 +23,7 @@ export default async function answer({
   redis ??= connect(url);
   const { answers, source, jobs } = data;
   if ((await redis.exists(answers)) === 0) return;
-  const text = JSON.stringify(runBatch({ source, jobs, forMs: ANSWER_AFTER_MS }));
+  const text = JSON.stringify(runBatch({ source, jobs, forMs: BATCH_TIME_LIMIT_MS }));
   await redis.xadd(answers, "NOMKSTREAM", "*", "task", id, "answer", text);
 }
 

@@ -28,14 +28,14 @@ checks: [snapshot-isolation, serializable: invalid, transactional/*]
 predict:
   question: At least one doctor must be on duty. Ann and Ben each read that the other is on duty, and both leave, 10 ms apart. Who is on duty at 1 s?
   at: 500ms
-  choices: ["Ben, because Ann left first", "Ann, because Ben left last", Nobody]
+  choices: ["Ben, because Ann left first", "Ann, because Ben left last", Neither]
   answer: 3
   revealAt: 1055ms
   explanation: They write different keys, so there is no conflict. Each reads the snapshot taken when it began.
 claims:
   - description: "Each read that both are on duty, and each committed."
     expect: 'result(ann, 1) == ''[["r","ann","in"],["r","ben","in"],["w","ann","out"]]'' and result(ben, 1) == ''[["r","ann","in"],["r","ben","in"],["w","ben","out"]]'''
-  - { description: "Nobody is on duty.", expect: 'result(eve, 2) == ''[["r","ann","out"],["r","ben","out"]]''' }
+  - { description: "Neither is on duty.", expect: 'result(eve, 2) == ''[["r","ann","out"],["r","ben","out"]]''' }
   - { description: "Snapshot isolation holds.", expect: "check(snapshot-isolation) == valid and check(transactional/first-committer-wins) == valid" }
   - { description: "The history is not serializable: neither transaction can come first.", expect: "check(serializable) == invalid" }
 lesson: ./write-skew.md

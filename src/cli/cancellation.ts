@@ -3,13 +3,13 @@ import { setImmediate } from "node:timers/promises";
 import { createContext, Script } from "node:vm";
 
 /** The reason why a command stopped early. */
-export type Ended = "time" | "interrupted" | "disconnected" | "memory";
+export type StopReason = "time" | "interrupted" | "disconnected" | "memory";
 
 /** The user-facing name of the signal that stopped the command. */
 let signalName = "Ctrl+C";
 
 /** A human-readable description of each stop reason. */
-export const ENDED_TEXT: Readonly<Record<Ended, string>> = {
+export const STOP_REASON_TEXT: Readonly<Record<StopReason, string>> = {
   time: "--time-limit was reached",
   get interrupted() {
     return `by ${signalName}`;
@@ -36,9 +36,9 @@ export const GRACE_MS = 400;
 
 /** Thrown when a command is stopped while reading or validating its input, before it has any partial result. */
 export class StoppedAtStartup extends Error {
-  readonly ended: Ended;
+  readonly ended: StopReason;
 
-  constructor(ended: Ended, reason = ENDED_TEXT[ended]) {
+  constructor(ended: StopReason, reason = STOP_REASON_TEXT[ended]) {
     super(`Stopped during startup (${reason}); nothing was run or written.`);
     this.ended = ended;
   }
@@ -61,8 +61,8 @@ export async function pollSignals(): Promise<void> {
  *
  * `Other` lists additional stop reasons.
  */
-export class Ending<Other extends string = never> {
-  static readonly #open = new Set<Ending<string>>();
+export class Cancellation<Other extends string = never> {
+  static readonly #open = new Set<Cancellation<string>>();
   static #graceEndMs = Infinity;
   static #isHandled = false;
   /** Resolves on cancellation. */
@@ -80,8 +80,8 @@ export class Ending<Other extends string = never> {
     });
     this.#timer = afterMs === undefined ? undefined : setTimeout(() => this.end("time"), afterMs);
     for (const signal of SIGNALS) process.on(signal, this.#onSignal);
-    Ending.#open.add(this);
-    if (Ending.#graceEndMs < Infinity) Ending.#interrupt();
+    Cancellation.#open.add(this);
+    if (Cancellation.#graceEndMs < Infinity) Cancellation.#interrupt();
   }
 
   /**
@@ -89,7 +89,7 @@ export class Ending<Other extends string = never> {
    * then.
    */
   static get isSignalLate(): boolean {
-    return Ending.#graceEndMs < Infinity && !Ending.#isHandled;
+    return Cancellation.#graceEndMs < Infinity && !Cancellation.#isHandled;
   }
 
   /**
@@ -97,8 +97,8 @@ export class Ending<Other extends string = never> {
    * that.
    */
   static abandonIfOverdue(): boolean {
-    const isOverdue = performance.now() > Ending.#graceEndMs;
-    Ending.#isHandled ||= isOverdue;
+    const isOverdue = performance.now() > Cancellation.#graceEndMs;
+    Cancellation.#isHandled ||= isOverdue;
     return isOverdue;
   }
 
@@ -136,25 +136,26 @@ export class Ending<Other extends string = never> {
    * @param deadlineMs - Value of `performance.now()` at which the work times out.
    * @returns The result of `work`, or undefined if it was aborted.
    */
-  async attempt<T extends object>(work: () => T, deadlineMs = Infinity): Promise<T | undefined> {
+  async runInterruptibly<T extends object>(work: () => T, deadlineMs = Infinity): Promise<T | undefined> {
     // Node drops an undelivered signal when the script starts, so nothing slow may come between the poll and the script.
     const context = createContext({ work });
     await pollSignals();
-    const leftMs = Math.max(1, Math.ceil(Math.min(Ending.#graceEndMs, deadlineMs) - performance.now()));
+    const leftMs = Math.max(1, Math.ceil(Math.min(Cancellation.#graceEndMs, deadlineMs) - performance.now()));
     const options = {
       breakOnSigint: true,
       displayErrors: false,
       ...(leftMs < Infinity ? { timeout: leftMs } : {}),
     };
-    const suspended = Ending.#graceEndMs === Infinity ? [...Ending.#open] : [];
-    for (const ending of suspended) for (const signal of ASYNC_SIGNALS) process.off(signal, ending.#onSignal);
+    const suspended = Cancellation.#graceEndMs === Infinity ? [...Cancellation.#open] : [];
+    for (const cancellation of suspended)
+      for (const signal of ASYNC_SIGNALS) process.off(signal, cancellation.#onSignal);
     try {
       return CALL_WORK.runInContext(context, options) as T;
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       if (code !== "ERR_SCRIPT_EXECUTION_INTERRUPTED" && code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
       if (code === "ERR_SCRIPT_EXECUTION_TIMEOUT") this.end("time");
-      else Ending.#interrupt();
+      else Cancellation.#interrupt();
       return undefined;
     } finally {
       for (const ending of suspended)
@@ -168,33 +169,33 @@ export class Ending<Other extends string = never> {
    * @throws StoppedAtStartup if the command is canceled.
    */
   async startUp<T extends object>(work: () => T, deadlineMs?: number): Promise<T> {
-    const result = this.#why === undefined ? await this.attempt(work, deadlineMs) : undefined;
+    const result = this.#why === undefined ? await this.runInterruptibly(work, deadlineMs) : undefined;
     if (result !== undefined && this.#why === undefined) return result;
     throw new StoppedAtStartup(this.#why === "time" ? "time" : "interrupted");
   }
 
   /** Removes the timer and the signal listeners. Must be called exactly once. */
-  forget(): void {
+  dispose(): void {
     clearTimeout(this.#timer);
     for (const signal of SIGNALS) process.off(signal, this.#onSignal);
-    Ending.#open.delete(this);
-    if (Ending.#open.size > 0) return;
-    Ending.#graceEndMs = Infinity;
-    Ending.#isHandled = false;
+    Cancellation.#open.delete(this);
+    if (Cancellation.#open.size > 0) return;
+    Cancellation.#graceEndMs = Infinity;
+    Cancellation.#isHandled = false;
     signalName = "Ctrl+C";
   }
 
   static #interrupt(): void {
-    Ending.#graceEndMs = Math.min(Ending.#graceEndMs, performance.now() + GRACE_MS);
-    Ending.#isHandled ||= Ending.#open.size > 1;
-    for (const ending of Ending.#open) ending.end("interrupted");
+    Cancellation.#graceEndMs = Math.min(Cancellation.#graceEndMs, performance.now() + GRACE_MS);
+    Cancellation.#isHandled ||= Cancellation.#open.size > 1;
+    for (const cancellation of Cancellation.#open) cancellation.end("interrupted");
   }
 
   // npx forwards the terminal's signal, so one Ctrl+C can arrive twice.
   readonly #onSignal = (signal: NodeJS.Signals): void => {
     if (signal !== "SIGINT") signalName = signal;
-    if (performance.now() > Ending.#graceEndMs) exitIncomplete(128 + constants.signals[signal]);
-    Ending.#interrupt();
+    if (performance.now() > Cancellation.#graceEndMs) exitIncomplete(128 + constants.signals[signal]);
+    Cancellation.#interrupt();
   };
 }
 
@@ -205,7 +206,7 @@ export function isStopped(stopFlag: Int32Array): boolean {
 
 /** Warns that the output is incomplete and exits without flushing it. */
 export function exitIncomplete(code: number): never {
-  process.stderr.write(`Stopped ${ENDED_TEXT.interrupted}: the output is incomplete.\n`);
+  process.stderr.write(`Stopped ${STOP_REASON_TEXT.interrupted}: the output is incomplete.\n`);
   process.exit(code);
 }
 
@@ -213,16 +214,19 @@ export function exitIncomplete(code: number): never {
  * Calls `work` with a `Cancellation` that listens for signals until the work is done. `afterMs` is the wall-clock
  * limit.
  */
-export async function withEnding<T>(work: (ending: Ending) => Promise<T>, afterMs?: number): Promise<T> {
-  const ending = new Ending(afterMs);
+export async function withCancellation<T>(
+  work: (ending: Cancellation) => Promise<T>,
+  afterMs?: number,
+): Promise<T> {
+  const cancellation = new Cancellation(afterMs);
   try {
-    return await work(ending);
+    return await work(cancellation);
   } finally {
-    ending.forget();
+    cancellation.dispose();
   }
 }
 
 /** Runs startup work with a temporary `Cancellation`, for a command that has not created one yet. */
 export function startUp<T extends object>(work: () => T, deadlineMs?: number): Promise<T> {
-  return withEnding((ending) => ending.startUp(work, deadlineMs));
+  return withCancellation((cancellation) => cancellation.startUp(work, deadlineMs));
 }

@@ -5,7 +5,7 @@ import { resolveAliases } from "./aliases.ts";
 import { StoppedAtStartup } from "./cancellation.ts";
 import { COMMAND_GROUPS } from "./commands/index.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
-import { printInputErrors, printJson, tell } from "./output/print.ts";
+import { printInputErrors, printJson, printLine } from "./output/print.ts";
 
 const HELP_FOOTER = `
 Run "lightcone help COMMAND" for a command's options and examples.
@@ -13,20 +13,20 @@ Run "lightcone help COMMAND" for a command's options and examples.
 Exit codes: 0 valid, 1 invalid, 2 unknown, 3 input error, 4 internal error.`;
 
 /** Runs the command given by the arguments after `lightcone` and returns its exit code. Internal errors are thrown. */
-export async function execute(words: readonly string[]): Promise<ExitCode> {
+export async function execute(args: readonly string[]): Promise<ExitCode> {
   let code: ExitCode = EXIT.valid;
   const program = createProgram((ended) => {
     code = ended;
   });
   try {
-    await program.parseAsync(resolveArguments(words), { from: "user" });
+    await program.parseAsync(resolveArguments(args), { from: "user" });
     return code;
   } catch (error) {
-    if (error instanceof CommanderError) return endOfParsing(error, words.includes("--json"));
-    if (error instanceof InvalidInputError) return printInputErrors(error.errors, words.includes("--json"));
+    if (error instanceof CommanderError) return handleCommanderExit(error, args.includes("--json"));
+    if (error instanceof InvalidInputError) return printInputErrors(error.errors, args.includes("--json"));
     if (!(error instanceof StoppedAtStartup)) throw error;
-    tell(error.message, true);
-    if (words.includes("--json")) printJson({ verdict: "unknown", ended: error.ended });
+    printLine(error.message, true);
+    if (args.includes("--json")) printJson({ verdict: "unknown", ended: error.ended });
     return EXIT.unknown;
   }
 }
@@ -60,9 +60,9 @@ function createProgram(exit: (code: ExitCode) => void): Command {
 }
 
 /** Replaces old names, and rewrites `help COMMAND` as `COMMAND --help`. */
-function resolveArguments(words: readonly string[]): readonly string[] {
-  if (words[0] !== "help") return resolveAliases(words);
-  const [topic] = resolveAliases(words.slice(1));
+function resolveArguments(args: readonly string[]): readonly string[] {
+  if (args[0] !== "help") return resolveAliases(args);
+  const [topic] = resolveAliases(args.slice(1));
   if (topic === undefined) return ["--help"];
   const isKnown = COMMAND_GROUPS.some(({ commands }) => commands.some(({ name }) => name === topic));
   // With `--help`, Commander would not report an unknown command.
@@ -78,7 +78,7 @@ function formatExamples(examples: readonly string[]): string {
  * Returns the exit code after Commander stops parsing. Commander has already printed the help, version or error
  * message.
  */
-function endOfParsing({ exitCode, message }: CommanderError, json: boolean): ExitCode {
+function handleCommanderExit({ exitCode, message }: CommanderError, json: boolean): ExitCode {
   if (exitCode === 0) return EXIT.valid;
   const problem = message.replace(/^error: /, "");
   if (json) printJson({ errors: [{ file: "lightcone", line: 0, column: 0, problem }] });

@@ -7,7 +7,7 @@ export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
  * Returns the more severe of two exit codes. In descending severity: internal error, input error, invalid, unknown,
  * valid.
  */
-export function worse(a: ExitCode, b: ExitCode): ExitCode {
+export function worstExitCode(a: ExitCode, b: ExitCode): ExitCode {
   const order: readonly ExitCode[] = [EXIT.valid, EXIT.unknown, EXIT.invalid, EXIT.input, EXIT.bug];
   return order.indexOf(a) >= order.indexOf(b) ? a : b;
 }

@@ -2,18 +2,18 @@ import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, isAbsolute, relative, resolve, sep } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { err, migrateScenarioName, nearestName, ok, type InputError, type Result } from "../base/index.ts";
-import { StoppedAtStartup, withEnding } from "./cancellation.ts";
+import { StoppedAtStartup, withCancellation } from "./cancellation.ts";
 import { listScenarios, scenarioFolder } from "./gallery.ts";
 import { fileProblem } from "./io-error.ts";
 import { openPipe } from "./input/pipes.ts";
 
 /** Maximum size of an input file, in bytes. Larger files are rejected without being read. */
-const LARGEST_FILE = 256 * 1024 * 1024;
+const MAX_FILE_BYTES = 256 * 1024 * 1024;
 
 /**
  * Contents of piped inputs, by file name. A pipe can be read only once, but a command may open its input several times.
  */
-export const piped = new Map<string, Uint8Array>();
+export const pipedInputs = new Map<string, Uint8Array>();
 
 /**
  * Reads every pipe in `files` into memory, so that `readInput` does not block.
@@ -22,30 +22,30 @@ export const piped = new Map<string, Uint8Array>();
  */
 export async function preloadPipes(files: readonly string[]): Promise<void> {
   for (const file of new Set(files)) {
-    const pipe = piped.has(file) ? undefined : openPipe(file);
+    const pipe = pipedInputs.has(file) ? undefined : openPipe(file);
     if (pipe === undefined) continue;
-    const bytes = await withEnding((ending) => ending.race(buffer(pipe)));
+    const bytes = await withCancellation((cancellation) => cancellation.race(buffer(pipe)));
     pipe.destroy();
     if (bytes === undefined) throw new StoppedAtStartup("interrupted");
-    piped.set(file, bytes);
+    pipedInputs.set(file, bytes);
   }
 }
 
 /** Reads a file named by the user. Failures are returned as input errors. */
 export function readInput(file: string): Result<Uint8Array, readonly InputError[]> {
-  const inMemory = piped.get(file);
+  const inMemory = pipedInputs.get(file);
   if (inMemory !== undefined) return ok(inMemory);
-  const place = { file, line: 0, column: 0 };
+  const location = { file, line: 0, column: 0 };
   try {
     const stats = statSync(file);
     if (stats.isFIFO())
-      return err([{ ...place, problem: "a pipe is read only if it is named on the command line" }]);
+      return err([{ ...location, problem: "a pipe is read only if it is named on the command line" }]);
     const { size } = stats;
-    if (size > LARGEST_FILE)
-      return err([{ ...place, problem: `the file has ${size} bytes; the maximum is ${LARGEST_FILE}` }]);
+    if (size > MAX_FILE_BYTES)
+      return err([{ ...location, problem: `the file has ${size} bytes; the maximum is ${MAX_FILE_BYTES}` }]);
     return ok(readFileSync(file));
   } catch (error) {
-    return err([{ ...place, problem: fileProblem(error as NodeJS.ErrnoException) }]);
+    return err([{ ...location, problem: fileProblem(error as NodeJS.ErrnoException) }]);
   }
 }
 
@@ -57,18 +57,18 @@ export function readScenarioFile(
   const bytes = readInput(file);
   if (bytes.ok) return ok({ file, bytes: bytes.value });
   const names = listScenarios().map((scenario) => scenario.name);
-  const nearest = names.find((known) => lastPart(known) === lastPart(name)) ?? nearestName(name, names);
+  const nearest = names.find((known) => baseName(known) === baseName(name)) ?? nearestName(name, names);
   return err(bytes.error.map((error) => ({ ...error, ...(nearest === undefined ? {} : { nearest }) })));
 }
 
 /** Resolves a name from `lightcone list` to its file. An existing path takes precedence. */
 export function scenarioPath(name: string): string {
   const inGallery = `${scenarioFolder}/${migrateScenarioName(name.replace(/\.yaml$/, ""))}.yaml`;
-  return !piped.has(name) && !existsSync(name) && existsSync(inGallery) ? inGallery : name;
+  return !pipedInputs.has(name) && !existsSync(name) && existsSync(inGallery) ? inGallery : name;
 }
 
 /** Returns the base name without its extension, such as `first-election` for `consensus/first-election.yaml`. */
-function lastPart(name: string): string {
+function baseName(name: string): string {
   return name.replace(/^.*\//, "").replace(/\.yaml$/, "");
 }
 
@@ -78,19 +78,20 @@ function lastPart(name: string): string {
  * Scenarios are untrusted, so the path must stay inside the scenario's directory after symbolic links are resolved. The
  * function returns undefined if the path escapes it or the file does not exist.
  */
-export function readLessonBeside(file: string): (path: string) => string | undefined {
+export function createLessonReader(file: string): (path: string) => string | undefined {
   // A scenario from a pipe or a result file has no directory, so its lesson is omitted.
-  if (piped.has(file)) return () => "";
+  if (pipedInputs.has(file)) return () => "";
   return (path) => {
-    if (isAbsolute(path) || path.includes("\\") || leaves(relative(".", path))) return undefined;
+    if (isAbsolute(path) || path.includes("\\") || escapesDirectory(relative(".", path))) return undefined;
     const folder = dirname(resolve(file));
     const lesson = resolve(folder, path);
-    if (!existsSync(lesson) || leaves(relative(realpathSync(folder), realpathSync(lesson)))) return undefined;
+    if (!existsSync(lesson) || escapesDirectory(relative(realpathSync(folder), realpathSync(lesson))))
+      return undefined;
     const bytes = readInput(lesson);
     return bytes.ok ? new TextDecoder().decode(bytes.value) : undefined;
   };
 }
 
-function leaves(path: string): boolean {
+function escapesDirectory(path: string): boolean {
   return path === ".." || path.startsWith(`..${sep}`) || isAbsolute(path);
 }

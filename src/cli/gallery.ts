@@ -22,15 +22,15 @@ export function listScenarios(): ListedScenario[] {
     .filter((file) => file.endsWith(".yaml"))
     .map((file) => file.replaceAll("\\", "/"))
     .sort()
-    .map(readHead);
+    .map(readMetadata);
 }
 
-function readHead(file: string): ListedScenario {
+function readMetadata(file: string): ListedScenario {
   const document = parseDocument(readFileSync(`${scenarioFolder}/${file}`, "utf8"));
   const name = file.slice(0, -".yaml".length);
-  const word = (key: string): string | undefined => {
+  const stringField = (key: string): string | undefined => {
     const value: unknown = document.get(key);
     return typeof value === "string" ? value : undefined;
   };
-  return { name, title: word("title") ?? name, summary: word("summary") ?? "" };
+  return { name, title: stringField("title") ?? name, summary: stringField("summary") ?? "" };
 }

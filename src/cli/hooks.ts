@@ -1,15 +1,15 @@
 import type { Command } from "commander";
-import { piped, preloadPipes } from "./files.ts";
+import { pipedInputs, preloadPipes } from "./files.ts";
 import { addPluginOption } from "./options/plugin-option.ts";
-import { refuseOverwrite } from "./output/overwrite.ts";
+import { rejectInputOverwrite } from "./output/overwrite.ts";
 import { addWarnings } from "./output/warnings.ts";
 import { recordInvocation } from "./results/result-record.ts";
 
 /** Adds the steps that precede every command's action. */
 export function addHooks(command: Command): void {
-  command.hook("preAction", refuseOverwrite);
+  command.hook("preAction", rejectInputOverwrite);
   command.hook("preAction", () => preloadPipes(possiblePipes(command)));
-  command.hook("postAction", () => piped.clear());
+  command.hook("postAction", () => pipedInputs.clear());
   addPluginOption(command);
   recordInvocation(command);
   addWarnings(command);

@@ -4,7 +4,7 @@ import type { InputError } from "../base/index.ts";
  * Thrown for an external failure during a command, such as a full disk. The process exits as it does for an input
  * error.
  */
-export class OutsideError extends Error {
+export class IoError extends Error {
   readonly problem: InputError;
 
   constructor(problem: InputError) {
@@ -14,7 +14,11 @@ export class OutsideError extends Error {
 }
 
 /** Converts a write failure to an input error. `name` is the file name as the user gave it, or undefined for stdout. */
-export function unwritable(flag: string, name: string | undefined, error: NodeJS.ErrnoException): InputError {
+export function toWriteError(
+  flag: string,
+  name: string | undefined,
+  error: NodeJS.ErrnoException,
+): InputError {
   const isFolderMissing = error.code === "ENOENT" || error.code === "ENOTDIR";
   return {
     file: flag,

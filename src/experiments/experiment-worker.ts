@@ -79,8 +79,8 @@ export interface ExperimentWorker {
    */
   row(source: SweepSource, job: SweepJob): SweepRow;
   /** Returns the mitigations that a lesson, or the next one, applies to a run that does not recover. */
-  remedies(source: SweepSource, next: SweepSource | undefined): MitigationSet | undefined;
-  remedyRun(source: SweepSource, remedy: Mitigation, seed: string): MitigationRun;
+  mitigations(source: SweepSource, next: SweepSource | undefined): MitigationSet | undefined;
+  mitigationRun(source: SweepSource, mitigation: Mitigation, seed: string): MitigationRun;
 }
 
 export interface FuzzedScenario {
@@ -97,8 +97,8 @@ export function createExperimentWorker(now: () => number): ExperimentWorker {
     unwrap(runner.run(source, jobs, shouldStop));
   return {
     loadQuestion: planLoadSearch,
-    remedies: findMitigations,
-    remedyRun: runMitigation,
+    mitigations: findMitigations,
+    mitigationRun: runMitigation,
     sweepable: readSweepFormInfo,
     settleFactors: resolveFactors,
     prepareSweep(source, vary, metrics) {

@@ -59,7 +59,9 @@ export function planLoadSearch(source: SweepSource, range?: string): Result<Load
       ...describeServices(scenario),
     ],
     untilUs: scenario.untilUs,
-    ...(isDrawn ? {} : { unharmed: faults.map(({ entry }) => [`faults[${entry!}].disabled`, "true"] as const) }),
+    ...(isDrawn
+      ? {}
+      : { unharmed: faults.map(({ entry }) => [`faults[${entry!}].disabled`, "true"] as const) }),
   });
 }
 

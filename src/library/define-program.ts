@@ -182,8 +182,8 @@ function withRoleNotes<S, M extends Message, O>(program: Program<S, M, O>): Prog
   const record = (state: S, ctx: Context, previous?: Role): S => {
     const { role, term } = roleOf(state);
     if (role === previous?.role && term === previous.term) return state;
-    ctx.note("role", role, term);
-    if (isLeadingRole(role)) ctx.note("elected", `elected in term ${term}`, term);
+    ctx.annotate("role", role, term);
+    if (isLeadingRole(role)) ctx.annotate("elected", `elected in term ${term}`, term);
     return state;
   };
   const watch = (state: S, ctx: Context, handle: () => void): void => {
@@ -211,7 +211,7 @@ function withRoleNotes<S, M extends Message, O>(program: Program<S, M, O>): Prog
 function toInvariant<S>(invariant: InvariantDefinition<S>): Invariant<S, Record<string, unknown>> {
   return {
     name: invariant.name,
-    says: invariant.description,
+    description: invariant.description,
     source: "",
     ghost: () => ({}),
     check(ghost, state, node, nameOf) {

@@ -69,5 +69,5 @@ export function addIdempotencyKey(
   disk?.append(FILE, entry);
   if (oldest < (entries.fold?.count ?? 0) + COMPACTION_BATCH) return;
   foldList(entries, oldest, null);
-  disk?.fold(FILE, oldest, null);
+  disk?.compact(FILE, oldest, null);
 }

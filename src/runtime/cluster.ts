@@ -104,7 +104,7 @@ export class Cluster {
    * Not created in the constructor, because V8 would then retain each cluster until the next full garbage collection,
    * which costs 50 MB over a thousand short runs.
    */
-  readonly #names = (id: NodeId): string => this.nodes[id]?.name ?? "nobody";
+  readonly #names = (id: NodeId): string => this.nodes[id]?.name ?? "none";
   #byName: ReadonlyMap<string, Node> | undefined;
   readonly #livelockDetector = new LivelockDetector();
 

@@ -34,7 +34,7 @@ interface MonitoredGroup {
 }
 
 /**
- * Returns the reason why the program of these nodes does not guarantee an invariant (see `doesNotApply`), or undefined
+ * Returns the reason why the program of these nodes does not guarantee an invariant (see `inapplicableReason`), or undefined
  * if it does.
  */
 export function unmetCondition(name: string, nodes: readonly NodeSpec[]): string | undefined {
@@ -54,7 +54,7 @@ function findUnmet(name: string, nodes: readonly NodeSpec[]): string | undefined
     const { program } = members[0]!;
     const invariant = program.invariants?.find((one) => `${program.name}/${one.name}` === name);
     for (const { options } of members) {
-      const unmet = invariant?.doesNotApply?.(options, members.length);
+      const unmet = invariant?.inapplicableReason?.(options, members.length);
       if (unmet !== undefined) return unmet;
     }
   }

@@ -273,7 +273,7 @@ export interface NodeInfo {
    */
   readonly hasOtherBottleneck?: true;
   /** The protocol's name for a leadership period, such as "epoch". Default: "term". */
-  readonly termWord?: string;
+  readonly termLabel?: string;
 }
 
 /**

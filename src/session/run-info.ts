@@ -86,7 +86,7 @@ export function runInfo(branch: Branch, cluster: Cluster, context: RunInfoContex
     ...predictOf(scenario.document),
     ...(historyModel === undefined ? {} : { historyModel, ...(front && { historyFront: front }) }),
     assumptions: assumptionsOf(cluster),
-    moments: Array.from(new Set(cluster.nodes.flatMap(({ program }) => program.moments ?? []))),
+    moments: Array.from(new Set(cluster.nodes.flatMap(({ program }) => program.keyEvents ?? []))),
     keepRecords: sent.records,
     keepNotes: sent.notes,
     keepHistory: sent.history,
@@ -168,7 +168,7 @@ function nodeInfo(
 ): NodeInfo {
   const { name, spec, program, costUs } = node;
   const { kind, group, calls, options } = spec;
-  const { termWord } = program;
+  const { termLabel } = program;
   // Try pairs of changes, because a bottleneck may need both a change to `room` and a change to `slots`.
   const variants = [{}, ...changes];
   const hasOtherBottleneck =
@@ -196,7 +196,7 @@ function nodeInfo(
     ...(hasNoTimeout ? { hasNoTimeout: true } : {}),
     ...(program.needsMajority?.(options) === true ? { needsMajority: true } : {}),
     ...(hasOtherBottleneck ? { hasOtherBottleneck: true } : {}),
-    ...(termWord === undefined ? {} : { termWord }),
+    ...(termLabel === undefined ? {} : { termLabel }),
   };
 }
 

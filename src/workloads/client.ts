@@ -159,8 +159,8 @@ export function createClient(
       : {}),
     hasFinished: (state, nowUs) => client.hasFinished(state, nowUs),
     onReseed: (state, ctx) => client.onReseed(state, ctx),
-    changes: ["policy"],
-    onChange: (state, { policy }, ctx) =>
+    reconfigurable: ["policy"],
+    onReconfigure: (state, { policy }, ctx) =>
       guarded.changePolicy(state, policy as CallPolicy, client.route(ctx)),
     onOperation: (state, operation, ctx) => client.onOperation(state, operation, ctx),
     onRestart: (_durable, ctx, options) => client.init(options, ctx),
@@ -458,7 +458,7 @@ class Client {
     const { arrivals } = this.#workload;
     if (arrivals.kind === "none" || state.drawn >= state.options.limit) return;
     if (arrivals.kind === "closed") {
-      ctx.setTimer("next", waitUs + ctx.drawUs(arrivals.thinkTime));
+      ctx.setTimer("next", waitUs + ctx.sampleUs(arrivals.thinkTime));
       return;
     }
     const { gap } = arrivals;
@@ -474,10 +474,10 @@ class Client {
       if (isOverdue) count = remainingCount(arrival, rates, fromUs);
       this.#armOnCurve(state, rates, exactUs, count, ctx);
     } else if (curve === undefined) {
-      ctx.setTimer("next", waitUs + ctx.drawUs(gap));
+      ctx.setTimer("next", waitUs + ctx.sampleUs(gap));
     } else {
       const isFast = rateAt(curve, fromUs) > MAX_ROUNDED_RATE;
-      this.#armOnCurve(state, curve, isFast ? exactUs : fromUs, ctx.drawUs(gap) / meanUs(gap), ctx);
+      this.#armOnCurve(state, curve, isFast ? exactUs : fromUs, ctx.sampleUs(gap) / meanUs(gap), ctx);
     }
   }
 
@@ -487,7 +487,7 @@ class Client {
     const gap = arrivals.kind === "open" ? arrivals.gap : arrivals.thinkTime;
     const isChanging = arrivals.kind === "open" && arrivals.followsCurve === true;
     if (gap.kind === "exponential" && !isChanging && ctx.cancelTimer("next"))
-      ctx.setTimer("next", ctx.drawUs(gap));
+      ctx.setTimer("next", ctx.sampleUs(gap));
   }
 
   #armOnCurve(state: ClientState, curve: RateCurve, fromUs: number, count: number, ctx: Context): void {

@@ -42,7 +42,7 @@ const scriptSteps = {
 
 const weight = z.number().min(0).max(1_000_000);
 
-const { clients, rate, arrivals, thinkTime, ...behaviour } = clientFields;
+const { clients, rate, arrivals, thinkTime, ...behavior } = clientFields;
 const schema = z.strictObject({
   kind: z.literal("key-value").optional().describe("Workload kind."),
   clients,
@@ -80,7 +80,7 @@ const schema = z.strictObject({
     .describe(
       "Distribution of key accesses: `uniform`, or `zipf(α)`, where the key of rank r has a probability proportional to 1 / r^α.",
     ),
-  ...behaviour,
+  ...behavior,
   script: z
     .array(keyedUnion("a script operation", scriptSteps))
     .default([])

@@ -54,7 +54,7 @@ interface KeyedOptions {
 type Options = KeyedOptions & Parameters<typeof clientProblems>[0];
 
 const weight = z.number().min(0).max(1_000_000);
-const { clients, rate, arrivals, thinkTime, ...behaviour } = clientFields;
+const { clients, rate, arrivals, thinkTime, ...behavior } = clientFields;
 
 export function createKeyedKind<M extends string, Fields extends z.ZodRawShape>(
   kind: KeyedKind<M, Fields>,
@@ -105,7 +105,7 @@ function schemaOf({ name: kind, fields, forms, mix }: KeyedKind<string, z.ZodRaw
       .describe(
         "Distribution of key accesses: `uniform`, or `zipf(α)`, where the key of rank r has a probability proportional to 1 / r^α.",
       ),
-    ...behaviour,
+    ...behavior,
     script: z
       .array(keyedUnion("a script operation", steps))
       .default([])

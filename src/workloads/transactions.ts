@@ -31,7 +31,7 @@ const operations = { txn: z.strictObject({ txn: transaction }) };
 
 const weight = z.number().min(0).max(1_000_000);
 
-const { clients, rate, arrivals, thinkTime, ...behaviour } = clientFields;
+const { clients, rate, arrivals, thinkTime, ...behavior } = clientFields;
 const schema = z.strictObject({
   kind: z.literal("transactions").describe("Workload kind."),
   style: z
@@ -66,7 +66,7 @@ const schema = z.strictObject({
     .describe(
       "Distribution of key accesses: `uniform`, or `zipf(α)`, where the key of rank r has a probability proportional to 1 / r^α.",
     ),
-  ...behaviour,
+  ...behavior,
   script: z
     .array(
       keyedUnion("a script transaction", {

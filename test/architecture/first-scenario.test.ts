@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import { firstScenario, scenarioFile } from "../../src/ui/shared/catalog/scenarios.ts";
-import { loadPageEngine } from "./page-engine.ts";
+import { loadWebEngine } from "./web-engine.ts";
 
 it("opens the first scenario without loading any on-demand module", async () => {
-  const { session: sessions, scenario } = await loadPageEngine();
+  const { session: sessions, scenario } = await loadWebEngine();
   const { file, text, data } = (await scenarioFile(firstScenario!.name))!;
   expect(scenario.parseScenario(text, file, { data })).toMatchObject({ ok: true });
   const session = sessions.createSession(() => 0);

@@ -3,7 +3,7 @@ import { parse } from "yaml";
 import { protocols } from "../../src/protocols/index.ts";
 import { services } from "../../src/services/index.ts";
 import type { ScenarioSource, SessionApi } from "../../src/session/index.ts";
-import { loadPageEngine } from "./page-engine.ts";
+import { loadWebEngine } from "./web-engine.ts";
 
 const source = (program: string): ScenarioSource => ({
   file: "small.yaml",
@@ -11,7 +11,7 @@ const source = (program: string): ScenarioSource => ({
 });
 
 async function begin(): Promise<{ readonly session: SessionApi; readonly names: () => string[] }> {
-  const { session, programs: registry } = await loadPageEngine();
+  const { session, programs: registry } = await loadWebEngine();
   return { session: session.createSession(() => 0), names: () => Object.keys(registry.programs) };
 }
 
@@ -23,14 +23,11 @@ describe("a session that loads programs on demand", () => {
     expect(names()).toEqual(["ping", "raft"]);
   });
 
-  it.each(["chain", "service"])(
-    "loads the other programs when a scenario uses one: %s",
-    async (program) => {
-      const { session, names } = await begin();
-      expect((await session.open(source(program))).ok).toBe(true);
-      expect(names()).toContain(program);
-    },
-  );
+  it.each(["chain", "service"])("loads the other programs when a scenario uses one: %s", async (program) => {
+    const { session, names } = await begin();
+    expect((await session.open(source(program))).ok).toBe(true);
+    expect(names()).toContain(program);
+  });
 
   it("reports the same error for an invalid scenario as with all programs loaded", async () => {
     const { session } = await begin();

@@ -33,7 +33,9 @@ function findPhrases(file: string, text: string): string[] {
 }
 
 it("reports a nonstandard phrase with its location and replacement", () => {
-  expect(findPhrases("a.md", "A timeout.\nThe time-out is 1 s.")).toEqual(['a.md:2: replace "time-out" with: timeout']);
+  expect(findPhrases("a.md", "A timeout.\nThe time-out is 1 s.")).toEqual([
+    'a.md:2: replace "time-out" with: timeout',
+  ]);
 });
 
 it.each(["src", "workers", "scenarios", "courses", "docs", "examples", "bench", "scripts", "."])(

@@ -9,7 +9,7 @@ import {
   valueAt,
   valuesOf,
 } from "../../src/base/index.ts";
-import { tries } from "../thorough.ts";
+import { scaledRuns } from "../thorough.ts";
 
 describe("append list", () => {
   it("behaves like an array, and a fork like a copy", () => {
@@ -49,7 +49,7 @@ describe("append list", () => {
           expect(valuesOf(list, 250, 260)).toEqual(array.slice(250, 260));
         });
       }),
-      { numRuns: tries(300) },
+      { numRuns: scaledRuns(300) },
     );
   });
 });

@@ -57,9 +57,12 @@ describe("clone", () => {
     expect(Object.getPrototypeOf(copy)).toBe(Object.prototype);
   });
 
-  it.each([[() => 1], [new Date(0)], [Symbol("s")], [/x/]])("rejects a value that is not plain data: %s", (value) => {
-    expect(() => clone({ value })).toThrow("only plain data");
-  });
+  it.each([[() => 1], [new Date(0)], [Symbol("s")], [/x/]])(
+    "rejects a value that is not plain data: %s",
+    (value) => {
+      expect(() => clone({ value })).toThrow("only plain data");
+    },
+  );
 });
 
 describe("hash", () => {

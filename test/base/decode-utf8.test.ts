@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { decodeUtf8 } from "../../src/base/index.ts";
 import { anyText } from "../any-text.ts";
-import { tries } from "../thorough.ts";
+import { scaledRuns } from "../thorough.ts";
 
 const encode = (text: string): Uint8Array => new TextEncoder().encode(text);
 
@@ -35,7 +35,7 @@ describe("decodeUtf8", () => {
         const decoded = decodeUtf8(bytes);
         expect(decoded.ok ? decoded.value : undefined).toBe(tryDecode(strict, bytes));
       }),
-      { numRuns: tries(2000) },
+      { numRuns: scaledRuns(2000) },
     );
   });
 

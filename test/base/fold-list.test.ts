@@ -9,7 +9,7 @@ import {
   pushTo,
   valueAt,
 } from "../../src/base/index.ts";
-import { tries } from "../thorough.ts";
+import { scaledRuns } from "../thorough.ts";
 
 describe("a folded list", () => {
   it("keeps its hash after any sequence of folds, forks and appends", () => {
@@ -30,7 +30,7 @@ describe("a folded list", () => {
           if (list.length > 0) expect(valueAt(list, list.length - 1)).toBe(list.length - 1);
         }
       }),
-      { numRuns: tries(50) },
+      { numRuns: scaledRuns(50) },
     );
   });
 

@@ -17,7 +17,7 @@ import {
   truncate,
   valuesOf,
 } from "../../src/base/index.ts";
-import { tries } from "../thorough.ts";
+import { scaledRuns } from "../thorough.ts";
 
 type Four = readonly [number, number, number, number];
 
@@ -57,7 +57,7 @@ describe("a digest of quadruples", () => {
           expect(digestOf(reversed) === digestOf(all)).toBe(String(reversed) === String(all));
         },
       ),
-      { numRuns: tries(2000) },
+      { numRuns: scaledRuns(2000) },
     );
   });
 });
@@ -81,7 +81,7 @@ describe("the hash of an append list", () => {
           else expect(hashValue(list)).toBe(hashValue(createAppendList(valuesOf(list))));
         }
       }),
-      { numRuns: tries(300) },
+      { numRuns: scaledRuns(300) },
     );
   });
 
@@ -149,7 +149,7 @@ describe("the hash of an object", () => {
         expect(hashValue(record)).toBe(formatDigest(plain));
         expect(hashValue(record)).toBe(formatDigest(plain));
       }),
-      { numRuns: tries(200) },
+      { numRuns: scaledRuns(200) },
     );
   });
 

@@ -9,7 +9,7 @@ import {
   recordValue,
   type Histogram,
 } from "../../src/base/index.ts";
-import { tries } from "../thorough.ts";
+import { scaledRuns } from "../thorough.ts";
 
 const value = fc.oneof(
   fc.nat(300),
@@ -37,7 +37,7 @@ describe("histogram", () => {
           exact / 128,
         );
       }),
-      { numRuns: tries(500) },
+      { numRuns: scaledRuns(500) },
     );
   });
 

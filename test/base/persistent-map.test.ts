@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { clone, hashValue, PersistentMap } from "../../src/base/index.ts";
-import { tries } from "../thorough.ts";
+import { scaledRuns } from "../thorough.ts";
 
 const below = (count: number): number[] => Array.from({ length: count }, (_, key) => key);
 
@@ -46,7 +46,7 @@ describe("persistent map", () => {
           expect(hashValue(map)).toBe(hashValue(model));
         });
       }),
-      { numRuns: tries(300) },
+      { numRuns: scaledRuns(300) },
     );
   });
 });

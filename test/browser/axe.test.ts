@@ -6,15 +6,15 @@ import {
   escape,
   inspector,
   nodeButton,
-  opened,
+  waitForRun,
   openFaults,
-  pageTool,
+  selectFromMoreMenu,
   predict,
   scrubTo,
   timeline,
   toGallery,
   until,
-} from "./lab-steps.ts";
+} from "./run-page-steps.ts";
 
 /**
  * Visits every part of the web app and runs axe at each stop: tabs, panels, menus, dialogs, the gallery with saved
@@ -83,7 +83,7 @@ async function walkDialogs(walk: Walk): Promise<void> {
     return page.locator(".palette");
   });
   await walk.dialog("help", async () => {
-    await pageTool(page, "Help");
+    await selectFromMoreMenu(page, "Help");
     return page.getByRole("dialog");
   });
   await walk.dialog("compare chooser", async () => {
@@ -284,7 +284,7 @@ function testWalks(on: string, viewport: typeof wide, walks: Walks, first: 0 | 1
     for (const colorScheme of isThorough ? themes : [themes[(first + index) % 2]!])
       browserTest(`axe finds no violations on a ${colorScheme} ${on}: ${name}`, async ({ visit }) => {
         const { page } = await visit(scenario, { viewport, colorScheme });
-        await opened(page);
+        await waitForRun(page);
         await predict(page);
         await scrubTo(page, 0.45);
         const walk = new Walk(page);

@@ -1,7 +1,16 @@
 import { expect } from "vitest";
 import type { Page } from "playwright-core";
 import { browserTest, screenshot } from "./browser.ts";
-import { drawn, escape, computed, openFaults, clock, opened, scrubTo, until } from "./lab-steps.ts";
+import {
+  waitForFrame,
+  escape,
+  waitForFingerprint,
+  openFaults,
+  clock,
+  waitForRun,
+  scrubTo,
+  until,
+} from "./run-page-steps.ts";
 
 const scenario = "#/run/consensus/leader-partition?seed=7";
 
@@ -16,29 +25,29 @@ browserTest(
   "editing the past preserves the original run as a branch, which is restored at the same time with the same fingerprint",
   async ({ visit }) => {
     const { page, problems } = await visit(scenario);
-    await opened(page);
-    const first = await computed(page);
+    await waitForRun(page);
+    const first = await waitForFingerprint(page);
     await scrubTo(page, 0.3);
     await crash(page, 1);
-    const second = await computed(page, first);
+    const second = await waitForFingerprint(page, first);
     const at = await clock(page);
     const main = page.getByRole("button", { name: /^Show branch main/ });
     await main.click();
-    expect(await computed(page, second)).toBe(first);
+    expect(await waitForFingerprint(page, second)).toBe(first);
     expect(await clock(page)).toBe(at);
     await rows(page).first().click();
-    expect(await computed(page, first)).toBe(second);
+    expect(await waitForFingerprint(page, first)).toBe(second);
     expect(problems).toEqual([]);
   },
 );
 
 browserTest("lists branches with their fork time, and renames and deletes them", async ({ visit }) => {
   const { page, problems } = await visit(scenario);
-  await opened(page);
-  const first = await computed(page);
+  await waitForRun(page);
+  const first = await waitForFingerprint(page);
   await scrubTo(page, 0.3);
   await crash(page, 1);
-  await computed(page, first);
+  await waitForFingerprint(page, first);
   await page.getByRole("button", { name: /list of branches/ }).click();
   const list = page.getByRole("dialog", { name: "Branches of this run" });
   await list.getByText("from 3.000 s").waitFor();
@@ -48,21 +57,21 @@ browserTest("lists branches with their fork time, and renames and deletes them",
   await list.getByRole("button", { name: "without n2", exact: true }).waitFor();
   await screenshot(page, "branches-list");
   await list.getByRole("button", { name: "Delete without n2" }).click();
-  await until("main is shown", async () => (await computed(page)) === first);
+  await until("main is shown", async () => (await waitForFingerprint(page)) === first);
   await until("it is gone", async () => (await rows(page).count()) === 0);
   expect(problems).toEqual([]);
 });
 
 browserTest("shows only a few branch rows and lists all branches in the dialog", async ({ visit }) => {
   const { page } = await visit(scenario);
-  await opened(page);
-  const first = await computed(page);
+  await waitForRun(page);
+  const first = await waitForFingerprint(page);
   for (const share of [0.1, 0.2, 0.3, 0.4, 0.5]) {
     await scrubTo(page, share);
     await crash(page, 0);
-    await computed(page, first);
+    await waitForFingerprint(page, first);
     await page.getByRole("button", { name: /^Show branch main/ }).click();
-    await until("main again", async () => (await computed(page)) === first);
+    await until("main again", async () => (await waitForFingerprint(page)) === first);
   }
   expect(await rows(page).count()).toBeLessThanOrEqual(3);
   await rows(page).last().click();
@@ -74,12 +83,12 @@ browserTest(
   "moves a fault marker by keyboard, edits, disables and deletes it, and undoes and redoes the steps",
   async ({ visit }) => {
     const { page, problems } = await visit(scenario);
-    await opened(page);
-    const first = await computed(page);
+    await waitForRun(page);
+    const first = await waitForFingerprint(page);
     const partition = page.getByRole("button", { name: /^Fault partition/ });
     const prints = [first];
     const another = async (): Promise<void> => {
-      prints.push(await computed(page, prints.at(-1)));
+      prints.push(await waitForFingerprint(page, prints.at(-1)));
     };
     expect(await partition.getAttribute("aria-label")).toContain("at 2.000 seconds");
     await partition.focus();
@@ -108,84 +117,84 @@ browserTest(
     await partition.focus();
     await page.keyboard.press("Delete");
     await until("it is gone", async () => (await partition.count()) === 0);
-    await computed(page);
+    await waitForFingerprint(page);
 
     await page.keyboard.press("Control+z");
     await partition.waitFor();
     for (const print of prints.toReversed().slice(1)) {
       await page.keyboard.press("Control+z");
-      await until(`undone to ${print}`, async () => (await computed(page)) === print);
+      await until(`undone to ${print}`, async () => (await waitForFingerprint(page)) === print);
     }
     await page.keyboard.press("Control+Shift+Z");
-    await until("redone", async () => (await computed(page)) === prints[1]);
+    await until("redone", async () => (await waitForFingerprint(page)) === prints[1]);
     expect(problems).toEqual([]);
   },
 );
 
 browserTest("shows the new time while a fault marker is dragged along the timeline", async ({ visit }) => {
   const { page } = await visit(scenario);
-  await opened(page);
-  const first = await computed(page);
+  await waitForRun(page);
+  const first = await waitForFingerprint(page);
   const heal = page.getByRole("button", { name: /^Fault heal/ });
   const box = (await heal.boundingBox())!;
   await page.mouse.move(box.x + box.width / 2, box.y + 10);
   await page.mouse.down();
   await page.mouse.move(box.x + box.width / 2 - 110, box.y + 12, { steps: 4 });
-  await drawn(page);
+  await waitForFrame(page);
   const shown = await page.locator(".fault-ghost output").textContent();
   await page.mouse.up();
-  await computed(page, first);
+  await waitForFingerprint(page, first);
   const seconds = /\d\.\d{3}/.exec(shown ?? "")![0];
   expect(Number(seconds)).toBeLessThan(5.5);
   await until("it is there", async () => (await heal.getAttribute("aria-label"))?.includes(seconds) === true);
 });
 
+browserTest("the menu of a fault links to other faults at the same time", async ({ visit }) => {
+  const { page, problems } = await visit(scenario);
+  await waitForRun(page);
+  await scrubTo(page, 0.3);
+  await crash(page, 1);
+  await crash(page, 2);
+  await page.getByRole("button", { name: /^Fault crash n3 at 3/ }).click();
+  const menu = page.getByRole("menu");
+  await menu.getByText("Also here").waitFor();
+  await menu.getByRole("menuitem", { name: "crash n2 at 3.000 s" }).click();
+  await menu.getByText("crash n2 at 3.000 s", { exact: true }).first().waitFor();
+  await menu.getByRole("menuitem", { name: "crash n3 at 3.000 s" }).waitFor();
+  await menu.getByRole("menuitem", { name: "Delete" }).click();
+  await page.getByRole("button", { name: /^Fault crash n2 at 3/ }).waitFor({ state: "detached" });
+  expect(await page.getByRole("button", { name: /^Fault crash n3 at 3/ }).count()).toBe(1);
+  expect(problems).toEqual([]);
+});
+
 browserTest(
-  "the menu of a fault links to other faults at the same time",
+  "draws a partition across the topology view, and cancels drawing on Escape",
   async ({ visit }) => {
     const { page, problems } = await visit(scenario);
-    await opened(page);
-    await scrubTo(page, 0.3);
-    await crash(page, 1);
-    await crash(page, 2);
-    await page.getByRole("button", { name: /^Fault crash n3 at 3/ }).click();
-    const menu = page.getByRole("menu");
-    await menu.getByText("Also here").waitFor();
-    await menu.getByRole("menuitem", { name: "crash n2 at 3.000 s" }).click();
-    await menu.getByText("crash n2 at 3.000 s", { exact: true }).first().waitFor();
-    await menu.getByRole("menuitem", { name: "crash n3 at 3.000 s" }).waitFor();
-    await menu.getByRole("menuitem", { name: "Delete" }).click();
-    await page.getByRole("button", { name: /^Fault crash n2 at 3/ }).waitFor({ state: "detached" });
-    expect(await page.getByRole("button", { name: /^Fault crash n3 at 3/ }).count()).toBe(1);
+    await waitForRun(page);
+    await waitForFingerprint(page);
+    await scrubTo(page, 0.1);
+    await page.getByRole("button", { name: "Inject a fault" }).click();
+    await page.getByRole("menuitem", { name: "Draw a partition" }).click();
+    await page.getByText("Drag a line between the nodes").waitFor();
+    await escape(page);
+    expect(await page.locator(".partitioning").count()).toBe(0);
+
+    const box = (await page.locator(".stage-drawing").boundingBox())!;
+    await page.keyboard.down("Shift");
+    await page.mouse.move(box.x + box.width / 2 - 30, box.y + 4);
+    await page.mouse.down();
+    await page.mouse.move(box.x + box.width / 2 + 30, box.y + box.height - 10, { steps: 6 });
+    const sides = await page.locator(".partitioning text").textContent();
+    expect(sides).toMatch(/^(\w+ )+\| \w+( \w+)*$/);
+    await screenshot(page, "partition-drawn");
+    expect(await page.evaluate(() => getSelection()?.toString() ?? "")).toBe("");
+    await page.mouse.up();
+    await page.keyboard.up("Shift");
+    await page.getByRole("button", { name: `Fault partition ${sides} at 1.000 seconds, manual` }).waitFor();
     expect(problems).toEqual([]);
   },
 );
-
-browserTest("draws a partition across the topology view, and cancels drawing on Escape", async ({ visit }) => {
-  const { page, problems } = await visit(scenario);
-  await opened(page);
-  await computed(page);
-  await scrubTo(page, 0.1);
-  await page.getByRole("button", { name: "Inject a fault" }).click();
-  await page.getByRole("menuitem", { name: "Draw a partition" }).click();
-  await page.getByText("Drag a line between the nodes").waitFor();
-  await escape(page);
-  expect(await page.locator(".partitioning").count()).toBe(0);
-
-  const box = (await page.locator(".stage-drawing").boundingBox())!;
-  await page.keyboard.down("Shift");
-  await page.mouse.move(box.x + box.width / 2 - 30, box.y + 4);
-  await page.mouse.down();
-  await page.mouse.move(box.x + box.width / 2 + 30, box.y + box.height - 10, { steps: 6 });
-  const sides = await page.locator(".partitioning text").textContent();
-  expect(sides).toMatch(/^(\w+ )+\| \w+( \w+)*$/);
-  await screenshot(page, "partition-drawn");
-  expect(await page.evaluate(() => getSelection()?.toString() ?? "")).toBe("");
-  await page.mouse.up();
-  await page.keyboard.up("Shift");
-  await page.getByRole("button", { name: `Fault partition ${sides} at 1.000 seconds, manual` }).waitFor();
-  expect(problems).toEqual([]);
-});
 
 /** Returns the center of a message that is not covered by a node. */
 function messageInSight(page: Page): Promise<readonly [number, number] | undefined> {
@@ -204,8 +213,8 @@ function messageInSight(page: Page): Promise<readonly [number, number] | undefin
 
 browserTest("drops and delays a message in flight", async ({ visit }) => {
   const { page, problems } = await visit(scenario);
-  await opened(page);
-  const first = await computed(page);
+  await waitForRun(page);
+  const first = await waitForFingerprint(page);
   await scrubTo(page, 0.1);
   const step = page.getByRole("button", { name: "Step one event" });
   for (let at = await messageInSight(page); ; at = await messageInSight(page)) {
@@ -217,10 +226,10 @@ browserTest("drops and delays a message in flight", async ({ visit }) => {
     await step.click();
   }
   await page.getByRole("menuitem", { name: "Drop this message" }).click();
-  const second = await computed(page, first);
+  const second = await waitForFingerprint(page, first);
   await page.getByRole("button", { name: /^Fault drop [A-Z]/ }).waitFor();
   await page.getByRole("button", { name: "Undo" }).click();
-  await until("undone", async () => (await computed(page)) === first);
+  await until("undone", async () => (await waitForFingerprint(page)) === first);
 
   await page.getByRole("button", { name: "Inject a fault" }).click();
   await page.getByRole("menuitem", { name: "Messages in flight" }).press("ArrowRight");
@@ -229,14 +238,14 @@ browserTest("drops and delays a message in flight", async ({ visit }) => {
   await page.getByLabel("later by").fill("80ms");
   await page.getByRole("button", { name: "Inject", exact: true }).click();
   await page.getByRole("button", { name: /^Fault delay [A-Z]/ }).waitFor();
-  expect(await computed(page, first)).not.toBe(second);
+  expect(await waitForFingerprint(page, first)).not.toBe(second);
   expect(problems).toEqual([]);
 });
 
 browserTest("issues a manual operation from a client", async ({ visit }) => {
   const { page, problems } = await visit(scenario);
-  await opened(page);
-  const first = await computed(page);
+  await waitForRun(page);
+  const first = await waitForFingerprint(page);
   await scrubTo(page, 0.1);
   await page.getByRole("button", { name: /^c1/ }).first().focus();
   await page.locator(".client-mark").first().press("Enter");
@@ -244,7 +253,7 @@ browserTest("issues a manual operation from a client", async ({ visit }) => {
   await page.getByRole("menuitem", { name: "Issue an operation…" }).click();
   await page.getByLabel("value", { exact: true }).fill("77");
   await page.getByRole("button", { name: "Inject", exact: true }).click();
-  await computed(page, first);
+  await waitForFingerprint(page, first);
   await page.getByRole("button", { name: /^Manual operation: c1/ }).waitFor();
   await page.getByRole("button", { name: "Step one event" }).click();
   await page.locator(".stage-drawing").getByText("write x 77").waitFor();
@@ -253,8 +262,8 @@ browserTest("issues a manual operation from a client", async ({ visit }) => {
 
 browserTest("creates a partition without drawing it", async ({ visit }) => {
   const { page, problems } = await visit(scenario);
-  await opened(page);
-  await computed(page);
+  await waitForRun(page);
+  await waitForFingerprint(page);
   await scrubTo(page, 0.1);
   await page.getByRole("button", { name: "Inject a fault" }).click();
   await page.getByRole("menuitem", { name: "Partition by names…" }).click();

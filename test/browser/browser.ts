@@ -6,7 +6,7 @@ import { inject, test as vitestTest } from "vitest";
 import { programs } from "../setup/programs.ts";
 import { needs } from "../setup/skips.ts";
 import { isThorough } from "../thorough.ts";
-import { escape, LONGEST_WAIT_MS } from "./lab-steps.ts";
+import { escape, MAX_WAIT_MS } from "./run-page-steps.ts";
 
 /** A page under test and the problems that it has reported. */
 export interface OpenedPage {
@@ -31,9 +31,9 @@ export type OpenPage = (path?: string, options?: BrowserContextOptions) => Promi
  * The run, view and filter are reset. App-wide state (playback speed, projector mode, browser storage) persists until
  * the next test file, so tests of that state must open their own page.
  */
-export type Visit = (path: string, look?: Look) => Promise<OpenedPage>;
+export type Visit = (path: string, look?: DisplayOptions) => Promise<OpenedPage>;
 
-export interface Look {
+export interface DisplayOptions {
   readonly viewport?: { readonly width: number; readonly height: number };
   readonly colorScheme?: "light" | "dark";
 }
@@ -77,7 +77,7 @@ export const browserTest = vitestTest.extend<Fixtures>({
     // Vitest infers fixture dependencies from this destructuring pattern, so it is required even though it is empty.
     // oxlint-disable-next-line no-empty-pattern
     async ({}, provide) => {
-      const browser = await chromium.launch({ ...launch, timeout: LONGEST_WAIT_MS });
+      const browser = await chromium.launch({ ...launch, timeout: MAX_WAIT_MS });
       await provide(browser);
       await browser.close();
     },
@@ -171,7 +171,7 @@ const BLOCKED = "Service Worker registration blocked by Playwright";
 /** Opens a blank page in a new context, which the caller must close. Its timeouts allow for a busy machine. */
 export async function newPage(browser: Browser, options: BrowserContextOptions = {}): Promise<Page> {
   const context = await browser.newContext(options);
-  context.setDefaultTimeout(LONGEST_WAIT_MS);
+  context.setDefaultTimeout(MAX_WAIT_MS);
   const page = await context.newPage();
   if (SLOWNESS > 1) {
     const devTools = await context.newCDPSession(page);

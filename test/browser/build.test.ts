@@ -2,8 +2,8 @@ import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { START } from "../../src/ui/views/build/start.ts";
 import { axeFindings, browserTest, screenshot } from "./browser.ts";
-import { addressHolds, documentAddress, saysShown } from "./document-address.ts";
-import { computed, inspector, scrubTo } from "./lab-steps.ts";
+import { waitForUrlState, scenarioUrl, shownBranchIncludes } from "./scenario-url.ts";
+import { waitForFingerprint, inspector, scrubTo } from "./run-page-steps.ts";
 
 /** Locates a service or client group in the topology view. */
 const mark = (page: Page, name: string) =>
@@ -21,11 +21,11 @@ async function build(page: Page): Promise<void> {
 
 /** Sets the request rate of the `people` clients at the playhead. */
 async function turnLoad(page: Page, perSecond: number): Promise<void> {
-  const before = await computed(page);
+  const before = await waitForFingerprint(page);
   const load = inspector(page).getByRole("slider", { name: "Load of people" });
   await load.fill(String(perSecond));
   await load.blur();
-  await computed(page, before);
+  await waitForFingerprint(page, before);
 }
 
 /**
@@ -39,7 +39,7 @@ const small = START.replace("count: 20", "count: 5")
   .replace("until: 60s", "until: 30s");
 
 browserTest("two edits cause a retry storm, and a third ends it", async ({ visit }) => {
-  const { page, problems } = await visit(await documentAddress("small-storm.yaml", small));
+  const { page, problems } = await visit(await scenarioUrl("small-storm.yaml", small));
   await mark(page, "orders").waitFor();
   await build(page);
   await scrubTo(page, 0.1);
@@ -97,10 +97,10 @@ browserTest("adds, connects, renames and removes components", async ({ visit }) 
   await panel(page).getByText("no request in this cycle would ever get a response").waitFor();
   await inspector(page).getByRole("button", { name: "Remove prices" }).click();
   await mark(page, "prices").waitFor({ state: "detached" });
-  await addressHolds(page, "no prices", (packed) => !saysShown(packed, "prices"));
+  await waitForUrlState(page, "no prices", (packed) => !shownBranchIncludes(packed, "prices"));
   await page.getByRole("button", { name: "Undo" }).click();
   await mark(page, "prices").waitFor();
-  await addressHolds(page, "prices again", (packed) => saysShown(packed, "prices"));
+  await waitForUrlState(page, "prices again", (packed) => shownBranchIncludes(packed, "prices"));
   await page.reload();
   await mark(page, "prices").waitFor();
   await panel(page).waitFor();

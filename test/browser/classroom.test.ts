@@ -6,8 +6,8 @@ import type { SavedRun } from "../../src/session/index.ts";
 import { DEFAULT_SAVED_VIEW } from "../../src/ui/run/link/link-state.ts";
 import { linkHash } from "../../src/ui/run/link/write-link.ts";
 import { axeFindings, browserTest } from "./browser.ts";
-import { documentAddress } from "./document-address.ts";
-import { computed, opened, openShare, predict, scrubTo, until } from "./lab-steps.ts";
+import { scenarioUrl } from "./scenario-url.ts";
+import { waitForFingerprint, waitForRun, openShare, predict, scrubTo, until } from "./run-page-steps.ts";
 
 const QUESTION = "#/run/consistency/lww-clock-skew?class=7b&hide=changes+details";
 
@@ -15,7 +15,7 @@ browserTest(
   "a class sees only what the teacher allowed, and its answers are collected without a server",
   async ({ visit }) => {
     const { page, problems } = await visit(QUESTION);
-    await opened(page);
+    await waitForRun(page);
     await page.getByText("Prepared for a class").waitFor();
     expect(await page.getByRole("complementary", { name: "Inspector" }).isVisible()).toBe(false);
     expect(await page.getByRole("button", { name: "Inject" }).isVisible()).toBe(false);
@@ -52,8 +52,8 @@ params: { rate: { path: clients.users.rate, choices: [80/s, 150/s], label: load 
 predict: { question: "Is the queue stable?", choices: [Stable, Unstable], answer: 1, explanation: "The load is below capacity." }`;
 
 browserTest("a prediction is not graded or stored after a parameter change", async ({ visit }) => {
-  const { page, problems } = await visit(await documentAddress("backlog.yaml", BACKLOG));
-  await opened(page);
+  const { page, problems } = await visit(await scenarioUrl("backlog.yaml", BACKLOG));
+  await waitForRun(page);
   await page.getByRole("radio", { name: "150/s" }).click();
   await page.getByRole("radio", { name: "150/s", checked: true }).waitFor();
   await page.getByRole("radio", { name: "Unstable" }).check();
@@ -68,14 +68,14 @@ browserTest("a prediction is not graded or stored after a parameter change", asy
 });
 
 for (const [kind, address, value] of [
-  ["a teacher's scenario", () => documentAddress("backlog.yaml", BACKLOG), "150/s"],
+  ["a teacher's scenario", () => scenarioUrl("backlog.yaml", BACKLOG), "150/s"],
   ["a gallery lesson", () => Promise.resolve("#/run/overload/retry-storm?at=1s"), "false"],
 ] as const)
   browserTest(
     `a class link asks but does not grade the question of ${kind} after a change`,
     async ({ openPage, visit }) => {
       const { page } = await visit(await address());
-      await opened(page);
+      await waitForRun(page);
       await page.getByRole("radio", { name: value, exact: true }).dispatchEvent("click");
       await page
         .getByRole("radio", { name: value, exact: true, checked: true })
@@ -93,7 +93,7 @@ for (const [kind, address, value] of [
       const link = new URL((await copy.getAttribute("title"))!).hash;
       const { page: student, problems } = await openPage(link, { reducedMotion: "reduce" });
       await student.getByText("Shown once you have made your prediction").first().waitFor();
-      await computed(student);
+      await waitForFingerprint(student);
       await scrubTo(student, 0.95);
       await student.locator("form.predict").getByRole("radio").first().check();
       await student.getByRole("button", { name: "Commit and watch" }).click();
@@ -107,7 +107,7 @@ for (const [kind, address, value] of [
 
 browserTest("a teacher selects what a class may do and gets a link", async ({ visit }) => {
   const { page, problems } = await visit("#/run/replication/single-point-of-failure?path=start-here");
-  await opened(page);
+  await waitForRun(page);
   const dialog = await openShare(page);
   await dialog.getByRole("checkbox", { name: "inspect nodes and verdicts" }).uncheck();
   await dialog.getByRole("textbox", { name: "Class code" }).fill("7b");
@@ -155,7 +155,7 @@ browserTest(
   "a teacher writes a custom lesson next to the run, and the link includes it",
   async ({ openPage, visit }) => {
     const { page, problems } = await visit("#/run/consensus/first-election");
-    await opened(page);
+    await waitForRun(page);
     await predict(page);
     const lesson = page.getByRole("complementary", { name: "Lesson" });
     await lesson.getByRole("button", { name: "Write" }).click();
@@ -177,7 +177,7 @@ browserTest(
     const dialog = await openShare(page);
     const link = await dialog.getByRole("textbox", { name: "Link to this run" }).inputValue();
     const student = await openPage(new URL(link).hash, { reducedMotion: "reduce" });
-    await opened(student.page);
+    await waitForRun(student.page);
     await student.page.getByText("Who leads?").waitFor();
     expect(await student.page.getByText("My lesson").count()).toBe(0);
     await student.page.getByRole("radio", { name: "nobody" }).check();
@@ -208,7 +208,7 @@ browserTest(
 
     const student = await openPage(new URL(link).hash, { reducedMotion: "reduce" });
     await student.page.getByRole("link", { name: "Begin" }).click();
-    await opened(student.page);
+    await waitForRun(student.page);
     await predict(student.page);
     await student.page.getByText("CAP on Monday, 1 of 2").waitFor();
     await student.page.getByText("The other choice.").waitFor();
@@ -223,17 +223,20 @@ browserTest(
 
 const OVERLOAD = "#/run/overload/metastable-failure";
 
-browserTest("a class link that hides details shows no recovery verdict in the topology view", async ({ visit }) => {
-  const { page } = await visit(`${OVERLOAD}?hide=details`);
-  await predict(page);
-  await computed(page);
-  await scrubTo(page, 0.95);
-  expect(await page.locator(".outcome").textContent()).toBe("");
-  await page.getByRole("button", { name: "Show all" }).click();
-  await page.locator(".outcome b").waitFor();
-  // The scenario does not check linearizability by default, so no consistency model is reported next to the verdict.
-  await page.locator(".strongest", { hasText: "does not count toward this verdict" }).waitFor();
-});
+browserTest(
+  "a class link that hides details shows no recovery verdict in the topology view",
+  async ({ visit }) => {
+    const { page } = await visit(`${OVERLOAD}?hide=details`);
+    await predict(page);
+    await waitForFingerprint(page);
+    await scrubTo(page, 0.95);
+    expect(await page.locator(".outcome").textContent()).toBe("");
+    await page.getByRole("button", { name: "Show all" }).click();
+    await page.locator(".outcome b").waitFor();
+    // The scenario does not check linearizability by default, so no consistency model is reported next to the verdict.
+    await page.locator(".strongest", { hasText: "does not count toward this verdict" }).waitFor();
+  },
+);
 
 browserTest("a read-only class link disables the load slider and the parameters", async ({ visit }) => {
   const { page } = await visit(`${OVERLOAD}?hide=changes`);
@@ -246,7 +249,7 @@ browserTest("a read-only class link disables the load slider and the parameters"
 
 browserTest("a class link can be reset to the teacher's settings after a reload", async ({ openPage }) => {
   const { page } = await openPage(`${OVERLOAD}?hide=lesson`, { reducedMotion: "reduce" });
-  await opened(page);
+  await waitForRun(page);
   const attempts = page.getByRole("group", { name: "max attempts" });
   await attempts.getByText("1", { exact: true }).click();
   await until("the address has the change", async () => page.url().includes("#/x/"));
@@ -287,7 +290,7 @@ browserTest(
   "a class link asks the question of a pasted scenario and shows no edit history",
   async ({ openPage, visit }) => {
     const { page, problems } = await visit("#/run/consensus/first-election");
-    await opened(page);
+    await waitForRun(page);
     await predict(page);
     await page.getByRole("tab", { name: "Scenario" }).click();
     await page.locator(".cm-content").click();
@@ -311,8 +314,8 @@ browserTest(
 );
 
 browserTest("a class link that hides the lesson skips its question", async ({ openPage, visit }) => {
-  const { page } = await visit(await documentAddress("exam.yaml", PASTED));
-  await opened(page);
+  const { page } = await visit(await scenarioUrl("exam.yaml", PASTED));
+  await waitForRun(page);
   const dialog = await openShare(page);
   const copy = dialog.getByRole("button", { name: "Copy link for a class" });
   await until("there is a link", async () => (await copy.getAttribute("title"))?.includes("#/x/") === true);
@@ -331,7 +334,7 @@ browserTest("a class link that hides the lesson skips its question", async ({ op
 browserTest("the title and the whole question fit a projector of 1280 × 720", async ({ visit }) => {
   const { page } = await visit("#/run/overload/retry-storm");
   await page.setViewportSize({ width: 1280, height: 720 });
-  await opened(page);
+  await waitForRun(page);
   await page.evaluate(() => (document.documentElement.dataset["mode"] = "projector"));
   await scrubTo(page, 0.95);
   await page.getByRole("textbox", { name: "Because" }).waitFor();
@@ -427,7 +430,7 @@ browserTest("a lesson without a seed asks its question only for the default seed
     ["2", 0],
   ] as const) {
     const { page, problems } = await visit(`#/run/${name}?seed=${seed}`);
-    await opened(page);
+    await waitForRun(page);
     await until("the lesson is loaded", async () => (await page.locator("p.lesson").count()) === 0);
     expect(await page.locator(".predict").count()).toBe(questions);
     expect(problems).toEqual([]);

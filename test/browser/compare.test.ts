@@ -1,18 +1,27 @@
 import { expect } from "vitest";
 import type { Page } from "playwright-core";
 import { browserTest } from "./browser.ts";
-import { addressHolds, saysShown } from "./document-address.ts";
-import { escape, computed, openFaults, clock, opened, predict, scrubTo, until } from "./lab-steps.ts";
+import { waitForUrlState, shownBranchIncludes } from "./scenario-url.ts";
+import {
+  escape,
+  waitForFingerprint,
+  openFaults,
+  clock,
+  waitForRun,
+  predict,
+  scrubTo,
+  until,
+} from "./run-page-steps.ts";
 
 const scenario = "#/run/consensus/leader-partition?seed=7";
 
 /** Crashes a replica at a fraction of the run, which creates a branch and switches to it. */
 async function crashed(page: Page, node: number, share: number): Promise<void> {
-  const first = await computed(page);
+  const first = await waitForFingerprint(page);
   await scrubTo(page, share);
   await openFaults(page.locator(".node").nth(node));
   await page.getByRole("menuitem", { name: "Crash" }).click();
-  await computed(page, first);
+  await waitForFingerprint(page, first);
 }
 
 /** Opens the comparison chooser through the command palette, which is also available on a phone. */
@@ -30,7 +39,7 @@ browserTest(
   "two branches diverge at the time of the injected fault, and differences are highlighted from then on",
   async ({ visit }) => {
     const { page, problems } = await visit(scenario);
-    await opened(page);
+    await waitForRun(page);
     await predict(page);
     await crashed(page, 2, 0.15);
     await scrubTo(page, 0.24);
@@ -66,8 +75,8 @@ browserTest(
 
 browserTest("explains that two seeds give different random values from the start", async ({ visit }) => {
   const { page, problems } = await visit("#/run/consensus/first-election?seed=7");
-  await opened(page);
-  await computed(page);
+  await waitForRun(page);
+  await waitForFingerprint(page);
   await choose(page);
   await page.getByRole("textbox", { name: "Seed" }).fill("8");
   await begin(page);
@@ -86,8 +95,8 @@ browserTest(
   "compares two values of a parameter, and rejects an invalid value in the dialog",
   async ({ visit }) => {
     const { page, problems } = await visit(scenario);
-    await opened(page);
-    await computed(page);
+    await waitForRun(page);
+    await waitForFingerprint(page);
     await choose(page);
     const dialog = page.getByRole("dialog");
     await dialog.getByRole("combobox", { name: "Parameter" }).selectOption({ label: "heartbeat" });
@@ -105,37 +114,34 @@ browserTest(
   },
 );
 
-browserTest(
-  "preserves the comparison across an edit and a reload",
-  async ({ visit }) => {
-    const { page, problems } = await visit(scenario);
-    await opened(page);
-    await crashed(page, 2, 0.15);
-    await choose(page);
-    await begin(page);
-    await page.getByText("They diverge at 1.500 s").waitFor();
-    await page.getByRole("button", { name: /^Fault crash n3/ }).focus();
-    await page.keyboard.press("PageUp");
-    await page.getByText("They diverge at 1.600 s").waitFor();
-    const names = await page.locator(".run-name").allTextContents();
-    expect(names[1]).toContain("main");
+browserTest("preserves the comparison across an edit and a reload", async ({ visit }) => {
+  const { page, problems } = await visit(scenario);
+  await waitForRun(page);
+  await crashed(page, 2, 0.15);
+  await choose(page);
+  await begin(page);
+  await page.getByText("They diverge at 1.500 s").waitFor();
+  await page.getByRole("button", { name: /^Fault crash n3/ }).focus();
+  await page.keyboard.press("PageUp");
+  await page.getByText("They diverge at 1.600 s").waitFor();
+  const names = await page.locator(".run-name").allTextContents();
+  expect(names[1]).toContain("main");
 
-    await addressHolds(
-      page,
-      "both runs",
-      (packed) => saysShown(packed, "1600000") && packed.place.compared === 0,
-    );
-    await page.reload();
-    await page.getByText("They diverge at 1.600 s").waitFor();
-    expect(await page.locator(".run-name").allTextContents()).toEqual(names);
-    expect(problems).toEqual([]);
-  },
-);
+  await waitForUrlState(
+    page,
+    "both runs",
+    (packed) => shownBranchIncludes(packed, "1600000") && packed.place.compared === 0,
+  );
+  await page.reload();
+  await page.getByText("They diverge at 1.600 s").waitFor();
+  expect(await page.locator(".run-name").allTextContents()).toEqual(names);
+  expect(problems).toEqual([]);
+});
 
 browserTest("deletes a compared branch from either side", async ({ visit }) => {
   const { page, problems } = await visit(scenario);
-  await opened(page);
-  const first = await computed(page);
+  await waitForRun(page);
+  const first = await waitForFingerprint(page);
   for (const isShown of [true, false]) {
     await crashed(page, 2, 0.15);
     await choose(page);
@@ -146,7 +152,7 @@ browserTest("deletes a compared branch from either side", async ({ visit }) => {
     await page.getByRole("button", { name: /^Delete crash n3/ }).click();
     await escape(page);
     await until("one run", async () => (await page.locator(".stage-drawing").count()) === 1);
-    await until("main is shown", async () => (await computed(page)) === first);
+    await until("main is shown", async () => (await waitForFingerprint(page)) === first);
   }
   expect(await page.getByText("The engine stopped").count()).toBe(0);
   expect(problems).toEqual([]);

@@ -4,14 +4,23 @@ import { expect } from "vitest";
 import { createRun, parseScenario } from "../../src/scenario/index.ts";
 import { isThorough } from "../thorough.ts";
 import { axeFindings, browserTest, screenshot, thoroughTest } from "./browser.ts";
-import { escape, clock, inspector, isFocused, landing, opened, predict, until } from "./lab-steps.ts";
+import {
+  escape,
+  clock,
+  inspector,
+  isFocused,
+  landing,
+  waitForRun,
+  predict,
+  until,
+} from "./run-page-steps.ts";
 
 const FILE = "scenarios/consensus/leader-partition.yaml";
 const calm = { reducedMotion: "reduce" } as const;
 
 /** Opens the standard scenario and moves the playhead to its end. */
 async function whole(page: Page): Promise<void> {
-  await opened(page);
+  await waitForRun(page);
   await predict(page);
   await page.locator(".space-time-plot").focus();
   await page.keyboard.press("End");
@@ -54,37 +63,43 @@ const isFollowing = (page: Page): Promise<boolean> =>
     .getAttribute("aria-pressed")
     .then((pressed) => pressed === "true");
 
-browserTest("zooms with the wheel, the keyboard and a selected area, and returns to following the playhead", async ({ visit }) => {
-  const { page, problems } = await visit(landing);
-  await whole(page);
-  const usualUs = await shownUs(page);
-  expect(await isFollowing(page)).toBe(true);
-  await page.keyboard.press("f");
-  await until("all is shown", async () => (await shownUs(page)) === 10e6);
-  expect(await page.locator(".space-time-plot").evaluate(description)).toBe(
-    "It shows 7 nodes from 0.000 to 10.000 s: 2,298 played events.",
-  );
-  expect(await isFollowing(page)).toBe(false);
-  const { left, width, middle } = await plot(page);
+browserTest(
+  "zooms with the wheel, the keyboard and a selected area, and returns to following the playhead",
+  async ({ visit }) => {
+    const { page, problems } = await visit(landing);
+    await whole(page);
+    const usualUs = await shownUs(page);
+    expect(await isFollowing(page)).toBe(true);
+    await page.keyboard.press("f");
+    await until("all is shown", async () => (await shownUs(page)) === 10e6);
+    expect(await page.locator(".space-time-plot").evaluate(description)).toBe(
+      "It shows 7 nodes from 0.000 to 10.000 s: 2,298 played events.",
+    );
+    expect(await isFollowing(page)).toBe(false);
+    const { left, width, middle } = await plot(page);
 
-  await page.keyboard.down("Shift");
-  await page.mouse.move(left + width * 0.2, middle);
-  await page.mouse.down();
-  await page.mouse.move(left + width * 0.3, middle, { steps: 4 });
-  await page.locator(".space-time-area").waitFor();
-  await page.mouse.move(left + width * 0.4, middle, { steps: 4 });
-  await page.mouse.up();
-  await page.keyboard.up("Shift");
-  await until("a fifth is shown", async () => Math.abs((await shownUs(page)) - 2e6) < 3e4);
+    await page.keyboard.down("Shift");
+    await page.mouse.move(left + width * 0.2, middle);
+    await page.mouse.down();
+    await page.mouse.move(left + width * 0.3, middle, { steps: 4 });
+    await page.locator(".space-time-area").waitFor();
+    await page.mouse.move(left + width * 0.4, middle, { steps: 4 });
+    await page.mouse.up();
+    await page.keyboard.up("Shift");
+    await until("a fifth is shown", async () => Math.abs((await shownUs(page)) - 2e6) < 3e4);
 
-  await page.mouse.wheel(0, -240);
-  await until("the wheel halves it", async () => Math.abs((await shownUs(page)) - 1e6) < 2e4);
-  await page.keyboard.press("s");
-  await until("S shows more", async () => (await shownUs(page)) > 1.4e6);
-  await page.keyboard.press("0");
-  await until("following again", async () => (await isFollowing(page)) && (await shownUs(page)) === usualUs);
-  expect(problems).toEqual([]);
-});
+    await page.mouse.wheel(0, -240);
+    await until("the wheel halves it", async () => Math.abs((await shownUs(page)) - 1e6) < 2e4);
+    await page.keyboard.press("s");
+    await until("S shows more", async () => (await shownUs(page)) > 1.4e6);
+    await page.keyboard.press("0");
+    await until(
+      "following again",
+      async () => (await isFollowing(page)) && (await shownUs(page)) === usualUs,
+    );
+    expect(problems).toEqual([]);
+  },
+);
 
 thoroughTest("zooming in stops at microsecond resolution", async ({ visit }) => {
   const { page } = await visit(landing);
@@ -134,41 +149,38 @@ browserTest("when zoomed out, event counts under the pointer match the engine's 
   expect(looked).toBeGreaterThan(isThorough ? 5 : 0);
 });
 
-browserTest(
-  "search matches the events table and moves the playhead between matches",
-  async ({ visit }) => {
-    const { page, problems } = await visit(landing);
-    await whole(page);
-    await openFilters(page);
-    const field = page.getByRole("searchbox", { name: "Find in the diagram" });
-    await field.fill("n4 RequestVote");
-    const found = page.locator(".filter-search output");
-    await until("matches are counted", async () => /^\d+ found$/.test((await found.textContent()) ?? ""));
-    const count = Number.parseInt((await found.textContent())!, 10);
-    await page.getByRole("button", { name: "Previous", exact: true }).click();
-    await until("the last match", async () => (await found.textContent()) === `${count} of ${count}`);
-    const lastS = await clock(page);
-    expect(lastS).toBeLessThan(10);
-    await field.press("Shift+Enter");
-    await until("the one before", async () => (await found.textContent()) === `${count - 1} of ${count}`);
-    expect(await clock(page)).toBeLessThanOrEqual(lastS);
-    await field.press("Enter");
-    await until("the last one again", async () => (await clock(page)) === lastS);
-    expect(await page.locator(".cone-event").textContent()).toContain("Selected");
+browserTest("search matches the events table and moves the playhead between matches", async ({ visit }) => {
+  const { page, problems } = await visit(landing);
+  await whole(page);
+  await openFilters(page);
+  const field = page.getByRole("searchbox", { name: "Find in the diagram" });
+  await field.fill("n4 RequestVote");
+  const found = page.locator(".filter-search output");
+  await until("matches are counted", async () => /^\d+ found$/.test((await found.textContent()) ?? ""));
+  const count = Number.parseInt((await found.textContent())!, 10);
+  await page.getByRole("button", { name: "Previous", exact: true }).click();
+  await until("the last match", async () => (await found.textContent()) === `${count} of ${count}`);
+  const lastS = await clock(page);
+  expect(lastS).toBeLessThan(10);
+  await field.press("Shift+Enter");
+  await until("the one before", async () => (await found.textContent()) === `${count - 1} of ${count}`);
+  expect(await clock(page)).toBeLessThanOrEqual(lastS);
+  await field.press("Enter");
+  await until("the last one again", async () => (await clock(page)) === lastS);
+  expect(await page.locator(".cone-event").textContent()).toContain("Selected");
 
-    await field.fill("x 7 write");
-    await until("an operation is found by its key", async () =>
-      ((await found.textContent()) ?? "").startsWith("1 "),
-    );
-    await field.fill("nothing of the kind");
-    await until("nothing", async () => (await found.textContent()) === "nothing found");
+  await field.fill("x 7 write");
+  await until("an operation is found by its key", async () =>
+    ((await found.textContent()) ?? "").startsWith("1 "),
+  );
+  await field.fill("nothing of the kind");
+  await until("nothing", async () => (await found.textContent()) === "nothing found");
 
-    await page.getByRole("tab", { name: "Events" }).click();
-    await page.getByRole("searchbox", { name: "Find events" }).fill("n4 RequestVote");
-    await page.getByText(`${count} events played`).waitFor();
-    expect(problems).toEqual([]);
-  },
-);
+  await page.getByRole("tab", { name: "Events" }).click();
+  await page.getByRole("searchbox", { name: "Find events" }).fill("n4 RequestVote");
+  await page.getByText(`${count} events played`).waitFor();
+  expect(problems).toEqual([]);
+});
 
 browserTest(
   "hides messages and nodes by keyboard, with no axe violations in the filter bar",
@@ -204,34 +216,31 @@ browserTest(
   },
 );
 
-browserTest(
-  "shows the selected event's Lamport and vector timestamps on request",
-  async ({ visit }) => {
-    const { page } = await visit(landing);
-    await whole(page);
-    await openFilters(page);
-    await page.getByRole("searchbox", { name: "Find in the diagram" }).fill("n4 RequestVoteReply");
-    await page.keyboard.press("Shift+Enter");
-    const line = page.locator(".cone-event");
-    await until("an event is selected", async () => ((await line.textContent()) ?? "").includes("Selected"));
-    expect(await line.textContent()).not.toContain("Lamport");
-    await page.getByRole("combobox", { name: "Timestamps" }).selectOption("vector");
-    await until("both times", async () =>
-      /Lamport \d+ · vector( \d+){7}.*n4 \d+/.test((await line.textContent()) ?? ""),
-    );
-    // The node for each vector component is named above the diagram and in the inspector.
-    await page.getByText("counts of n1 n2 n3 n4 n5 c1 c2").waitFor();
-    await inspector(page)
-      .getByText(/Lamport time \d+; vector time n1 \d+, .*n4 \d+.*c2 \d+/)
-      .waitFor();
-    await screenshot(page, "diagram-vectors");
-  },
-);
+browserTest("shows the selected event's Lamport and vector timestamps on request", async ({ visit }) => {
+  const { page } = await visit(landing);
+  await whole(page);
+  await openFilters(page);
+  await page.getByRole("searchbox", { name: "Find in the diagram" }).fill("n4 RequestVoteReply");
+  await page.keyboard.press("Shift+Enter");
+  const line = page.locator(".cone-event");
+  await until("an event is selected", async () => ((await line.textContent()) ?? "").includes("Selected"));
+  expect(await line.textContent()).not.toContain("Lamport");
+  await page.getByRole("combobox", { name: "Timestamps" }).selectOption("vector");
+  await until("both times", async () =>
+    /Lamport \d+ · vector( \d+){7}.*n4 \d+/.test((await line.textContent()) ?? ""),
+  );
+  // The node for each vector component is named above the diagram and in the inspector.
+  await page.getByText("counts of n1 n2 n3 n4 n5 c1 c2").waitFor();
+  await inspector(page)
+    .getByText(/Lamport time \d+; vector time n1 \d+, .*n4 \d+.*c2 \d+/)
+    .waitFor();
+  await screenshot(page, "diagram-vectors");
+});
 
 browserTest("on a phone, two fingers zoom and one finger pans", async ({ openPage }) => {
   const phone = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true, ...calm };
   const { page, problems } = await openPage(landing, phone);
-  await opened(page);
+  await waitForRun(page);
   await predict(page);
   await page.getByRole("tab", { name: "Space-time" }).click();
   await page.getByRole("button", { name: "Fit" }).click();

@@ -1,8 +1,8 @@
 import puppeteer from "puppeteer-core";
 import { chromium } from "playwright-core";
 import type { ProvidedContext } from "vitest";
-import { LONGEST_WAIT_MS } from "./lab-steps.ts";
-import { endGroups, endWithUs } from "./process-group.ts";
+import { MAX_WAIT_MS } from "./run-page-steps.ts";
+import { endGroups, killOnExit } from "./process-group.ts";
 import { openWebkit } from "./webkit-page.ts";
 
 /** A page in any browser, limited to the operations that all drivers support. `close` quits the browser. */
@@ -31,9 +31,9 @@ const size = { width: 1280, height: 720 };
 
 const openers: { [name in BrowserName]: (launch: Launches[name]) => Promise<DrivenPage> } = {
   chromium: async (launch) => {
-    const browser = await chromium.launch({ ...launch, timeout: LONGEST_WAIT_MS });
+    const browser = await chromium.launch({ ...launch, timeout: MAX_WAIT_MS });
     const page = await browser.newPage({ viewport: size });
-    page.setDefaultTimeout(LONGEST_WAIT_MS);
+    page.setDefaultTimeout(MAX_WAIT_MS);
     return {
       goto: async (url) => void (await page.goto(url)),
       evaluate: (expression) => page.evaluate(expression),
@@ -47,12 +47,12 @@ const openers: { [name in BrowserName]: (launch: Launches[name]) => Promise<Driv
       ...launch,
       browser: "firefox",
       headless: true,
-      timeout: LONGEST_WAIT_MS,
-      protocolTimeout: LONGEST_WAIT_MS,
+      timeout: MAX_WAIT_MS,
+      protocolTimeout: MAX_WAIT_MS,
     });
-    const guard = endWithUs(browser.process()!.pid!);
+    const guard = killOnExit(browser.process()!.pid!);
     const page = await browser.newPage();
-    page.setDefaultTimeout(LONGEST_WAIT_MS);
+    page.setDefaultTimeout(MAX_WAIT_MS);
     await page.setViewport(size);
     return {
       goto: async (url) => void (await page.goto(url)),

@@ -1,13 +1,21 @@
 import type { Locator, Page } from "playwright-core";
 import { describe, expect } from "vitest";
 import { axeFindings, browserTest as test, screenshot } from "./browser.ts";
-import { drawn, escape, computed, goBehind, landing, opened, until } from "./lab-steps.ts";
+import {
+  waitForFrame,
+  escape,
+  waitForFingerprint,
+  placeCursorAfter,
+  landing,
+  waitForRun,
+  until,
+} from "./run-page-steps.ts";
 
 const fingerprint = async (page: Page): Promise<string> =>
   (await page.getByTestId("fingerprint").textContent()) ?? "";
 
 async function openEditor(page: Page): Promise<Locator> {
-  await opened(page);
+  await waitForRun(page);
   await page.getByRole("tab", { name: "Scenario" }).click();
   const editor = page.getByRole("textbox", { name: "Scenario as YAML" });
   await editor.waitFor();
@@ -27,11 +35,13 @@ async function takeOffered(page: Page, word: string): Promise<void> {
 const standing = (page: Page): Locator => page.locator(".editor-standing");
 
 describe("the scenario editor", () => {
-  test("marks an unknown key, keeps the current run, and runs the text once it is fixed", async ({ visit }) => {
+  test("marks an unknown key, keeps the current run, and runs the text once it is fixed", async ({
+    visit,
+  }) => {
     const { page, problems } = await visit(landing);
     await openEditor(page);
-    const before = await computed(page);
-    await goBehind(page, "heartbeatInterval");
+    const before = await waitForFingerprint(page);
+    await placeCursorAfter(page, "heartbeatInterval");
     await page.keyboard.type("s");
     await page.locator(".cm-lintRange-error").waitFor();
     expect(await page.locator(".cm-lintRange-error").textContent()).toBe("heartbeatIntervals");
@@ -44,7 +54,7 @@ describe("the scenario editor", () => {
     expect(await first.textContent()).toContain("expected: electionTimeout");
     await first.getByRole("button", { name: "Change to heartbeatInterval" }).click();
     await until("the first is mended", async () => (await first.count()) === 0);
-    await goBehind(page, "heartbeatInterval");
+    await placeCursorAfter(page, "heartbeatInterval");
     await page.keyboard.type("s");
     await standing(page).getByRole("button").click();
     const list = page.getByRole("list", { name: "Problems" });
@@ -56,10 +66,10 @@ describe("the scenario editor", () => {
     );
     expect(await fingerprint(page)).toBe(before);
 
-    await goBehind(page, "heartbeatInterval: ");
+    await placeCursorAfter(page, "heartbeatInterval: ");
     await page.keyboard.press("Delete");
     await page.keyboard.type("7");
-    await computed(page, before);
+    await waitForFingerprint(page, before);
     expect(await standing(page).textContent()).toBe("The run uses this text");
     expect(problems).toEqual([]);
   });
@@ -67,8 +77,8 @@ describe("the scenario editor", () => {
   test("marks an error as soon as it is typed", async ({ visit }) => {
     const { page } = await visit(landing);
     await openEditor(page);
-    await computed(page);
-    await goBehind(page, "heartbeatInterval");
+    await waitForFingerprint(page);
+    await placeCursorAfter(page, "heartbeatInterval");
     await page.keyboard.type("q");
     await page.locator(".cm-lintRange-error").waitFor();
     // Undo the error, because unapplied text would stay in the editor for the next test.
@@ -82,19 +92,19 @@ describe("the scenario editor", () => {
   test("accepts completions by keyboard, and releases focus on Esc followed by Tab", async ({ visit }) => {
     const { page } = await visit(landing);
     const editor = await openEditor(page);
-    const before = await computed(page);
-    await goBehind(page, "concept: consensus");
+    const before = await waitForFingerprint(page);
+    await placeCursorAfter(page, "concept: consensus");
     await page.keyboard.press("Enter");
     await page.keyboard.type("nem");
     await page.locator(".cm-tooltip-autocomplete", { hasText: "nemesis" }).waitFor();
     await escape(page);
     for (let back = 0; back < 4; back++) await page.keyboard.press("Backspace");
-    await goBehind(page, "initialLeader: n1");
+    await placeCursorAfter(page, "initialLeader: n1");
     await page.keyboard.type(", pre");
     await takeOffered(page, "preVote");
     await takeOffered(page, "true");
     expect(await editor.textContent()).toContain("initialLeader: n1, preVote: true }");
-    await computed(page, before);
+    await waitForFingerprint(page, before);
 
     await escape(page);
     await page.keyboard.press("Tab");
@@ -104,13 +114,13 @@ describe("the scenario editor", () => {
   test("follows changes to the run but preserves unapplied edits", async ({ visit }) => {
     const { page } = await visit(landing);
     const editor = await openEditor(page);
-    await computed(page);
+    await waitForFingerprint(page);
     const loss = page.getByLabel("loss", { exact: true });
     await loss.fill("0.2");
     await loss.press("Enter");
     await until("the text has it", async () => (await editor.textContent())!.includes("loss: 0.2"));
 
-    await goBehind(page, "heartbeatInterval");
+    await placeCursorAfter(page, "heartbeatInterval");
     await page.keyboard.type("s");
     await page.locator(".cm-lintRange-error").waitFor();
     await loss.fill("0.1");
@@ -125,7 +135,7 @@ describe("the scenario editor", () => {
 
 test("on a phone, the editor opens from the settings and fits the screen", async ({ visit }) => {
   const { page } = await visit(landing, { viewport: { width: 390, height: 844 } });
-  await opened(page);
+  await waitForRun(page);
   await page.getByRole("tab", { name: "Run" }).click();
   await page.getByRole("button", { name: "Edit as text" }).click();
   await page.getByRole("textbox", { name: "Scenario as YAML" }).waitFor();
@@ -136,27 +146,25 @@ test("on a phone, the editor opens from the settings and fits the screen", async
 describe("parameter controls", () => {
   test("a slider previews its value while dragged and applies it on release", async ({ visit }) => {
     const { page } = await visit(landing);
-    await opened(page);
-    const before = await computed(page);
+    await waitForRun(page);
+    const before = await waitForFingerprint(page);
     const slider = page.getByLabel("loss: slide");
     await slider.scrollIntoViewIfNeeded();
     const box = (await slider.boundingBox())!;
     await page.mouse.move(box.x + 8, box.y + box.height / 2);
     await page.mouse.down();
     await page.mouse.move(box.x + box.width / 2, box.y + box.height / 2, { steps: 5 });
-    await drawn(page);
+    await waitForFrame(page);
     expect(Number(await page.getByLabel("loss", { exact: true }).inputValue())).toBeGreaterThan(0.05);
     expect(await fingerprint(page)).toBe(before);
     await page.mouse.up();
-    await computed(page, before);
+    await waitForFingerprint(page, before);
   });
 
-  test("every setting has a field, and an invalid value is explained and not applied", async ({
-    visit,
-  }) => {
+  test("every setting has a field, and an invalid value is explained and not applied", async ({ visit }) => {
     const { page } = await visit(landing);
-    await opened(page);
-    const before = await computed(page);
+    await waitForRun(page);
+    const before = await waitForFingerprint(page);
     await page.getByText("All settings").click();
     const nodes = page.getByLabel("nodes", { exact: true });
     await nodes.fill("many");
@@ -165,7 +173,7 @@ describe("parameter controls", () => {
     expect(await fingerprint(page)).toBe(before);
     await nodes.fill("7");
     await nodes.press("Enter");
-    await computed(page, before);
+    await waitForFingerprint(page, before);
     await page.getByRole("button", { name: "Back to 5: nodes" }).click();
     await until("it is the first run again", async () => (await fingerprint(page)) === before);
   });
@@ -189,13 +197,13 @@ params: { load: { path: clients.students.rate } }
 
   test("changing the seed changes the run, and restoring the seed restores the run", async ({ visit }) => {
     const { page } = await visit(landing);
-    await opened(page);
-    const before = await computed(page);
+    await waitForRun(page);
+    const before = await waitForFingerprint(page);
     await page.getByRole("button", { name: "Seed 42: change" }).click();
     const field = page.getByRole("textbox", { name: /^Seed/ });
     await field.fill("43");
     await field.press("Enter");
-    await computed(page, before);
+    await waitForFingerprint(page, before);
     await page.getByRole("textbox", { name: /^Seed/ }).fill("42");
     await page.getByRole("button", { name: "Run with it" }).click();
     await until("it is the first run again", async () => (await fingerprint(page)) === before);
@@ -208,8 +216,8 @@ describe("the cluster editor", () => {
 
   test("moves a node by mouse and keyboard without changing the run", async ({ visit }) => {
     const { page, problems } = await visit(landing);
-    await opened(page);
-    const before = await computed(page);
+    await waitForRun(page);
+    const before = await waitForFingerprint(page);
     await page.getByRole("button", { name: "Edit cluster" }).click();
     const from = (await handle(page, "n2").boundingBox())!;
     await page.mouse.move(from.x + from.width / 2, from.y + from.height / 2);
@@ -247,12 +255,12 @@ describe("the cluster editor", () => {
     visit,
   }) => {
     const { page } = await visit(landing);
-    await opened(page);
-    const before = await computed(page);
+    await waitForRun(page);
+    const before = await waitForFingerprint(page);
     await page.getByRole("button", { name: "Edit cluster" }).click();
     await page.getByRole("button", { name: "Add a node" }).click();
     await handle(page, "n6").waitFor();
-    await computed(page, before);
+    await waitForFingerprint(page, before);
     await handle(page, "n6").focus();
     await page.keyboard.press("Delete");
     await until("it is the first run again", async () => (await fingerprint(page)) === before);

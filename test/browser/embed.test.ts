@@ -3,7 +3,7 @@ import { expect, inject, onTestFinished } from "vitest";
 import type { Browser, FrameLocator, Page } from "playwright-core";
 import { newPage, browserTest, screenshot, type OpenedPage } from "./browser.ts";
 import { hostPage } from "./host-page.ts";
-import { opened, until } from "./lab-steps.ts";
+import { waitForRun, until } from "./run-page-steps.ts";
 import { serveStatic } from "./static-server.ts";
 
 interface Heard {
@@ -70,27 +70,30 @@ browserTest("a sandboxed frame computes the run and is controlled by the host pa
   expect(problems).toEqual([]);
 });
 
-browserTest("responds to invalid messages with errors and ignores unrelated messages", async ({ browser }) => {
-  const { page } = await host("#/run/consensus/first-election", browser);
-  await until("it is ready", async () => (await last(page, "ready")) !== undefined);
-  for (const message of ["play", 7, null, { type: "play" }, { react: 1 }]) await say(page, message);
-  const errors = async (): Promise<(string | undefined)[]> =>
-    (await heard(page)).filter(({ type }) => type === "error").map(({ message }) => message);
-  const wrong = [
-    { lightcone: 2, type: "play" },
-    { lightcone: 1, type: "explode" },
-    { lightcone: 1, type: "seek", timeUs: -1 },
-    { lightcone: 1, type: "open", hash: "https://example.org" },
-  ];
-  for (const message of wrong) await say(page, message);
-  await until("four answers", async () => (await errors()).length >= wrong.length);
-  expect(await errors()).toEqual([
-    "this page supports version 1 of the protocol",
-    'unknown type "explode"; expected: play, pause, seek, open',
-    '"seek" requires `event`, an integer ≥ −1, or `timeUs`, a number ≥ 0',
-    '"open" requires `hash`, a URL fragment that starts with "#/"',
-  ]);
-});
+browserTest(
+  "responds to invalid messages with errors and ignores unrelated messages",
+  async ({ browser }) => {
+    const { page } = await host("#/run/consensus/first-election", browser);
+    await until("it is ready", async () => (await last(page, "ready")) !== undefined);
+    for (const message of ["play", 7, null, { type: "play" }, { react: 1 }]) await say(page, message);
+    const errors = async (): Promise<(string | undefined)[]> =>
+      (await heard(page)).filter(({ type }) => type === "error").map(({ message }) => message);
+    const wrong = [
+      { lightcone: 2, type: "play" },
+      { lightcone: 1, type: "explode" },
+      { lightcone: 1, type: "seek", timeUs: -1 },
+      { lightcone: 1, type: "open", hash: "https://example.org" },
+    ];
+    for (const message of wrong) await say(page, message);
+    await until("four answers", async () => (await errors()).length >= wrong.length);
+    expect(await errors()).toEqual([
+      "this page supports version 1 of the protocol",
+      'unknown type "explode"; expected: play, pause, seek, open',
+      '"seek" requires `event`, an integer ≥ −1, or `timeUs`, a number ≥ 0',
+      '"open" requires `hash`, a URL fragment that starts with "#/"',
+    ]);
+  },
+);
 
 browserTest("an embedded frame shows only the run and links to the full app", async ({ openPage }) => {
   const { page, problems } = await openPage("?embed=1#/run/consensus/leader-partition", {
@@ -113,7 +116,7 @@ browserTest("an embedded frame shows only the run and links to the full app", as
     .getByRole("link", { name: "Open in Lightcone" })
     .evaluate((link) => link.removeAttribute("target"));
   await page.getByRole("link", { name: "Open in Lightcone" }).click();
-  await opened(page);
+  await waitForRun(page);
   expect(problems).toEqual([]);
 });
 

@@ -4,11 +4,11 @@ import { programs } from "../setup/programs.ts";
 import { needs } from "../setup/skips.ts";
 import { isThorough } from "../thorough.ts";
 import { browserNames, openDrivenPage, type DrivenPage } from "./driven-page.ts";
-import { testLaboratory } from "./laboratory-anywhere.ts";
-import { fingerprintInNode, pageAsFile } from "./page-as-file.ts";
+import { testRunPage } from "./run-page-suite.ts";
+import { fingerprintInNode, singleFileAppUrl } from "./single-file-app.ts";
 import { differences, toSummary } from "./run-summary.ts";
 import { gallery, sample, testSameRuns } from "./same-runs.ts";
-import { until } from "./lab-steps.ts";
+import { until } from "./run-page-steps.ts";
 
 /** Cross-browser tests. Each browser is launched once, because launching takes longer than most of its tests. */
 for (const name of browserNames) {
@@ -26,14 +26,17 @@ for (const name of browserNames) {
     // All other browser tests already cover Chromium.
     if (name === "chromium" && !isThorough) return;
     describe("the run page", () => {
-      testLaboratory(name, () => page);
+      testRunPage(name, () => page);
     });
-    test.runIf(name === "firefox")("the single-file app runs the first lesson with the same fingerprint as Node", async () => {
-      await page.goto(await pageAsFile());
-      const shown = "document.querySelector('[data-testid=fingerprint]')?.textContent";
-      await until("it is computed", async () => /^[0-9a-f]{16}$/.test(String(await page.evaluate(shown))));
-      expect(await page.evaluate(shown)).toBe(fingerprintInNode());
-    });
+    test.runIf(name === "firefox")(
+      "the single-file app runs the first lesson with the same fingerprint as Node",
+      async () => {
+        await page.goto(await singleFileAppUrl());
+        const shown = "document.querySelector('[data-testid=fingerprint]')?.textContent";
+        await until("it is computed", async () => /^[0-9a-f]{16}$/.test(String(await page.evaluate(shown))));
+        expect(await page.evaluate(shown)).toBe(fingerprintInNode());
+      },
+    );
   });
 }
 

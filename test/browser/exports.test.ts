@@ -6,7 +6,15 @@ import { createRun, ENGINE, parseScenario } from "../../src/scenario/index.ts";
 import { readTraceFile } from "../../src/session/exports/index.ts";
 import { exportParts, faultSpansOf } from "../../src/session/index.ts";
 import { newPage, browserTest, screenshot } from "./browser.ts";
-import { computed, openFaults, opened, openShare, scrubTo, until, landing } from "./lab-steps.ts";
+import {
+  waitForFingerprint,
+  openFaults,
+  waitForRun,
+  openShare,
+  scrubTo,
+  until,
+  landing,
+} from "./run-page-steps.ts";
 
 const election = "#/run/consensus/first-election?seed=7";
 
@@ -28,8 +36,8 @@ async function save(page: Page, button: string): Promise<Saved> {
 
 browserTest("the web app exports the same data as Node for the same run", async ({ visit }) => {
   const { page, problems } = await visit(election);
-  await opened(page);
-  await computed(page);
+  await waitForRun(page);
+  await waitForFingerprint(page);
   await openShare(page);
   const file = "scenarios/consensus/first-election.yaml";
   const parsed = parseScenario(readFileSync(file, "utf8"), file);
@@ -102,43 +110,46 @@ function readSvg(
   }, svg);
 }
 
-browserTest("exports the topology view and the diagram as standalone images in both themes", async ({ browser, visit }) => {
-  const { page, problems } = await visit(landing);
-  await opened(page);
-  await computed(page);
-  await scrubTo(page, 0.35);
-  await openShare(page);
-  for (const colorScheme of ["light", "dark"] as const) {
-    await page.emulateMedia({ colorScheme });
-    for (const what of ["Topology", "Space-time diagram"]) {
-      const svg = await save(page, `${what} as SVG`);
-      expect(svg.name).toBe(`leader-partition.seed-42.${what === "Topology" ? "stage" : "diagram"}.svg`);
-      const read = await readSvg(page, svg.bytes.toString());
-      expect(read.errors).toBe(0);
-      expect(read.foreign).toBe(0);
-      expect(new Set(read.ids).size).toBe(read.ids.length);
-      expect(read.uses.length).toBeGreaterThan(0);
-      for (const id of read.uses) expect(read.ids).toContain(id);
-      for (const word of ["n1", "n5", "c2", "seed 42", "leader"]) expect(read.words).toContain(word);
-      const [width, height, viewBox] = read.size;
-      expect(viewBox).toBe(`0 0 ${width} ${height}`);
-      await pictureAlone(browser, svg, `${what}-${colorScheme}`, Number(width), Number(height));
-      if (colorScheme === "dark") continue;
-      const png = await save(page, `${what} as PNG`);
-      expect([png.bytes.readUInt32BE(16), png.bytes.readUInt32BE(20)]).toEqual([
-        Number(width) * 2,
-        Number(height) * 2,
-      ]);
+browserTest(
+  "exports the topology view and the diagram as standalone images in both themes",
+  async ({ browser, visit }) => {
+    const { page, problems } = await visit(landing);
+    await waitForRun(page);
+    await waitForFingerprint(page);
+    await scrubTo(page, 0.35);
+    await openShare(page);
+    for (const colorScheme of ["light", "dark"] as const) {
+      await page.emulateMedia({ colorScheme });
+      for (const what of ["Topology", "Space-time diagram"]) {
+        const svg = await save(page, `${what} as SVG`);
+        expect(svg.name).toBe(`leader-partition.seed-42.${what === "Topology" ? "stage" : "diagram"}.svg`);
+        const read = await readSvg(page, svg.bytes.toString());
+        expect(read.errors).toBe(0);
+        expect(read.foreign).toBe(0);
+        expect(new Set(read.ids).size).toBe(read.ids.length);
+        expect(read.uses.length).toBeGreaterThan(0);
+        for (const id of read.uses) expect(read.ids).toContain(id);
+        for (const word of ["n1", "n5", "c2", "seed 42", "leader"]) expect(read.words).toContain(word);
+        const [width, height, viewBox] = read.size;
+        expect(viewBox).toBe(`0 0 ${width} ${height}`);
+        await pictureAlone(browser, svg, `${what}-${colorScheme}`, Number(width), Number(height));
+        if (colorScheme === "dark") continue;
+        const png = await save(page, `${what} as PNG`);
+        expect([png.bytes.readUInt32BE(16), png.bytes.readUInt32BE(20)]).toEqual([
+          Number(width) * 2,
+          Number(height) * 2,
+        ]);
+      }
+      await screenshot(page, `share-exports-${colorScheme}`);
     }
-    await screenshot(page, `share-exports-${colorScheme}`);
-  }
-  expect(problems).toEqual([]);
-});
+    expect(problems).toEqual([]);
+  },
+);
 
 browserTest("exports two compared runs as one image that labels each run", async ({ browser, visit }) => {
   const { page, problems } = await visit(landing);
-  await opened(page);
-  await computed(page);
+  await waitForRun(page);
+  await waitForFingerprint(page);
   await scrubTo(page, 0.15);
   await openFaults(page.locator(".node").nth(2));
   await page.getByRole("menuitem", { name: "Crash", exact: true }).click();

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect } from "vitest";
 import { axeFindings, browserTest } from "./browser.ts";
-import { until } from "./lab-steps.ts";
+import { until } from "./run-page-steps.ts";
 
 /** Bob reads 1 after 2 was written. */
 const history = [

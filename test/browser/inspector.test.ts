@@ -5,14 +5,14 @@ import {
   clock,
   inspector,
   nodeButton,
-  opened,
+  waitForRun,
   predict,
   scrubTo,
-  stands,
+  waitForClock,
   timeline,
   until,
   landing,
-} from "./lab-steps.ts";
+} from "./run-page-steps.ts";
 
 const button = (page: Page, name: string): Locator => page.getByRole("button", { name, exact: true });
 
@@ -29,7 +29,7 @@ const changed = (page: Page, like: RegExp): Promise<void> =>
 
 browserTest("links in the inspector select their target and move the playhead to it", async ({ visit }) => {
   const { page, problems } = await visit(landing);
-  await opened(page);
+  await waitForRun(page);
   await predict(page);
   await scrubTo(page, 0.45);
   const head = inspector(page).getByRole("heading", { level: 2 }).first();
@@ -40,7 +40,7 @@ browserTest("links in the inspector select their target and move the playhead to
     .getByRole("button", { name: /^Entry\s+3\b/ })
     .click();
   await page.getByText("n4 appends entry 3 of term 2 here.").waitFor();
-  await stands(page, 2.133);
+  await waitForClock(page, 2.133);
   await inspector(page).getByText("State before and after").waitFor();
   await changed(page, /role.*candidate, term 2.*leader, term 2/);
   await button(page, "To its commit").click();
@@ -96,7 +96,7 @@ browserTest(
   "navigates from an operation's invocation and completion, an event row and a chart point",
   async ({ visit }) => {
     const { page, problems } = await visit(landing);
-    await opened(page);
+    await waitForRun(page);
     await predict(page);
     await scrubTo(page, 0.6);
     await page.getByRole("tab", { name: "History" }).click();
@@ -145,15 +145,18 @@ browserTest(
   },
 );
 
-browserTest("labels claims true or false, so that \"not linearizable\" is never shown as valid", async ({ visit }) => {
-  const { page } = await visit("#/run/consensus/lease-read");
-  await opened(page);
-  await predict(page);
-  const claims = inspector(page).locator(".claims .verdict");
-  await claims.first().waitFor();
-  for (const word of await claims.allTextContents()) expect(["true", "false", "unknown"]).toContain(word);
-  // A witness links to its operation.
-  const witness = inspector(page).locator(".evidence .textual");
-  await witness.last().click();
-  await inspector(page).getByRole("button", { name: "To its invocation" }).waitFor();
-});
+browserTest(
+  'labels claims true or false, so that "not linearizable" is never shown as valid',
+  async ({ visit }) => {
+    const { page } = await visit("#/run/consensus/lease-read");
+    await waitForRun(page);
+    await predict(page);
+    const claims = inspector(page).locator(".claims .verdict");
+    await claims.first().waitFor();
+    for (const word of await claims.allTextContents()) expect(["true", "false", "unknown"]).toContain(word);
+    // A witness links to its operation.
+    const witness = inspector(page).locator(".evidence .textual");
+    await witness.last().click();
+    await inspector(page).getByRole("button", { name: "To its invocation" }).waitFor();
+  },
+);

@@ -3,24 +3,24 @@ import { deflateRawSync } from "node:zlib";
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { axeFindings, browserTest, screenshot } from "./browser.ts";
-import { addressHolds, documentAddress, fragment, saysShown, unpack } from "./document-address.ts";
+import { waitForUrlState, scenarioUrl, fragment, shownBranchIncludes, unpack } from "./scenario-url.ts";
 import {
   escape,
   openFaults,
   clock,
-  computed,
+  waitForFingerprint,
   isFocused,
   nodeButton,
-  opened,
+  waitForRun,
   playSlowly,
   openShare,
   predict,
   scrubTo,
-  sharedFacts,
+  readShareDetails,
   until,
   landing,
   toGallery,
-} from "./lab-steps.ts";
+} from "./run-page-steps.ts";
 
 const election = "#/run/consensus/first-election";
 
@@ -40,7 +40,7 @@ browserTest(
   "reloading an edited run restores its branches, comparison, event, selection and state",
   async ({ visit }) => {
     const { page, problems } = await visit(election);
-    await opened(page);
+    await waitForRun(page);
     await scrubTo(page, 0.4);
     await crash(page, 0);
     await page.getByRole("button", { name: "Compare", exact: true }).click();
@@ -52,7 +52,7 @@ browserTest(
     await page.keyboard.press("ArrowLeft");
     await nodeButton(page, "n3").click();
     await page.getByRole("tab", { name: "Events" }).click();
-    await addressHolds(page, "the computed run and the place", async ({ run, place }) => {
+    await waitForUrlState(page, "the computed run and the place", async ({ run, place }) => {
       const count = (await page.getByTestId("count").textContent()) ?? "";
       return (
         JSON.stringify(place.selection) === '{"kind":"node","node":2}' &&
@@ -64,14 +64,14 @@ browserTest(
       );
     });
     const address = fragment(page);
-    const facts = await sharedFacts(page);
+    const facts = await readShareDetails(page);
     expect(facts).toMatch(/state at 0\.\d{3} s[0-9a-f]{16}/);
     const count = await page.getByTestId("count").textContent();
 
     await page.reload();
-    await opened(page);
+    await waitForRun(page);
     await until("the same event", async () => (await page.getByTestId("count").textContent()) === count);
-    expect(await sharedFacts(page)).toBe(facts);
+    expect(await readShareDetails(page)).toBe(facts);
     expect(await page.getByRole("tab", { name: "Events" }).getAttribute("aria-selected")).toBe("true");
     expect(await page.locator(".inspector").textContent()).toContain("n3");
     await bar.getByText(/They diverge at/).waitFor();
@@ -89,7 +89,7 @@ browserTest(
   "an unedited run has a readable URL, also in the Share dialog, and adds no history entries",
   async ({ visit }) => {
     const { page, problems } = await visit(election);
-    await opened(page);
+    await waitForRun(page);
     const length = await page.evaluate(() => history.length);
     await page.waitForTimeout(1_200);
     expect(fragment(page)).toBe(election);
@@ -120,7 +120,7 @@ browserTest(
     await addressIs(page, /&select=n4/);
     expect(await page.evaluate(() => history.length)).toBe(length);
     await page.reload();
-    await opened(page);
+    await waitForRun(page);
     await until("the same time", async () => (await clock(page)) === at);
     expect(await page.locator(".inspector").textContent()).toContain("n4");
     // The prediction is not part of the link, but the question is not asked again.
@@ -137,12 +137,12 @@ services: { api: { concurrency: 1, serviceTime: 10ms } }
 clients: { users: { calls: api, rate: 20/s } }
 params: { concurrency: { path: services.api.concurrency, choices: [1, 2] } }
 run: { until: 2s }`;
-  const json = unpack(await documentAddress("api.yaml", text));
+  const json = unpack(await scenarioUrl("api.yaml", text));
   const link = pack({ ...json, run: { ...json.run, fingerprint: "0123456789abcdef" } });
   const { page } = await openPage(link, { reducedMotion: "reduce" });
   const mismatch = page.getByText(/run differs from the one that was shared/);
   await mismatch.waitFor();
-  const shared = await computed(page);
+  const shared = await waitForFingerprint(page);
 
   // Open the link again, and delay the comparison until the run has been changed.
   let release = (): void => {};
@@ -156,9 +156,9 @@ run: { until: 2s }`;
   await page.goto("about:blank");
   await page.goto(url);
   await page.getByRole("group", { name: "concurrency" }).getByText("2", { exact: true }).click();
-  await computed(page, shared);
+  await waitForFingerprint(page, shared);
   release();
-  await addressHolds(page, "the change", ({ run }) => run.branches.length === 1);
+  await waitForUrlState(page, "the change", ({ run }) => run.branches.length === 1);
   expect(await mismatch.count()).toBe(0);
 });
 
@@ -179,12 +179,12 @@ run: { until: 2s }
 browserTest("version 1 links and pasted text run like their version 2 equivalents", async ({ visit }) => {
   const fingerprintAt = async (address: string): Promise<string> => {
     const { page, problems } = await visit(address);
-    const fingerprint = await computed(page);
+    const fingerprint = await waitForFingerprint(page);
     expect(problems).toEqual([]);
     return fingerprint;
   };
-  const expected = await fingerprintAt(await documentAddress("old.yaml", VERSION_2));
-  expect(await fingerprintAt(await documentAddress("old.yaml", VERSION_1))).toBe(expected);
+  const expected = await fingerprintAt(await scenarioUrl("old.yaml", VERSION_2));
+  expect(await fingerprintAt(await scenarioUrl("old.yaml", VERSION_1))).toBe(expected);
 
   const current = "#/run/messages/duplicate-delivery";
   const changed = await fingerprintAt(`${current}?set=services.payments.visibilityTimeout=5s`);
@@ -192,12 +192,12 @@ browserTest("version 1 links and pasted text run like their version 2 equivalent
   expect(await fingerprintAt("#/run/messages/paid-twice?set=services.payments.lease=5s")).toBe(changed);
 
   const { page, problems } = await visit(current);
-  const before = await computed(page);
+  const before = await waitForFingerprint(page);
   await page.getByRole("tab", { name: "Scenario" }).click();
   await page.getByRole("textbox", { name: "Scenario as YAML" }).click();
   await page.keyboard.press("ControlOrMeta+a");
   await page.keyboard.insertText(VERSION_1);
-  expect(await computed(page, before)).toBe(expected);
+  expect(await waitForFingerprint(page, before)).toBe(expected);
   const editorText = async (): Promise<string> =>
     (await page.locator(".cm-line").allTextContents()).join("\n");
   await until("the editor shows version 2", async () => (await editorText()).startsWith("lightcone: 2"));
@@ -210,10 +210,10 @@ browserTest(
   "explains why a link cannot be opened, and opens a link from another engine version with a notice",
   async ({ visit }) => {
     const { page, problems } = await visit(election);
-    await opened(page);
+    await waitForRun(page);
     await scrubTo(page, 0.5);
     await crash(page, 1);
-    await addressHolds(page, "the crash and its state", ({ place }) => place.stateHash !== undefined);
+    await waitForUrlState(page, "the crash and its state", ({ place }) => place.stateHash !== undefined);
     const good = fragment(page);
     const json = unpack(good);
     const bomb = deflateRawSync(Buffer.alloc(20_000_000, "a")).toString("base64url");
@@ -258,16 +258,16 @@ browserTest(
   "offers a run that is too long for a link as a file that can be opened again",
   async ({ visit }) => {
     const { page, problems } = await visit(landing);
-    await opened(page);
+    await waitForRun(page);
     const noise = Array.from({ length: 900 }, (_, index) => `# ${Math.sin(index).toString(36)}`).join("\n");
     const text = readFileSync("scenarios/consensus/first-election.yaml", "utf8").replace(/^lesson:.*$/m, "");
     const file = { name: "long.yaml", mimeType: "text/yaml", buffer: Buffer.from(`${text}\n${noise}\n`) };
     await page.locator("input[type=file]").first().setInputFiles(file);
     await page.getByRole("heading", { level: 1, name: "First election" }).waitFor();
-    await opened(page);
+    await waitForRun(page);
     await scrubTo(page, 0.6);
     await crash(page, 2);
-    const facts = await sharedFacts(page);
+    const facts = await readShareDetails(page);
     const dialog = await openShare(page);
     await dialog.getByText(/many programs truncate links over 8,000/).waitFor();
     expect(await dialog.getByRole("button", { name: "Copy link" }).count()).toBe(0);
@@ -280,8 +280,8 @@ browserTest(
     // The URL refers to a copy in browser storage, so a reload restores the run.
     await until("it is kept", async () => Promise.resolve(fragment(page).startsWith("#/kept/")));
     await page.reload();
-    await opened(page);
-    await until("the same state", async () => (await sharedFacts(page)) === facts);
+    await waitForRun(page);
+    await until("the same state", async () => (await readShareDetails(page)) === facts);
 
     await toGallery(page);
     const buffer = readFileSync(path);
@@ -289,44 +289,47 @@ browserTest(
       .locator("input[type=file]")
       .first()
       .setInputFiles({ name: "long.run.json", mimeType: "application/json", buffer });
-    await opened(page);
-    await until("the same state", async () => (await sharedFacts(page)) === facts);
+    await waitForRun(page);
+    await until("the same state", async () => (await readShareDetails(page)) === facts);
     expect(problems).toEqual([]);
   },
 );
 
-browserTest("stores an opened file in the URL during playback, so that it survives a reload", async ({ visit }) => {
-  const { page, problems } = await visit(landing);
-  await opened(page);
-  await page.emulateMedia({ reducedMotion: "no-preference" });
-  const text = `lightcone: 2
+browserTest(
+  "stores an opened file in the URL during playback, so that it survives a reload",
+  async ({ visit }) => {
+    const { page, problems } = await visit(landing);
+    await waitForRun(page);
+    await page.emulateMedia({ reducedMotion: "no-preference" });
+    const text = `lightcone: 2
 title: Only a question
 services: { db: { serviceTime: 10ms } }
 clients: { people: { calls: db, rate: 1/s } }
 run: { until: 1000s }
 predict: { question: "Does it keep up?", at: 990s, choices: ["yes", "no"], answer: 1 }
 `;
-  const file = { name: "question.yaml", mimeType: "text/yaml", buffer: Buffer.from(text) };
-  await page.locator("input[type=file]").first().setInputFiles(file);
-  await addressHolds(page, "the file", ({ run }) => run.text === text);
-  await page.getByRole("button", { name: "Pause", exact: true }).waitFor();
-  await page.reload();
-  await page.getByRole("heading", { level: 1, name: "Only a question" }).waitFor();
-  const question = page.getByRole("region", { name: "Upcoming question" });
-  await question.getByRole("button", { name: "Skip the question" }).waitFor();
-  expect(await question.textContent()).not.toContain("lesson");
-  expect(problems).toEqual([]);
-});
+    const file = { name: "question.yaml", mimeType: "text/yaml", buffer: Buffer.from(text) };
+    await page.locator("input[type=file]").first().setInputFiles(file);
+    await waitForUrlState(page, "the file", ({ run }) => run.text === text);
+    await page.getByRole("button", { name: "Pause", exact: true }).waitFor();
+    await page.reload();
+    await page.getByRole("heading", { level: 1, name: "Only a question" }).waitFor();
+    const question = page.getByRole("region", { name: "Upcoming question" });
+    await question.getByRole("button", { name: "Skip the question" }).waitFor();
+    expect(await question.textContent()).not.toContain("lesson");
+    expect(problems).toEqual([]);
+  },
+);
 
 browserTest("stores an edit in the URL immediately, even during playback", async ({ visit }) => {
   const { page, problems } = await visit(landing);
-  await opened(page);
+  await waitForRun(page);
   await playSlowly(page);
   await page.getByRole("button", { name: "Play", exact: true }).click();
   const loss = page.getByLabel("loss", { exact: true });
   await loss.fill("0.2");
   await loss.press("Enter");
-  await addressHolds(page, "the value", (packed) => saysShown(packed, '"path":"loss"'));
+  await waitForUrlState(page, "the value", (packed) => shownBranchIncludes(packed, '"path":"loss"'));
   expect(await page.getByRole("button", { name: "Pause", exact: true }).count()).toBe(1);
   await page.reload();
   await until(

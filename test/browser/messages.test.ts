@@ -1,11 +1,11 @@
 import { expect } from "vitest";
 import { axeFindings, browserTest, screenshot } from "./browser.ts";
-import { clock, computed, inspector, opened } from "./lab-steps.ts";
+import { clock, waitForFingerprint, inspector, waitForRun } from "./run-page-steps.ts";
 
 browserTest("traces a message from its client to every node that processed it", async ({ visit }) => {
   const { page, problems } = await visit("#/run/messages/duplicate-delivery?at=7.2s");
-  await opened(page);
-  await computed(page);
+  await waitForRun(page);
+  await waitForFingerprint(page);
   await page
     .locator(".call-drawing")
     .getByRole("button", { name: /^payments, .*(queued|empty)/ })

@@ -4,7 +4,7 @@ import type { Page } from "playwright-core";
 import { expect, inject, onTestFinished, test } from "vitest";
 import { isThorough } from "../thorough.ts";
 import { browserTest, newPage } from "./browser.ts";
-import { escape, clock, computed, opened, scrubTo, until } from "./lab-steps.ts";
+import { escape, clock, waitForFingerprint, waitForRun, scrubTo, until } from "./run-page-steps.ts";
 import { serveStatic, type StaticServer } from "./static-server.ts";
 
 const pageFolder = inject("pageFolder");
@@ -63,7 +63,7 @@ browserTest(
     const exceptions: string[] = [];
     page.on("pageerror", (error) => exceptions.push(error.message));
     await page.goto(url);
-    await opened(page);
+    await waitForRun(page);
     await kept(page);
     expect(await page.evaluate(async () => (await navigator.serviceWorker.ready).scope)).toBe(url);
     await expectManifest(page);
@@ -81,20 +81,20 @@ browserTest(
     const loading = page.waitForEvent("load");
     await page.getByRole("button", { name: "Reload to update" }).click();
     await loading;
-    await opened(page);
+    await waitForRun(page);
     expect(await isWaiting()).toBe(false);
 
     await server.close();
     await page.context().setOffline(true);
     await page.reload();
-    await opened(page);
+    await waitForRun(page);
     await page.goto(`${url}#/gallery`);
     await page
       .getByRole("link", { name: /split vote/i })
       .first()
       .click();
-    await opened(page);
-    await computed(page);
+    await waitForRun(page);
+    await waitForFingerprint(page);
     await page.getByText("Keys", { exact: true }).click();
     await page.getByRole("dialog", { name: /Shortcuts/ }).waitFor();
     await escape(page);

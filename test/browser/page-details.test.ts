@@ -5,18 +5,18 @@ import { isThorough } from "../thorough.ts";
 import { axeFindings, browserTest, screenshot, thoroughTest } from "./browser.ts";
 import {
   escape,
-  computed,
+  waitForFingerprint,
   openFaults,
   clock,
   nodeButton,
-  opened,
-  pageTool,
+  waitForRun,
+  selectFromMoreMenu,
   predict,
   scrubTo,
-  sharedFacts,
+  readShareDetails,
   until,
   landing,
-} from "./lab-steps.ts";
+} from "./run-page-steps.ts";
 
 /** Regression tests for usability problems found in the web app. */
 
@@ -30,7 +30,7 @@ async function openText(page: Page, name: string, text: string): Promise<void> {
 
 browserTest("the timeline shows a focus outline for the keyboard but not for a click", async ({ visit }) => {
   const { page } = await visit(landing);
-  await opened(page);
+  await waitForRun(page);
   const timeline = page.getByRole("slider", { name: "Time in the run" });
   const outline = (): Promise<string> =>
     timeline.evaluate((element) => {
@@ -47,7 +47,7 @@ browserTest("the timeline shows a focus outline for the keyboard but not for a c
 
 browserTest("shows a value stored on disk as text rather than JSON", async ({ visit }) => {
   const { page } = await visit(landing);
-  await opened(page);
+  await waitForRun(page);
   await scrubTo(page, 0.3);
   await nodeButton(page, "n2").click();
   const panel = page.locator(".inspector");
@@ -57,45 +57,48 @@ browserTest("shows a value stored on disk as text rather than JSON", async ({ vi
   expect(await panel.textContent()).not.toContain("{");
 });
 
-browserTest("downloads an edited scenario under the name that the reproduction command uses", async ({ visit }) => {
-  const { page, problems } = await visit("#/run/consensus/first-election?seed=9");
-  await opened(page);
-  await scrubTo(page, 0.5);
-  await openFaults(page.locator(".node").first());
-  await page.getByRole("menuitem", { name: "Crash" }).click();
-  await page.getByRole("button", { name: "Undo" }).waitFor();
-  await page.getByRole("button", { name: "Share" }).click();
-  const saving = page.waitForEvent("download");
-  await page.getByRole("button", { name: "Download scenario" }).click();
-  const saved = await saving;
-  expect(saved.suggestedFilename()).toMatch(/^first-election\.crash-n1-at-[\d.]+-s\.yaml$/);
-  const stem = saved.suggestedFilename().replace(/\.yaml$/, ".seed-9");
-  for (const [button, ending] of [
-    ["CSV", "events.csv"],
-    ["Topology as SVG", "stage.svg"],
-    ["Download run", "run.json"],
-  ] as const) {
-    const next = page.waitForEvent("download");
-    await page.getByRole("button", { name: button, exact: true }).click();
-    expect((await next).suggestedFilename()).toBe(`${stem}.${ending}`);
-  }
-  await escape(page);
-  const text = readFileSync(await saved.path(), "utf8");
-  expect(text).toContain("crash: n1");
-  // The lesson is omitted, because the command would require its file next to the scenario.
-  expect(text).not.toContain("lesson:");
-  expect(text).toMatch(/^seed: 9\b/m);
-  expect(await sharedFacts(page)).toContain(saved.suggestedFilename());
-  expect(problems).toEqual([]);
-});
+browserTest(
+  "downloads an edited scenario under the name that the reproduction command uses",
+  async ({ visit }) => {
+    const { page, problems } = await visit("#/run/consensus/first-election?seed=9");
+    await waitForRun(page);
+    await scrubTo(page, 0.5);
+    await openFaults(page.locator(".node").first());
+    await page.getByRole("menuitem", { name: "Crash" }).click();
+    await page.getByRole("button", { name: "Undo" }).waitFor();
+    await page.getByRole("button", { name: "Share" }).click();
+    const saving = page.waitForEvent("download");
+    await page.getByRole("button", { name: "Download scenario" }).click();
+    const saved = await saving;
+    expect(saved.suggestedFilename()).toMatch(/^first-election\.crash-n1-at-[\d.]+-s\.yaml$/);
+    const stem = saved.suggestedFilename().replace(/\.yaml$/, ".seed-9");
+    for (const [button, ending] of [
+      ["CSV", "events.csv"],
+      ["Topology as SVG", "stage.svg"],
+      ["Download run", "run.json"],
+    ] as const) {
+      const next = page.waitForEvent("download");
+      await page.getByRole("button", { name: button, exact: true }).click();
+      expect((await next).suggestedFilename()).toBe(`${stem}.${ending}`);
+    }
+    await escape(page);
+    const text = readFileSync(await saved.path(), "utf8");
+    expect(text).toContain("crash: n1");
+    // The lesson is omitted, because the command would require its file next to the scenario.
+    expect(text).not.toContain("lesson:");
+    expect(text).toMatch(/^seed: 9\b/m);
+    expect(await readShareDetails(page)).toContain(saved.suggestedFilename());
+    expect(problems).toEqual([]);
+  },
+);
 
 browserTest(
   "changing a parameter preserves the time and faults, shows the old value, and can be undone",
   async ({ visit }) => {
     const { page, problems } = await visit(landing);
-    await opened(page);
+    await waitForRun(page);
     await predict(page);
-    const first = await computed(page);
+    const first = await waitForFingerprint(page);
     await scrubTo(page, 0.45);
     await openFaults(page.locator(".node").nth(1));
     await page.getByRole("menuitem", { name: "Pause" }).click();
@@ -105,12 +108,12 @@ browserTest(
     await heartbeat.locator("input[type=text]").fill("80ms");
     await heartbeat.locator("input[type=text]").press("Enter");
     await heartbeat.getByText("was 50ms").waitFor();
-    expect(await computed(page)).not.toBe(first);
+    expect(await waitForFingerprint(page)).not.toBe(first);
     expect(await clock(page)).toBe(at);
     await page.getByText("(manual)").waitFor();
     await page.getByRole("button", { name: "Undo" }).click();
     await page.getByRole("button", { name: "Undo" }).click();
-    await until("the first run again", async () => (await computed(page)) === first);
+    await until("the first run again", async () => (await waitForFingerprint(page)) === first);
     expect(await page.locator(".parameter-change").count()).toBe(0);
     expect(problems).toEqual([]);
   },
@@ -125,8 +128,8 @@ browserTest("gallery titles are not truncated at 1280 px", async ({ visit }) => 
     .sort((a, b) => titleOf(b).length - titleOf(a).length);
   for (const file of isThorough ? files : files.slice(0, 1)) {
     await page.goto(page.url().replace(/#.*$/, "") + `#/run/consensus/${file.replace(".yaml", "")}`);
-    await opened(page);
-    await computed(page);
+    await waitForRun(page);
+    await waitForFingerprint(page);
     const title = page.getByRole("heading", { level: 1 });
     expect([file, await title.evaluate((element) => element.scrollWidth <= element.clientWidth)]).toEqual([
       file,
@@ -135,28 +138,25 @@ browserTest("gallery titles are not truncated at 1280 px", async ({ visit }) => 
   }
 });
 
-browserTest(
-  "draws only active links in a large cluster",
-  async ({ visit }) => {
-    const { page, problems } = await visit(landing);
-    await opened(page);
-    const text = readFileSync("scenarios/consensus/first-election.yaml", "utf8");
-    await openText(page, "crowd.yaml", text.replace("nodes: 5", "nodes: 25").replace(/^lesson:.*$/m, ""));
-    await until("25 nodes", async () => (await page.locator(".stage .node").count()) === 25);
-    await computed(page);
-    await scrubTo(page, 0.2);
-    await until("links are drawn", async () => (await page.locator(".stage .link").count()) > 0);
-    expect(await page.locator(".stage .link").count()).toBeLessThan(300);
-    await screenshot(page, "page-crowd");
-    expect(problems).toEqual([]);
-  },
-);
+browserTest("draws only active links in a large cluster", async ({ visit }) => {
+  const { page, problems } = await visit(landing);
+  await waitForRun(page);
+  const text = readFileSync("scenarios/consensus/first-election.yaml", "utf8");
+  await openText(page, "crowd.yaml", text.replace("nodes: 5", "nodes: 25").replace(/^lesson:.*$/m, ""));
+  await until("25 nodes", async () => (await page.locator(".stage .node").count()) === 25);
+  await waitForFingerprint(page);
+  await scrubTo(page, 0.2);
+  await until("links are drawn", async () => (await page.locator(".stage .link").count()) > 0);
+  expect(await page.locator(".stage .link").count()).toBeLessThan(300);
+  await screenshot(page, "page-crowd");
+  expect(problems).toEqual([]);
+});
 
 browserTest(
   "a phone shows all tabs, client operations, and the links that do not fit in the header",
   async ({ visit }) => {
     const { page } = await visit(landing, phone);
-    await opened(page);
+    await waitForRun(page);
     await predict(page);
     await scrubTo(page, 0.6);
     const bar = page.locator(".view-bar");
@@ -172,7 +172,7 @@ browserTest(
 
 browserTest("sets the playback speed on a phone by touch and by keyboard", async ({ visit }) => {
   const { page } = await visit(landing, phone);
-  await opened(page);
+  await waitForRun(page);
   const now = page.getByRole("button", { name: "Speed:" });
   await now.click();
   const slider = page.getByRole("slider", { name: "Speed" });
@@ -187,30 +187,33 @@ browserTest("sets the playback speed on a phone by touch and by keyboard", async
   await slider.waitFor({ state: "hidden" });
 });
 
-thoroughTest("a comparison on a phone shows all tabs, a zoomable diagram and fields that fit", async ({ visit }) => {
-  const { page } = await visit(landing, phone);
-  await opened(page);
-  await page.getByRole("tab", { name: "Run" }).click();
-  await page.getByRole("button", { name: "Compare", exact: true }).click();
-  const dialog = page.getByRole("dialog");
-  const { x, width } = (await dialog.boundingBox())!;
-  const field = (await dialog.getByRole("textbox", { name: "Value" }).boundingBox())!;
-  expect(field.x + field.width).toBeLessThan(x + width);
-  await dialog.getByRole("button", { name: "Compare" }).click();
-  await page.locator(".comparing").waitFor();
-  const bar = page.locator(".view-bar");
-  expect(await bar.evaluate((element) => element.scrollWidth - element.clientWidth)).toBe(0);
-  await page.getByRole("tab", { name: "Space-time" }).click();
-  const tools = page.locator(".space-time .view-tools");
-  for (const name of ["Zoom in", "Fit", "Follow"]) await tools.getByRole("button", { name }).waitFor();
-  for (const plot of await page.locator(".compare-diagram canvas").all()) {
-    expect((await plot.boundingBox())!.height).toBeGreaterThan(180);
-  }
-});
+thoroughTest(
+  "a comparison on a phone shows all tabs, a zoomable diagram and fields that fit",
+  async ({ visit }) => {
+    const { page } = await visit(landing, phone);
+    await waitForRun(page);
+    await page.getByRole("tab", { name: "Run" }).click();
+    await page.getByRole("button", { name: "Compare", exact: true }).click();
+    const dialog = page.getByRole("dialog");
+    const { x, width } = (await dialog.boundingBox())!;
+    const field = (await dialog.getByRole("textbox", { name: "Value" }).boundingBox())!;
+    expect(field.x + field.width).toBeLessThan(x + width);
+    await dialog.getByRole("button", { name: "Compare" }).click();
+    await page.locator(".comparing").waitFor();
+    const bar = page.locator(".view-bar");
+    expect(await bar.evaluate((element) => element.scrollWidth - element.clientWidth)).toBe(0);
+    await page.getByRole("tab", { name: "Space-time" }).click();
+    const tools = page.locator(".space-time .view-tools");
+    for (const name of ["Zoom in", "Fit", "Follow"]) await tools.getByRole("button", { name }).waitFor();
+    for (const plot of await page.locator(".compare-diagram canvas").all()) {
+      expect((await plot.boundingBox())!.height).toBeGreaterThan(180);
+    }
+  },
+);
 
 browserTest("hides and restores the topology view", async ({ visit }) => {
   const { page } = await visit(landing);
-  await opened(page);
+  await waitForRun(page);
   const drawing = page.locator(".stage-drawing");
   await page.getByRole("button", { name: "Hide the topology" }).click();
   await drawing.waitFor({ state: "hidden" });
@@ -220,9 +223,9 @@ browserTest("hides and restores the topology view", async ({ visit }) => {
 
 browserTest("reports a failure to load the help and keeps the run open", async ({ openPage }) => {
   const { page } = await openPage(landing, calm);
-  await opened(page);
+  await waitForRun(page);
   await page.route("**/help*.js", (route) => route.abort());
-  await pageTool(page, "Help");
+  await selectFromMoreMenu(page, "Help");
   await page.getByRole("alert").getByText("could not be loaded").waitFor();
   expect(await page.locator(".stage .node").count()).toBe(5);
 });
@@ -230,7 +233,7 @@ browserTest("reports a failure to load the help and keeps the run open", async (
 // These tests must come last, because they change the appearance of the shared page.
 browserTest("the header shows the most common actions and puts the rest in a menu", async ({ visit }) => {
   const { page, problems } = await visit(landing);
-  await opened(page);
+  await waitForRun(page);
   const nav = page.getByRole("navigation", { name: "Page" });
   expect(await nav.innerText()).toMatch(/^Gallery\s+Models\s+Compare\s+Share\s+More$/);
   await nav.getByRole("button", { name: "More" }).press("Enter");
@@ -244,25 +247,28 @@ browserTest("the header shows the most common actions and puts the rest in a men
   expect(problems).toEqual([]);
 });
 
-browserTest("projector mode shows untruncated shortcuts, the speed control, and the diagram on request", async ({ visit }) => {
-  const { page } = await visit(landing);
-  await opened(page);
-  expect(await page.locator(".projected-keys").count()).toBe(0);
-  await pageTool(page, "Projector");
-  const list = page.locator(".projected-keys");
-  await list.waitFor();
-  expect(await list.textContent()).toContain("Spaceplay");
-  const cut = await list.evaluate((element) => {
-    const outer = element.getBoundingClientRect();
-    return [...element.children].filter((child) => {
-      const { top, right } = child.getBoundingClientRect();
-      return top < outer.bottom - 1 && right > Math.min(outer.right, innerWidth) + 0.5;
-    }).length;
-  });
-  expect(cut).toBe(0);
-  await page.getByRole("slider", { name: "Speed" }).waitFor();
-  expect(await page.getByRole("tab", { name: "Space-time" }).count()).toBe(0);
-  await page.getByRole("button", { name: "Diagram" }).click();
-  await page.getByRole("tab", { name: "Space-time" }).waitFor();
-  await screenshot(page, "page-projector-diagram");
-});
+browserTest(
+  "projector mode shows untruncated shortcuts, the speed control, and the diagram on request",
+  async ({ visit }) => {
+    const { page } = await visit(landing);
+    await waitForRun(page);
+    expect(await page.locator(".projected-keys").count()).toBe(0);
+    await selectFromMoreMenu(page, "Projector");
+    const list = page.locator(".projected-keys");
+    await list.waitFor();
+    expect(await list.textContent()).toContain("Spaceplay");
+    const cut = await list.evaluate((element) => {
+      const outer = element.getBoundingClientRect();
+      return [...element.children].filter((child) => {
+        const { top, right } = child.getBoundingClientRect();
+        return top < outer.bottom - 1 && right > Math.min(outer.right, innerWidth) + 0.5;
+      }).length;
+    });
+    expect(cut).toBe(0);
+    await page.getByRole("slider", { name: "Speed" }).waitFor();
+    expect(await page.getByRole("tab", { name: "Space-time" }).count()).toBe(0);
+    await page.getByRole("button", { name: "Diagram" }).click();
+    await page.getByRole("tab", { name: "Space-time" }).waitFor();
+    await screenshot(page, "page-projector-diagram");
+  },
+);

@@ -6,14 +6,14 @@ import {
   escape,
   openFaults,
   clock,
-  computed,
-  opened,
+  waitForFingerprint,
+  waitForRun,
   playSlowly,
   predict,
   scrubTo,
   until,
   landing,
-} from "./lab-steps.ts";
+} from "./run-page-steps.ts";
 
 browserTest(
   "a first-time visitor sees two leaders and a partition, and makes a prediction before the explanation",
@@ -47,8 +47,8 @@ browserTest(
 
 browserTest("the web app computes the same fingerprint as Node", async ({ visit }) => {
   const { page } = await visit("#/run/consensus/leader-partition?seed=7");
-  await opened(page);
-  const shown = await computed(page);
+  await waitForRun(page);
+  const shown = await waitForFingerprint(page);
   const file = "scenarios/consensus/leader-partition.yaml";
   const scenario = parseScenario(readFileSync(file, "utf8"), file);
   if (!scenario.ok) throw new Error("the scenario does not parse");
@@ -59,7 +59,7 @@ browserTest("the web app computes the same fingerprint as Node", async ({ visit 
 
 browserTest("steps forward and back by one event, and announces the event", async ({ visit }) => {
   const { page, problems } = await visit(landing);
-  await opened(page);
+  await waitForRun(page);
   await scrubTo(page, 0.05);
   const count = async (): Promise<number> =>
     Number(/event ([\d,]+)/.exec((await page.getByTestId("count").textContent())!)![1]!.replaceAll(",", ""));
@@ -86,54 +86,50 @@ browserTest("does not autoplay with reduced motion", async ({ visit }) => {
 
 browserTest("crashes a node at the playhead from its menu, and undoes the crash", async ({ visit }) => {
   const { page, problems } = await visit(landing);
-  await opened(page);
+  await waitForRun(page);
   await scrubTo(page, 0.1);
   await until("somebody leads", async () => (await page.locator(".node-leader").count()) > 0);
   const leader = page.locator(".node:has(.node-leader)").first();
   const name = await leader.locator(".node-name").textContent();
-  const fingerprint = await computed(page);
+  const fingerprint = await waitForFingerprint(page);
   await openFaults(leader);
   await page.getByRole("menuitem", { name: "Crash" }).click();
   const crashed = page.getByRole("button", { name: `${name}, crashed: faults` });
   await crashed.waitFor();
-  await computed(page, fingerprint);
+  await waitForFingerprint(page, fingerprint);
   await screenshot(page, "page-crashed");
   await page.getByRole("button", { name: "Undo" }).click();
   await crashed.waitFor({ state: "detached" });
-  await until("the first run again", async () => (await computed(page)) === fingerprint);
+  await until("the first run again", async () => (await waitForFingerprint(page)) === fingerprint);
   expect(problems).toEqual([]);
 });
 
-browserTest(
-  "shows the history and verdicts, and navigates to an operation on click",
-  async ({ visit }) => {
-    const { page, problems } = await visit(landing);
-    await opened(page);
-    await predict(page);
-    await scrubTo(page, 0.3);
-    await page.getByRole("tab", { name: "History" }).click();
-    const row = page.getByRole("table", { name: "History" }).getByRole("button").first();
-    const at = await clock(page);
-    await row.click();
-    expect(await clock(page)).toBeLessThanOrEqual(at);
-    await page.locator(".verdict").first().waitFor();
-    expect(await page.locator(".inspector .verdicts .verdict").first().textContent()).toMatch(
-      /^(valid|invalid|unknown)$/,
-    );
-    await page.getByRole("tab", { name: "Events" }).click();
-    await page.getByRole("searchbox", { name: "Find events" }).fill("dropped");
-    await until(
-      "the filter works",
-      async () =>
-        (await page.getByRole("table", { name: "Events" }).locator("tbody .fault-word").count()) > 0,
-    );
-    expect(problems).toEqual([]);
-  },
-);
+browserTest("shows the history and verdicts, and navigates to an operation on click", async ({ visit }) => {
+  const { page, problems } = await visit(landing);
+  await waitForRun(page);
+  await predict(page);
+  await scrubTo(page, 0.3);
+  await page.getByRole("tab", { name: "History" }).click();
+  const row = page.getByRole("table", { name: "History" }).getByRole("button").first();
+  const at = await clock(page);
+  await row.click();
+  expect(await clock(page)).toBeLessThanOrEqual(at);
+  await page.locator(".verdict").first().waitFor();
+  expect(await page.locator(".inspector .verdicts .verdict").first().textContent()).toMatch(
+    /^(valid|invalid|unknown)$/,
+  );
+  await page.getByRole("tab", { name: "Events" }).click();
+  await page.getByRole("searchbox", { name: "Find events" }).fill("dropped");
+  await until(
+    "the filter works",
+    async () => (await page.getByRole("table", { name: "Events" }).locator("tbody .fault-word").count()) > 0,
+  );
+  expect(problems).toEqual([]);
+});
 
 browserTest("nodes, faults, the timeline and help are reachable by keyboard", async ({ visit }) => {
   const { page, problems } = await visit(landing);
-  await opened(page);
+  await waitForRun(page);
   await page.getByRole("slider", { name: "Time in the run" }).focus();
   // The first key event may be at time 0.
   await page.keyboard.press("PageDown");
@@ -155,7 +151,7 @@ browserTest("nodes, faults, the timeline and help are reachable by keyboard", as
 
 browserTest("the view tabs are a single tab stop, and arrow keys cycle through them", async ({ visit }) => {
   const { page, problems } = await visit(landing);
-  await opened(page);
+  await waitForRun(page);
   const chosen = page.getByRole("tablist", { name: "Views of this run" }).locator("[aria-selected=true]");
   await chosen.focus();
   for (const [key, view] of [
@@ -176,7 +172,7 @@ browserTest("the view tabs are a single tab stop, and arrow keys cycle through t
 
 browserTest("reports an invalid scenario and keeps the current run", async ({ visit }) => {
   const { page, problems } = await visit(landing);
-  await opened(page);
+  await waitForRun(page);
   const file = {
     name: "broken.yaml",
     mimeType: "text/yaml",
@@ -201,7 +197,7 @@ browserTest("reports an engine crash and offers a restart", async ({ openPage })
   expect(await alert.textContent()).toContain("a bug in Lightcone");
   await page.unroute("**/session.worker*");
   await page.getByRole("button", { name: "Restart the engine" }).click();
-  await opened(page);
+  await waitForRun(page);
 });
 
 browserTest("an unknown URL links to the gallery", async ({ visit }) => {
@@ -216,13 +212,13 @@ browserTest("opens a scenario from the gallery in one click", async ({ visit }) 
   await until("pictures are drawn from runs", async () => (await page.locator(".preview.drawn").count()) > 0);
   await screenshot(page, "page-gallery");
   await page.getByRole("link", { name: "Run it" }).click();
-  await opened(page);
+  await waitForRun(page);
   expect(problems).toEqual([]);
 });
 
 browserTest("leaving a run closes it before the next page has loaded", async ({ openPage }) => {
   const { page, problems } = await openPage("#/run/consensus/lease-read");
-  await opened(page);
+  await waitForRun(page);
   let release = (): void => {};
   const released = new Promise<void>((resolve) => (release = resolve));
   await page.route("**/answers-page-*.js", (route) => released.then(() => route.continue()));

@@ -6,15 +6,15 @@ import {
   clock,
   inspector,
   nodeButton,
-  opened,
+  waitForRun,
   playSlowly,
   predict,
   scrubTo,
-  stands,
+  waitForClock,
   timeline,
   until,
   landing,
-} from "./lab-steps.ts";
+} from "./run-page-steps.ts";
 
 const button = (page: Page, name: string): Locator => page.getByRole("button", { name, exact: true });
 const announced = (page: Page): Promise<string | null> => page.locator("output.announcer").textContent();
@@ -22,7 +22,7 @@ const searchField = (page: Page): Locator => page.getByRole("combobox", { name: 
 
 browserTest("reverse playback stops at the start of the run", async ({ visit }) => {
   const { page, problems } = await visit(landing);
-  await opened(page);
+  await waitForRun(page);
   await predict(page);
   await scrubTo(page, 0.3);
   const from = await clock(page);
@@ -50,7 +50,7 @@ browserTest("reverse playback stops at the start of the run", async ({ visit }) 
 
 browserTest("plays no faster than the displayed speed of 1/1000×", async ({ visit }) => {
   const { page } = await visit(landing);
-  await opened(page);
+  await waitForRun(page);
   await scrubTo(page, 0.1);
   await playSlowly(page);
   expect(await page.locator(".speed output").textContent()).toBe("1/1000×");
@@ -66,12 +66,12 @@ browserTest("plays no faster than the displayed speed of 1/1000×", async ({ vis
 
 browserTest("steps to and stops at the selected kinds of key events", async ({ visit }) => {
   const { page, problems } = await visit(landing);
-  await opened(page);
+  await waitForRun(page);
   await predict(page);
   await scrubTo(page, 0.19);
   await button(page, "To the next key event").click();
   await until("it is said", async () => /partition/.test((await announced(page)) ?? ""));
-  await stands(page, 2);
+  await waitForClock(page, 2);
   await page.getByRole("button", { name: "Key events" }).click();
   for (const kind of ["another role changes", "an entry is committed", "an operation is completed"])
     await page.getByRole("checkbox", { name: kind }).uncheck();
@@ -82,7 +82,7 @@ browserTest("steps to and stops at the selected kinds of key events", async ({ v
   await until("n4 leads", async () => /n4 leads/.test((await announced(page)) ?? ""));
   const elected = await clock(page);
   await page.keyboard.press("PageUp");
-  await stands(page, 2);
+  await waitForClock(page, 2);
   await page.getByRole("slider", { name: "Speed" }).fill("-1");
   await timeline(page).focus();
   await page.keyboard.press("l");
@@ -90,80 +90,80 @@ browserTest("steps to and stops at the selected kinds of key events", async ({ v
     "it stops there",
     async () => (await button(page, "Play").count()) === 1 && (await clock(page)) > 2,
   );
-  await stands(page, elected);
+  await waitForClock(page, elected);
+  expect(problems).toEqual([]);
+});
+
+browserTest("a key event's label seeks to it on click and scrubs on drag", async ({ visit }) => {
+  const { page, problems } = await visit(landing);
+  await waitForRun(page);
+  await predict(page);
+  await scrubTo(page, 0.9);
+  const words = page.locator(".moment-mark").filter({ hasText: "n4 leads" }).locator("text");
+  const box = (await words.boundingBox())!;
+  const [x, y] = [box.x + box.width - 6, box.y + box.height / 2];
+  await page.mouse.click(x, y);
+  const atMoment = await clock(page);
+  await page.mouse.move(x, y);
+  await page.mouse.down();
+  await page.mouse.move(x + 200, y, { steps: 4 });
+  await until("it was taken along", async () => (await clock(page)) > atMoment + 1);
+  await page.mouse.up();
+  expect(await clock(page)).toBeGreaterThan(atMoment + 1);
   expect(problems).toEqual([]);
 });
 
 browserTest(
-  "a key event's label seeks to it on click and scrubs on drag",
+  "Ctrl+K finds and opens events, times, nodes, operations, views and scenarios",
   async ({ visit }) => {
     const { page, problems } = await visit(landing);
-    await opened(page);
+    await waitForRun(page);
     await predict(page);
-    await scrubTo(page, 0.9);
-    const words = page.locator(".moment-mark").filter({ hasText: "n4 leads" }).locator("text");
-    const box = (await words.boundingBox())!;
-    const [x, y] = [box.x + box.width - 6, box.y + box.height / 2];
-    await page.mouse.click(x, y);
-    const atMoment = await clock(page);
-    await page.mouse.move(x, y);
-    await page.mouse.down();
-    await page.mouse.move(x + 200, y, { steps: 4 });
-    await until("it was taken along", async () => (await clock(page)) > atMoment + 1);
-    await page.mouse.up();
-    expect(await clock(page)).toBeGreaterThan(atMoment + 1);
+    await scrubTo(page, 0.4);
+    const find = async (text: string): Promise<void> => {
+      await page.keyboard.press("Control+k");
+      await searchField(page).fill(text);
+      await page.getByRole("option").first().waitFor();
+      await page.keyboard.press("Enter");
+      await page.getByRole("dialog").waitFor({ state: "detached" });
+    };
+    await find("n4 leads");
+    await until("its moment", async () => Math.abs((await clock(page)) - 2.133) < 0.001);
+    await inspector(page)
+      .getByRole("heading", { name: /^Event / })
+      .waitFor();
+    await find("2.1s");
+    await waitForClock(page, 2.1);
+    await find("#100");
+    await inspector(page)
+      .getByRole("heading", { name: /^Event 100/ })
+      .waitFor();
+    await find("n3 node");
+    await until(
+      "the node is selected",
+      async () => (await nodeButton(page, "n3").getAttribute("aria-pressed")) === "true",
+    );
+    await find("write x 5");
+    await inspector(page)
+      .getByRole("heading", { name: /^write x 5/ })
+      .waitFor();
+    await find("charts");
+    await page.locator(".chart").first().waitFor();
+    await page.keyboard.press("Control+k");
+    await searchField(page).fill("zzzzz");
+    await page.getByText("Nothing found in this run or on this page.").waitFor();
+    await escape(page);
+    await find("split vote scenario");
+    await until("the other scenario is open", async () =>
+      /split/i.test((await page.getByRole("heading", { level: 1 }).textContent()) ?? ""),
+    );
     expect(problems).toEqual([]);
   },
 );
 
-browserTest("Ctrl+K finds and opens events, times, nodes, operations, views and scenarios", async ({ visit }) => {
-  const { page, problems } = await visit(landing);
-  await opened(page);
-  await predict(page);
-  await scrubTo(page, 0.4);
-  const find = async (text: string): Promise<void> => {
-    await page.keyboard.press("Control+k");
-    await searchField(page).fill(text);
-    await page.getByRole("option").first().waitFor();
-    await page.keyboard.press("Enter");
-    await page.getByRole("dialog").waitFor({ state: "detached" });
-  };
-  await find("n4 leads");
-  await until("its moment", async () => Math.abs((await clock(page)) - 2.133) < 0.001);
-  await inspector(page)
-    .getByRole("heading", { name: /^Event / })
-    .waitFor();
-  await find("2.1s");
-  await stands(page, 2.1);
-  await find("#100");
-  await inspector(page)
-    .getByRole("heading", { name: /^Event 100/ })
-    .waitFor();
-  await find("n3 node");
-  await until(
-    "the node is selected",
-    async () => (await nodeButton(page, "n3").getAttribute("aria-pressed")) === "true",
-  );
-  await find("write x 5");
-  await inspector(page)
-    .getByRole("heading", { name: /^write x 5/ })
-    .waitFor();
-  await find("charts");
-  await page.locator(".chart").first().waitFor();
-  await page.keyboard.press("Control+k");
-  await searchField(page).fill("zzzzz");
-  await page.getByText("Nothing found in this run or on this page.").waitFor();
-  await escape(page);
-  await find("split vote scenario");
-  await until("the other scenario is open", async () =>
-    /split/i.test((await page.getByRole("heading", { level: 1 }).textContent()) ?? ""),
-  );
-  expect(problems).toEqual([]);
-});
-
 browserTest("M adds a bookmark that can be named, revisited and deleted", async ({ visit }) => {
   const { page, problems } = await visit(landing);
-  await opened(page);
+  await waitForRun(page);
   await scrubTo(page, 0.35);
   await timeline(page).focus();
   await page.keyboard.press("m");
@@ -176,10 +176,10 @@ browserTest("M adds a bookmark that can be named, revisited and deleted", async 
   expect(await marks.getByRole("listitem").count()).toBe(1);
   await scrubTo(page, 0.1);
   await marks.getByRole("button", { name: /go to my moment/ }).click();
-  await stands(page, at);
+  await waitForClock(page, at);
   await scrubTo(page, 0.1);
   await page.locator(".mark-flag").click();
-  await stands(page, at);
+  await waitForClock(page, at);
   await marks.getByRole("button", { name: "Delete my moment" }).click();
   expect(await page.locator(".mark-flag").count()).toBe(0);
 
@@ -198,7 +198,7 @@ browserTest(
   "the note about a stale frame does not overlap the captions of a partition",
   async ({ openPage }) => {
     const { page } = await openPage(landing);
-    await opened(page);
+    await waitForRun(page);
     await predict(page);
     await scrubTo(page, 0.3);
     const caption = page.locator(".walls > text").first();

@@ -27,7 +27,7 @@ export async function endGroups(groups: readonly (ChildProcess | undefined)[]): 
  * Starts a watchdog that kills an existing process when this process exits, for any reason, or when `endGroups` is
  * called on it.
  */
-export function endWithUs(pid: number): ChildProcess {
+export function killOnExit(pid: number): ChildProcess {
   const script = 'cat >/dev/null; kill "$1" 2>/dev/null';
   return spawn("/bin/sh", ["-c", script, "sh", String(pid)], {
     detached: true,

@@ -1,8 +1,16 @@
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { axeFindings, browserTest, screenshot } from "./browser.ts";
-import { documentAddress } from "./document-address.ts";
-import { computed, inspector, opened, pageTool, predict, scrubTo, until } from "./lab-steps.ts";
+import { scenarioUrl } from "./scenario-url.ts";
+import {
+  waitForFingerprint,
+  inspector,
+  waitForRun,
+  selectFromMoreMenu,
+  predict,
+  scrubTo,
+  until,
+} from "./run-page-steps.ts";
 
 const LEASE_READ = "#/run/consensus/lease-read";
 const RESULT = "Result: Not linearizable (expected)";
@@ -11,14 +19,14 @@ browserTest(
   "the header states the result after the prediction, also in projector mode",
   async ({ visit }) => {
     const { page, problems } = await visit(LEASE_READ);
-    await opened(page);
-    await computed(page);
+    await waitForRun(page);
+    await waitForFingerprint(page);
     const result = page.locator(".head .run-result");
     expect(await result.count()).toBe(0);
     await predict(page);
     await page.getByRole("button", { name: RESULT }).waitFor();
     await screenshot(page, "result");
-    await pageTool(page, "Projector");
+    await selectFromMoreMenu(page, "Projector");
     await page.locator(".head span.run-result").waitFor();
     expect(await result.textContent()).toBe(RESULT);
     await page.getByRole("button", { name: "Projector" }).click();
@@ -28,7 +36,7 @@ browserTest(
 
 browserTest("a phone shows the whole result", async ({ openPage }) => {
   const { page, problems } = await openPage(LEASE_READ, { viewport: { width: 390, height: 844 } });
-  await opened(page);
+  await waitForRun(page);
   await page.getByRole("tab", { name: "Verdicts" }).click();
   await page.getByRole("button", { name: "Show them now" }).click();
   const words = page.locator(".head .run-result .verdict > span");
@@ -46,10 +54,10 @@ run: { until: 10s }
 `;
 
 browserTest("a projector shows the whole result", async ({ openPage }) => {
-  const address = await documentAddress("overloaded.yaml", OVERLOADED);
+  const address = await scenarioUrl("overloaded.yaml", OVERLOADED);
   const { page } = await openPage(address, { viewport: { width: 1280, height: 720 } });
-  await opened(page);
-  await pageTool(page, "Projector");
+  await waitForRun(page);
+  await selectFromMoreMenu(page, "Projector");
   const words = page.locator(".head span.run-result .verdict > span");
   await words.getByText(/still in flight; .* completed requests succeeded$/).waitFor();
   expect(await words.evaluate((element) => element.scrollWidth <= element.clientWidth)).toBe(true);
@@ -101,11 +109,11 @@ for (const [kind, query] of [
         const { page } = await openPage(`#/run/overload/${name}${query}`, {
           reducedMotion: "reduce",
         });
-        await opened(page);
+        await waitForRun(page);
         if (hasQuestion) await page.getByRole("button", { name: "Show them now" }).click();
         await page.locator(".head .run-result").waitFor();
         for (const mode of ["usual", "projector"]) {
-          if (mode === "projector") await pageTool(page, "Projector");
+          if (mode === "projector") await selectFromMoreMenu(page, "Projector");
           for (const width of WIDTHS) {
             await page.setViewportSize({ width, height: 720 });
             await page
@@ -143,9 +151,9 @@ claims: [{ description: "Two are three.", expect: "1 == 1 and 2 == 3" }]
 `;
 
 browserTest("shows recovery next to a passed check, and explains a false claim", async ({ visit }) => {
-  const { page, problems } = await visit(await documentAddress("pause.yaml", PAUSED_STORE));
-  await opened(page);
-  await computed(page);
+  const { page, problems } = await visit(await scenarioUrl("pause.yaml", PAUSED_STORE));
+  await waitForRun(page);
+  await waitForFingerprint(page);
   await page.locator(".head .run-result").getByText("Linearizable").waitFor();
   expect(await page.locator(".head .run-result").getAttribute("title")).toMatch(/\nRecovered/);
   await page
@@ -168,9 +176,9 @@ run: { until: 10s }
 `;
 
 browserTest("the header and the inspector include the secondary findings", async ({ visit }) => {
-  const { page, problems } = await visit(await documentAddress("duplicates.yaml", DUPLICATES));
-  await opened(page);
-  await computed(page);
+  const { page, problems } = await visit(await scenarioUrl("duplicates.yaml", DUPLICATES));
+  await waitForRun(page);
+  await waitForFingerprint(page);
   const result = page.locator(".head .run-result");
   await result.getByText("+1 more").waitFor();
   expect(await result.getAttribute("title")).toContain("\n1 update applied more than once");
@@ -188,25 +196,28 @@ faults: [{ at: 10s, pause: db, for: 5s }]
 run: { until: 40s }
 `;
 
-browserTest("seeking leaves no stale timers, and the topology view shows the time of its sample", async ({ visit }) => {
-  const { page, problems } = await visit(await documentAddress("drain.yaml", DRAIN));
-  await opened(page);
-  await computed(page);
-  await page.locator(".call-drawing").getByRole("button", { name: "db, " }).click();
-  await inspector(page).getByRole("button", { name: /^db1/ }).first().click();
-  const timers = inspector(page).locator("h3:has-text('Timers and clock') + ul > li");
-  for (const share of [0.411, 0.4375, 0.424]) {
-    await scrubTo(page, share);
-    // Expect one timer per request in service.
-    await until("four timers are listed", async () => (await timers.count()) === 4);
-  }
-  await page
-    .locator(".call-drawing")
-    .getByText(/counts: sampled at 1[67]\.\d00 s/)
-    .waitFor();
-  await screenshot(page, "sample-time");
-  await scrubTo(page, 0.8825);
-  const stale = timers.filter({ hasText: /at 1\d\./ });
-  await until("no timer from before the seek is listed", async () => (await stale.count()) === 0);
-  expect(problems).toEqual([]);
-});
+browserTest(
+  "seeking leaves no stale timers, and the topology view shows the time of its sample",
+  async ({ visit }) => {
+    const { page, problems } = await visit(await scenarioUrl("drain.yaml", DRAIN));
+    await waitForRun(page);
+    await waitForFingerprint(page);
+    await page.locator(".call-drawing").getByRole("button", { name: "db, " }).click();
+    await inspector(page).getByRole("button", { name: /^db1/ }).first().click();
+    const timers = inspector(page).locator("h3:has-text('Timers and clock') + ul > li");
+    for (const share of [0.411, 0.4375, 0.424]) {
+      await scrubTo(page, share);
+      // Expect one timer per request in service.
+      await until("four timers are listed", async () => (await timers.count()) === 4);
+    }
+    await page
+      .locator(".call-drawing")
+      .getByText(/counts: sampled at 1[67]\.\d00 s/)
+      .waitFor();
+    await screenshot(page, "sample-time");
+    await scrubTo(page, 0.8825);
+    const stale = timers.filter({ hasText: /at 1\d\./ });
+    await until("no timer from before the seek is listed", async () => (await stale.count()) === 0);
+    expect(problems).toEqual([]);
+  },
+);

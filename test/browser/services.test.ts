@@ -1,8 +1,22 @@
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
-import { axeFindings, browserTest, screenshot, type Look, type OpenedPage, type Visit } from "./browser.ts";
-import { documentAddress } from "./document-address.ts";
-import { computed, inspector, nodeButton, scrubTo, stands, timeline } from "./lab-steps.ts";
+import {
+  axeFindings,
+  browserTest,
+  screenshot,
+  type DisplayOptions,
+  type OpenedPage,
+  type Visit,
+} from "./browser.ts";
+import { scenarioUrl } from "./scenario-url.ts";
+import {
+  waitForFingerprint,
+  inspector,
+  nodeButton,
+  scrubTo,
+  waitForClock,
+  timeline,
+} from "./run-page-steps.ts";
 
 /**
  * A scenario with 10 requests per second more than the load at which client retries sustain an overload indefinitely.
@@ -20,10 +34,10 @@ run: { until: 20s }
 `;
 
 /** Opens the scenario and waits until it is computed. */
-async function openServices(visit: Visit, look?: Look): Promise<OpenedPage> {
-  const opened = await visit(await documentAddress("services.yaml", text), look);
+async function openServices(visit: Visit, look?: DisplayOptions): Promise<OpenedPage> {
+  const opened = await visit(await scenarioUrl("services.yaml", text), look);
   await mark(opened.page, "orders").waitFor();
-  await computed(opened.page);
+  await waitForFingerprint(opened.page);
   return opened;
 }
 
@@ -39,7 +53,7 @@ clients: { users: { calls: api, rate: 20/s } }
 faults: [{ at: 1s, crash: api2 }]
 run: { until: 2s }
 `;
-  const { page, problems } = await visit(await documentAddress("crash.yaml", source, 1_500_000));
+  const { page, problems } = await visit(await scenarioUrl("crash.yaml", source, 1_500_000));
   await page.locator(".call-drawing").getByText("1 of 3 down").waitFor();
   expect(await page.locator(".replica-down").count()).toBe(1);
   await inspector(page).getByRole("row", { name: "api2 down" }).waitFor();
@@ -54,8 +68,8 @@ clients: { users: { calls: api, rate: 5/s } }
 faults: [{ at: 1s, every: 100ms, until: 60s, crash: api1, for: 10ms }]
 run: { until: 61s }
 `;
-  const { page, problems } = await visit(await documentAddress("crashes.yaml", source, 22_430_000));
-  await computed(page);
+  const { page, problems } = await visit(await scenarioUrl("crashes.yaml", source, 22_430_000));
+  await waitForFingerprint(page);
   await page.locator(".call-drawing").getByText("no current counts").waitFor();
   expect(await page.locator(".replica-down").count()).toBe(0);
   expect(await page.locator("body").innerText()).not.toMatch(/0 of 0|0 waiting|0 queued/);
@@ -67,8 +81,10 @@ run: { until: 61s }
   expect(problems).toEqual([]);
 });
 
-browserTest("counts in-flight requests separately, and explains why a metric has no value", async ({ visit }) => {
-  const source = `lightcone: 2
+browserTest(
+  "counts in-flight requests separately, and explains why a metric has no value",
+  async ({ visit }) => {
+    const source = `lightcone: 2
 title: Paused at the end
 services: { api: { serviceTime: 5ms } }
 clients: { users: { calls: api, script: [{ at: 100ms, client: users1, read: x }, { at: 1.8s, client: users1, read: x }] } }
@@ -76,14 +92,15 @@ faults: [{ at: 1s, pause: api1, for: 5s }]
 run: { until: 2s }
 metrics: [recovery-time]
 `;
-  const { page, problems } = await visit(await documentAddress("paused.yaml", source, 2_000_000));
-  await computed(page);
-  await page.getByText("2 operations: 1 ok, 0 fail, 0 unknown, 1 in flight").waitFor();
-  expect(await page.locator(".facts .long", { hasText: "recovery-time" }).textContent()).toMatch(
-    /none.+\w+ \w+/,
-  );
-  expect(problems).toEqual([]);
-});
+    const { page, problems } = await visit(await scenarioUrl("paused.yaml", source, 2_000_000));
+    await waitForFingerprint(page);
+    await page.getByText("2 operations: 1 ok, 0 fail, 0 unknown, 1 in flight").waitFor();
+    expect(await page.locator(".facts .long", { hasText: "recovery-time" }).textContent()).toMatch(
+      /none.+\w+ \w+/,
+    );
+    expect(problems).toEqual([]);
+  },
+);
 
 browserTest("reports that a run with services does not recover, and why", async ({ visit }) => {
   const { page, problems } = await openServices(visit);
@@ -100,7 +117,7 @@ browserTest("reports that a run with services does not recover, and why", async 
   const why = inspector(page).getByRole("list", { name: "Why does it not recover?" });
   await why.getByRole("button", { name: "alert: 14.4× over 1 h" }).waitFor();
   await why.getByRole("button", { name: /crash store.leader$/ }).click();
-  await stands(page, 4);
+  await waitForClock(page, 4);
   expect(problems).toEqual([]);
 });
 
@@ -137,28 +154,25 @@ browserTest("navigates the charts by keyboard and expands a store", async ({ vis
   expect(problems).toEqual([]);
 });
 
-browserTest(
-  "reducing the load adds a fault on a new branch, and the service recovers",
-  async ({ visit }) => {
-    const { page, problems } = await openServices(visit);
-    await scrubTo(page, 0.4);
-    const before = await computed(page);
-    const load = inspector(page).getByRole("slider", { name: "Load of people" });
-    expect(await load.getAttribute("aria-valuetext")).toBe("42 requests per second");
-    await load.focus();
-    await page.keyboard.press("Home");
-    for (let count = 0; count < 10; count++) await page.keyboard.press("ArrowRight");
-    await page.getByRole("button", { name: /^Fault load people to 20\/s/ }).waitFor();
-    expect(await load.getAttribute("aria-valuetext")).toBe("20 requests per second");
-    await computed(page, before);
-    await scrubTo(page, 0.95);
-    await page
-      .locator(".outcome")
-      .getByText(/^Recovered/)
-      .waitFor();
-    expect(problems).toEqual([]);
-  },
-);
+browserTest("reducing the load adds a fault on a new branch, and the service recovers", async ({ visit }) => {
+  const { page, problems } = await openServices(visit);
+  await scrubTo(page, 0.4);
+  const before = await waitForFingerprint(page);
+  const load = inspector(page).getByRole("slider", { name: "Load of people" });
+  expect(await load.getAttribute("aria-valuetext")).toBe("42 requests per second");
+  await load.focus();
+  await page.keyboard.press("Home");
+  for (let count = 0; count < 10; count++) await page.keyboard.press("ArrowRight");
+  await page.getByRole("button", { name: /^Fault load people to 20\/s/ }).waitFor();
+  expect(await load.getAttribute("aria-valuetext")).toBe("20 requests per second");
+  await waitForFingerprint(page, before);
+  await scrubTo(page, 0.95);
+  await page
+    .locator(".outcome")
+    .getByText(/^Recovered/)
+    .waitFor();
+  expect(problems).toEqual([]);
+});
 
 browserTest("opens a scenario that sets policy options", async ({ visit }) => {
   const { page, problems } = await visit("#/run/overload/retry-storm-mitigations");
@@ -217,9 +231,9 @@ services: { api: { serviceTime: 5ms } }
 clients: { users: { calls: api, count: 1, rate: 1/s, arrivals: constant, from: 50ms, maxOperations: 8 } }
 run: { until: 10s }
 `;
-  const { page, problems } = await visit(await documentAddress("waves.yaml", source, 9_500_000));
+  const { page, problems } = await visit(await scenarioUrl("waves.yaml", source, 9_500_000));
   const row = (title: string) => page.locator(".load-plot > svg > g", { hasText: title });
-  await computed(page);
+  await waitForFingerprint(page);
   await row("attempts").locator("circle").nth(7).waitFor();
   expect(await row("attempts").locator("circle").count()).toBe(8);
   // Each wave has one point for p50 and one for p99.
@@ -238,7 +252,7 @@ browserTest("abridges a scenario with many groups, and shows any group on reques
     ),
     run: { until: "2s" },
   });
-  const { page, problems } = await visit(await documentAddress("groups.json", source));
+  const { page, problems } = await visit(await scenarioUrl("groups.json", source));
   await page.getByText("60 of 150 groups shown").waitFor();
   await page.getByText("This form omits 102 groups.").waitFor();
   await page.getByText("and 39 more; select a client group").waitFor();

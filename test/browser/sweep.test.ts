@@ -1,7 +1,7 @@
 import { expect } from "vitest";
 import { axeFindings, browserTest, screenshot } from "./browser.ts";
-import { documentAddress } from "./document-address.ts";
-import { clock, opened } from "./lab-steps.ts";
+import { scenarioUrl } from "./scenario-url.ts";
+import { clock, waitForRun } from "./run-page-steps.ts";
 
 /** A scenario whose runs take a few milliseconds. */
 const text = `lightcone: 2
@@ -18,8 +18,8 @@ metrics: [time-to-leader, elections]
 browserTest(
   "opens a sweep from a parameter, and the individual runs from a result cell",
   async ({ visit }) => {
-    const { page, problems } = await visit(await documentAddress("small-cluster.yaml", text));
-    await opened(page);
+    const { page, problems } = await visit(await scenarioUrl("small-cluster.yaml", text));
+    await waitForRun(page);
     await page.getByRole("button", { name: "Vary latency" }).click();
     await page.getByText("Vary another setting").click();
     await page.getByRole("spinbutton", { name: "Seeds per combination" }).fill("3");
@@ -42,7 +42,7 @@ browserTest(
       .waitFor();
     const at = Number(/[\d.]+/.exec((await open.textContent())!)![0]);
     await open.click();
-    await opened(page);
+    await waitForRun(page);
     expect(await clock(page)).toBeCloseTo(at, 2);
     await page.goBack();
     // The result is cached, so it is not computed again.
@@ -53,8 +53,8 @@ browserTest(
 );
 
 browserTest("a sweep summary formats counts with a thousands separator", async ({ visit }) => {
-  const { page } = await visit(await documentAddress("small-cluster.yaml", text));
-  await opened(page);
+  const { page } = await visit(await scenarioUrl("small-cluster.yaml", text));
+  await waitForRun(page);
   await page.getByRole("button", { name: "Vary nodes" }).click();
   await page.getByRole("spinbutton", { name: "Seeds per combination" }).fill("1001");
   await page.getByRole("button", { name: "Run", exact: true }).click();
@@ -72,8 +72,8 @@ params:
   concurrency: { path: services.s.concurrency, range: [5, 9] }
 metrics: [latency mean]
 `;
-  const { page, problems } = await visit(await documentAddress("one-service.yaml", service));
-  await opened(page);
+  const { page, problems } = await visit(await scenarioUrl("one-service.yaml", service));
+  await waitForRun(page);
   await page.getByRole("button", { name: "Vary serviceTime" }).click();
   await page.getByText("Vary another setting").click();
   await page.getByRole("button", { name: "Sensitivity analysis" }).click();
@@ -97,7 +97,7 @@ clients: { p: { calls: s, rate: 10/s, arrivals: constant, mix: { read: 1 }, poli
 run: { until: 450ms }
 metrics: [utilization]
 `;
-  const address = (await documentAddress("two-cores.yaml", service)).replace("#/", "#/sweep/");
+  const address = (await scenarioUrl("two-cores.yaml", service)).replace("#/", "#/sweep/");
   for (const query of [
     "vary=services.s.concurrency=2,4&seeds=1",
     "vary=services.s.concurrency=2,4&keep=metric(availability)>0.5&cost=utilization&seeds=1",
@@ -120,7 +120,7 @@ clients: { p: { calls: s, rate: 0.01/s, arrivals: constant, mix: { read: 1 }, po
 run: { until: 900s }
 metrics: [latency mean, service-time]
 `;
-    const address = (await documentAddress("slow-service.yaml", service)).replace("#/", "#/sweep/");
+    const address = (await scenarioUrl("slow-service.yaml", service)).replace("#/", "#/sweep/");
     const vary = "vary=services.s.serviceTime=10s,60s,150001ms&seeds=1";
     for (const [chart, query] of Object.entries({
       curve: vary,

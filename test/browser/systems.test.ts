@@ -1,8 +1,8 @@
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { axeFindings, browserTest, screenshot, type OpenedPage, type Visit } from "./browser.ts";
-import { documentAddress } from "./document-address.ts";
-import { nodeButton, scrubTo, until } from "./lab-steps.ts";
+import { scenarioUrl } from "./scenario-url.ts";
+import { nodeButton, scrubTo, until } from "./run-page-steps.ts";
 
 /** A scenario with a three-node Raft cluster and a primary-backup pair, each with its own clients. */
 
@@ -21,7 +21,7 @@ faults:
 `;
 
 async function openSystems(visit: Visit): Promise<OpenedPage> {
-  const opened = await visit(await documentAddress("systems.yaml", text));
+  const opened = await visit(await scenarioUrl("systems.yaml", text));
   await opened.page.getByRole("button", { name: "store: faults" }).waitFor();
   return opened;
 }
@@ -68,9 +68,12 @@ browserTest("injects a fault into one system and adds a node to it", async ({ vi
   expect(problems).toEqual([]);
 });
 
-browserTest("the consistency map explains why it does not apply to a run with several systems", async ({ visit }) => {
-  const { page, problems } = await openSystems(visit);
-  await page.getByRole("button", { name: "Models" }).click();
-  await page.getByText("the clients of this run call several").waitFor();
-  expect(problems).toEqual([]);
-});
+browserTest(
+  "the consistency map explains why it does not apply to a run with several systems",
+  async ({ visit }) => {
+    const { page, problems } = await openSystems(visit);
+    await page.getByRole("button", { name: "Models" }).click();
+    await page.getByText("the clients of this run call several").waitFor();
+    expect(problems).toEqual([]);
+  },
+);

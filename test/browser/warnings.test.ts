@@ -1,7 +1,7 @@
 import { expect } from "vitest";
 import { browserTest } from "./browser.ts";
-import { documentAddress } from "./document-address.ts";
-import { opened } from "./lab-steps.ts";
+import { scenarioUrl } from "./scenario-url.ts";
+import { waitForRun } from "./run-page-steps.ts";
 
 const SOURCE = `lightcone: 2
 title: Without effect
@@ -12,8 +12,8 @@ run: { until: 1s }
 `;
 
 browserTest("shows a notice for settings and faults that have no effect", async ({ visit }) => {
-  const { page, problems } = await visit(await documentAddress("a.yaml", SOURCE));
-  await opened(page);
+  const { page, problems } = await visit(await scenarioUrl("a.yaml", SOURCE));
+  await waitForRun(page);
   const text = await page.locator(".notice", { hasText: "Warning:" }).innerText();
   expect(text).toContain("services.s.warmUp has no effect");
   expect(text).toContain('"heal all" at 500ms had no effect');

@@ -5,7 +5,7 @@ import { readHistory, toOperations, type HistoryEntry, type Value } from "../../
 import { listLabeledHistories, readCorpusFile } from "../setup/corpora.ts";
 import { needsCorpora } from "../setup/skips.ts";
 import { isLinearizable } from "./brute-force.ts";
-import { createKinds } from "./kinds.ts";
+import { createModelWorkloads } from "./model-workloads.ts";
 import { createDraw, randomHistory, type Shape } from "./random-history.ts";
 
 it("agrees with the labels of Porcupine's etcd and key-value histories", needsCorpora, () => {
@@ -51,7 +51,7 @@ describe.each(formats)(
   "generated $file",
   ({ file, model, about, formatEntry, shape, largeCount, staleRead }) => {
     const generate = (size: Shape, seed: number): HistoryEntry[] => {
-      const kind = createKinds().find((one) => one.model === model && one.about === about)!;
+      const kind = createModelWorkloads().find((one) => one.model === model && one.about === about)!;
       return randomHistory(kind, size, createDraw(seed));
     };
     const check = (entries: readonly HistoryEntry[]): string =>

@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { checkLinearizable, models } from "../../src/checkers/index.ts";
 import { toOperations, type HistoryEntry, type Value } from "../../src/history/index.ts";
-import { createKinds } from "./kinds.ts";
-import { createDraw, randomHistory, type Kind, type Shape } from "./random-history.ts";
+import { createModelWorkloads } from "./model-workloads.ts";
+import { createDraw, randomHistory, type ModelWorkload, type Shape } from "./random-history.ts";
 import { isThorough } from "../thorough.ts";
 
 const QUIET = { info: 0, fail: 0, corrupted: 0 };
 
-function findKind(model: string, about = "few values"): Kind {
-  return createKinds().find((kind) => kind.model === model && kind.about === about)!;
+function findKind(model: string, about = "few values"): ModelWorkload {
+  return createModelWorkloads().find((kind) => kind.model === model && kind.about === about)!;
 }
 
 function verdictOf(entries: readonly HistoryEntry[], model: string): string {

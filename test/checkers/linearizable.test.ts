@@ -2,17 +2,17 @@ import { describe, expect, it } from "vitest";
 import { checkLinearizable, models, type AnyModel } from "../../src/checkers/index.ts";
 import { toOperations, type HistoryEntry, type Operation } from "../../src/history/index.ts";
 import { isLinearizable } from "./brute-force.ts";
-import { createKinds } from "./kinds.ts";
-import { createDraw, randomHistory, type Draw, type Kind, type Shape } from "./random-history.ts";
-import { tries } from "../thorough.ts";
+import { createModelWorkloads } from "./model-workloads.ts";
+import { createDraw, randomHistory, type Draw, type ModelWorkload, type Shape } from "./random-history.ts";
+import { scaledRuns } from "../thorough.ts";
 
-const HISTORIES = tries(700);
+const HISTORIES = scaledRuns(700);
 
 /**
  * Each test compares the checker with a brute-force search on the same small random histories. A failure prints the
  * seed.
  */
-describe.each(createKinds().map((kind) => [`${kind.model}, ${kind.about}`, kind] as const))(
+describe.each(createModelWorkloads().map((kind) => [`${kind.model}, ${kind.about}`, kind] as const))(
   "%s",
   (_, kind) => {
     const histories = Array.from({ length: HISTORIES }, (__, seed) => {
@@ -60,7 +60,7 @@ describe.each(createKinds().map((kind) => [`${kind.model}, ${kind.about}`, kind]
   },
 );
 
-function smallHistory(kind: Kind, draw: Draw): HistoryEntry[] {
+function smallHistory(kind: ModelWorkload, draw: Draw): HistoryEntry[] {
   const shape: Shape = {
     operations: 2 + draw(8),
     processes: 1 + draw(5),

@@ -15,7 +15,7 @@ export function createDraw(seed: number): Draw {
 }
 
 /** A workload for one model, with a correct reference implementation. */
-export interface Kind {
+export interface ModelWorkload {
   readonly model: string;
   /** A description of the workload, for test titles. */
   readonly about: string;
@@ -53,9 +53,9 @@ interface Call {
  * Generates a history of clients that call a correct object. Each call takes effect at one point between its invocation
  * and completion, so the history is linearizable unless results are corrupted.
  */
-export function randomHistory(kind: Kind, shape: Shape, draw: Draw): HistoryEntry[] {
+export function randomHistory(kind: ModelWorkload, shape: Shape, draw: Draw): HistoryEntry[] {
   const entries: HistoryEntry[] = [];
-  const objects = new Map<string | undefined, ReturnType<Kind["create"]>>();
+  const objects = new Map<string | undefined, ReturnType<ModelWorkload["create"]>>();
   const calls: Call[] = [];
   let nextProcess = shape.processes;
   const idle = Array.from({ length: shape.processes }, (_, process) => process);
@@ -88,8 +88,8 @@ export function randomHistory(kind: Kind, shape: Shape, draw: Draw): HistoryEntr
 
 function takeEffect(
   call: Call,
-  kind: Kind,
-  objects: Map<string | undefined, ReturnType<Kind["create"]>>,
+  kind: ModelWorkload,
+  objects: Map<string | undefined, ReturnType<ModelWorkload["create"]>>,
 ): void {
   let object = objects.get(call.key);
   if (object === undefined) objects.set(call.key, (object = kind.create()));
@@ -97,7 +97,7 @@ function takeEffect(
   call.isDone = true;
 }
 
-function complete(call: Call, kind: Kind, shape: Shape, lot: number, draw: Draw): HistoryEntry[] {
+function complete(call: Call, kind: ModelWorkload, shape: Shape, lot: number, draw: Draw): HistoryEntry[] {
   const { process, f, key, input, output } = call;
   const base = { process, f, ...(key === undefined ? {} : { key }), value: input };
   if (lot < shape.info) return draw(3) === 0 ? [] : [{ ...base, type: "info", error: "timed-out" }];

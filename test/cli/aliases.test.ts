@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import { resolveAliases } from "../../src/cli/aliases.ts";
-import { workplace } from "./command.ts";
-import { small } from "./documents.ts";
+import { createCliSandbox } from "./command.ts";
+import { small } from "./scenarios.ts";
 
-const { run, write } = workplace();
+const { run, write } = createCliSandbox();
 
 const flagsIn = (text: string): string[] => text.match(/--[a-z][a-z-]*/g) ?? [];
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { small } from "./documents.ts";
-import { workplace } from "./command.ts";
+import { small } from "./scenarios.ts";
+import { createCliSandbox } from "./command.ts";
 
-const { run, write, mkdir, link, files } = workplace();
+const { run, write, mkdir, link, files } = createCliSandbox();
 
 /**
  * Test cases: a description, the invalid scenario, and the strings that the error must contain, starting with its

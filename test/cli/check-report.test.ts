@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { workplace } from "./command.ts";
+import { createCliSandbox } from "./command.ts";
 
-const { run, write, mkdir, path } = workplace();
+const { run, write, mkdir, path } = createCliSandbox();
 
 const history = (answer: number): string =>
   [

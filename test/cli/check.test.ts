@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { workplace } from "./command.ts";
+import { createCliSandbox } from "./command.ts";
 
-const { run, runOn, write } = workplace();
+const { run, runOn, write } = createCliSandbox();
 
 const good = [
   { type: "invoke", process: 0, f: "write", value: 1 },

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, vi } from "vitest";
 import { execute } from "../../src/cli/command-line.ts";
 
-export interface Answer {
+export interface CommandResult {
   readonly code: number | null;
   /** The signal that terminated the process, if any. */
   readonly signal?: NodeJS.Signals;
@@ -14,22 +14,22 @@ export interface Answer {
 }
 
 /** A temporary directory for one test file, with ways to run `lightcone` in it. */
-export interface Workplace {
+export interface CliSandbox {
   /** Runs the command in this process, because starting a process takes much longer than most commands. */
-  readonly run: (...args: readonly string[]) => Promise<Answer>;
+  readonly run: (...args: readonly string[]) => Promise<CommandResult>;
   /** Runs the built command in its own process with real worker threads, as users do. */
-  readonly runAlone: (...args: readonly string[]) => Answer;
+  readonly runAlone: (...args: readonly string[]) => CommandResult;
   /** Runs the command like `runAlone`, with the given standard input. */
-  readonly runOn: (input: string, ...args: readonly string[]) => Answer;
+  readonly runOn: (input: string, ...args: readonly string[]) => CommandResult;
   /** Runs the command like `runAlone`, preloading a script in every thread. */
-  readonly runAfter: (script: string, ...args: readonly string[]) => Answer;
+  readonly runAfter: (script: string, ...args: readonly string[]) => CommandResult;
   readonly write: (name: string, content: string | Uint8Array) => string;
   readonly mkdir: (name: string) => void;
   readonly link: (to: string, name: string) => void;
   /** Starts the command without waiting for it. */
   readonly start: (...args: readonly string[]) => ChildProcess;
   /** Runs the command like `runAlone`, and sends SIGINT `afterMs` of CPU time after it starts listening for signals. */
-  readonly interrupt: (afterMs: number, ...args: readonly string[]) => Answer;
+  readonly interrupt: (afterMs: number, ...args: readonly string[]) => CommandResult;
   readonly files: () => string[];
   /** Returns the path of the directory. */
   readonly path: () => string;
@@ -37,13 +37,13 @@ export interface Workplace {
 
 const command = new URL("../../dist/node/cli.js", import.meta.url).pathname;
 
-export function workplace(): Workplace {
+export function createCliSandbox(): CliSandbox {
   let folder = "";
   beforeAll(() => {
     folder = mkdtempSync(join(tmpdir(), "lightcone-"));
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
-  const start = (words: readonly string[], input = ""): Answer => {
+  const start = (words: readonly string[], input = ""): CommandResult => {
     const options = { cwd: folder, encoding: "utf8", timeout: 500_000, input } as const;
     const { status, signal, stdout, stderr } = spawnSync(process.execPath, words, options);
     return { code: status, out: stdout, err: stderr, ...(signal !== null && { signal }) };
@@ -98,7 +98,7 @@ function interrupter(afterMs: number): string {
 }
 
 /** Runs a command in this process and captures its output. Not safe for concurrent calls. */
-async function runHere(folder: string, args: readonly string[]): Promise<Answer> {
+async function runHere(folder: string, args: readonly string[]): Promise<CommandResult> {
   const before = process.cwd();
   const [out, err] = [catchText(process.stdout), catchText(process.stderr)];
   process.chdir(folder);

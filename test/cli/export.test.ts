@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { small } from "./documents.ts";
-import { workplace } from "./command.ts";
+import { small } from "./scenarios.ts";
+import { createCliSandbox } from "./command.ts";
 
-const { run, write, files, path } = workplace();
+const { run, write, files, path } = createCliSandbox();
 const read = (name: string): string => readFileSync(join(path(), name), "utf8");
 
 describe("lightcone export", () => {
@@ -55,13 +55,16 @@ describe("lightcone export", () => {
         .replace("keys: 2", "keys: 1, target: random")
         .replace("crash: n1, for: 300ms", "isolate: follower, for: 1s"),
     ],
-  ])("writes a Jepsen history that gets the same verdict from `check` as from `run`: %s", async (verdict, document) => {
-    write("run.yaml", document);
-    await run("export", "run.yaml", "--format", "jepsen", "--out", "history.edn");
-    const checked = await run("check", "history.edn", "--model", "cas-register", "--json");
-    expect(JSON.parse(checked.out)).toMatchObject({ verdict });
-    expect(checked.code).toBe((await run("run", "run.yaml")).code);
-  });
+  ])(
+    "writes a Jepsen history that gets the same verdict from `check` as from `run`: %s",
+    async (verdict, document) => {
+      write("run.yaml", document);
+      await run("export", "run.yaml", "--format", "jepsen", "--out", "history.edn");
+      const checked = await run("check", "history.edn", "--model", "cas-register", "--json");
+      expect(JSON.parse(checked.out)).toMatchObject({ verdict });
+      expect(checked.code).toBe((await run("run", "run.yaml")).code);
+    },
+  );
 
   it.each(["run", "perfetto", "shiviz", "otlp", "jepsen"])(
     "writes a file that reopens as the same run: %s",

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { describeFuzz } from "../../src/cli/commands/fuzz/format-fuzz.ts";
-import { workplace } from "./command.ts";
+import { createCliSandbox } from "./command.ts";
 
-const { run, runAlone, write, files } = workplace();
+const { run, runAlone, write, files } = createCliSandbox();
 
 const store = (options: string): string => `lightcone: 2
 title: One database

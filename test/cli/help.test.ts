@@ -1,10 +1,10 @@
 import { Command } from "commander";
 import { beforeAll, expect, it, vi } from "vitest";
 import { COMMAND_GROUPS } from "../../src/cli/commands/index.ts";
-import { workplace } from "./command.ts";
-import { small } from "./documents.ts";
+import { createCliSandbox } from "./command.ts";
+import { small } from "./scenarios.ts";
 
-const { run, runAfter, write } = workplace();
+const { run, runAfter, write } = createCliSandbox();
 
 const commands = COMMAND_GROUPS.flatMap((group) => group.commands);
 const examples = commands.flatMap((entry) => entry.examples.map((example) => ({ ...entry, example })));

@@ -7,10 +7,10 @@ import { beforeAll, expect, it } from "vitest";
 import type { RunResult } from "../../src/scenario/index.ts";
 import { GRACE_MS } from "../../src/cli/cancellation.ts";
 import { ROWS_PER_BATCH } from "../../src/experiments/index.ts";
-import { small } from "./documents.ts";
-import { workplace } from "./command.ts";
+import { small } from "./scenarios.ts";
+import { createCliSandbox } from "./command.ts";
 
-const { interrupt, run, runAfter, runAlone, write, files, path } = workplace();
+const { interrupt, run, runAfter, runAlone, write, files, path } = createCliSandbox();
 
 /** Without a signal, no command on this scenario would finish within the test timeout. */
 beforeAll(() => {

@@ -9,10 +9,10 @@ import {
   simulate,
   sweep,
 } from "../../src/index.ts";
-import { workplace } from "./command.ts";
+import { createCliSandbox } from "./command.ts";
 
 // Each library function must reach the same conclusions as its command.
-const { run } = workplace();
+const { run } = createCliSandbox();
 
 const ELECTION = "consensus/first-election";
 const LOST_WRITE = "known-bad/quorum-ack-before-write";

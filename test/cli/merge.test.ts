@@ -4,16 +4,16 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { RowsReader, RowsWriter } from "../../src/cli/results/rows-file.ts";
 import { ShardFiles } from "../../src/cli/results/shard-files.ts";
 import { takeRows } from "../../src/cli/results/known-rows.ts";
-import { Target } from "../../src/cli/output/atomic-file.ts";
-import { small } from "./documents.ts";
-import { workplace, type Answer } from "./command.ts";
+import { AtomicFile } from "../../src/cli/output/atomic-file.ts";
+import { small } from "./scenarios.ts";
+import { createCliSandbox, type CommandResult } from "./command.ts";
 
-const { run, runAfter, write, files, path } = workplace();
+const { run, runAfter, write, files, path } = createCliSandbox();
 const read = (name: string): string => readFileSync(join(path(), name), "utf8");
 
 const question = ["--vary", "loss=0,0.1,0.2", "--seeds", "7", "--baseline", "loss=0"];
 const parts = ["part-1.json", "part-2.json", "part-3.json"];
-let whole: Answer;
+let whole: CommandResult;
 
 beforeAll(async () => {
   write("small.yaml", small);
@@ -142,7 +142,7 @@ describe("a sweep with --resume", () => {
 
   it("does not touch the files of a running sweep when it is rejected", async () => {
     leave("busy.csv.resume", 0.5);
-    const table = Target.open("--out", join(path(), "busy.csv"));
+    const table = AtomicFile.open("--out", join(path(), "busy.csv"));
     if (!table.ok) throw new Error(table.error.problem);
     table.value.write("rows");
     expect((await run("sweep", "small.yaml", ...question, "--out", "busy.csv")).code).toBe(3);

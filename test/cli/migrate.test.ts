@@ -1,9 +1,9 @@
 import { chmodSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { workplace } from "./command.ts";
+import { createCliSandbox } from "./command.ts";
 
-const { run, write, files, path } = workplace();
+const { run, write, files, path } = createCliSandbox();
 
 const scenario = (version: number, service: string): string => `lightcone: ${version} # format
 title: T

@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { COMMAND_GROUPS } from "../../src/cli/commands/index.ts";
-import { workplace } from "./command.ts";
+import { createCliSandbox } from "./command.ts";
 
-const { run, write } = workplace();
+const { run, write } = createCliSandbox();
 
 const FLAG = /(?<![\w-])--[a-z][a-z-]*/g;
 const NODE_FLAGS = [

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { workplace } from "./command.ts";
-import { small } from "./documents.ts";
+import { createCliSandbox } from "./command.ts";
+import { small } from "./scenarios.ts";
 
-const { run, write, link, mkdir, path } = workplace();
+const { run, write, link, mkdir, path } = createCliSandbox();
 const read = (name: string): string => readFileSync(join(path(), name), "utf8");
 
 async function expectRefusal(input: string, ...args: readonly string[]): Promise<void> {

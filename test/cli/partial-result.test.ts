@@ -1,11 +1,11 @@
 import { readFileSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { markPartial, refusePartial } from "../../src/cli/output/partial-result.ts";
-import { workplace } from "./command.ts";
-import { small } from "./documents.ts";
+import { markPartial, checkPartialOverwrite } from "../../src/cli/output/partial-result.ts";
+import { createCliSandbox } from "./command.ts";
+import { small } from "./scenarios.ts";
 
-const { run, write, path } = workplace();
+const { run, write, path } = createCliSandbox();
 
 function save(content: string, modifiedS: number): string {
   const file = join(path(), write("table.csv", content));
@@ -19,9 +19,9 @@ it.each([
 ])("ignores a stale .incomplete marker if the file's %s has changed", (_, content, modifiedS) => {
   const file = save("part", 1000);
   markPartial(file);
-  expect(refusePartial(file)).toBeUndefined();
+  expect(checkPartialOverwrite(file)).toBeUndefined();
   save(content, modifiedS);
-  expect(refusePartial(file)).toContain("table.csv is unchanged");
+  expect(checkPartialOverwrite(file)).toContain("table.csv is unchanged");
 });
 
 it("keeps a complete trace if a budget ends a later run", async () => {

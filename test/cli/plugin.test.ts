@@ -1,10 +1,10 @@
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
-import { workplace } from "./command.ts";
+import { createCliSandbox } from "./command.ts";
 
 // Plugins stay registered, and must also load in real worker threads, so each command gets its own process.
-const { runAlone, write } = workplace();
+const { runAlone, write } = createCliSandbox();
 
 const SCENARIO = resolve("examples/protocol/election.yaml");
 const PLUGIN = ["--plugin", resolve("examples/protocol/election.js")];

@@ -1,9 +1,9 @@
 import { expect, it, vi } from "vitest";
-import { small } from "./documents.ts";
-import { workplace } from "./command.ts";
+import { small } from "./scenarios.ts";
+import { createCliSandbox } from "./command.ts";
 import { isThorough } from "../thorough.ts";
 
-const { run, runAfter, runAlone, write } = workplace();
+const { run, runAfter, runAlone, write } = createCliSandbox();
 
 /** Most tests run commands in the test process. Comparing these with the built CLI shows that both behave the same. */
 const commands = [

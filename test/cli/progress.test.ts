@@ -49,7 +49,7 @@ it("shows the elapsed time and the limit for work of unknown duration", () => {
   const progress = new Progress();
   for (const ms of [900, 12_500]) {
     clock.mockReturnValue(ms);
-    progress.wait("checking a.edn", 60);
+    progress.showElapsed("checking a.edn", 60);
   }
   progress.end();
   expect(said).toEqual(["\r\x1b[Kchecking a.edn  12 s of at most 60 s", "\r\x1b[K"]);

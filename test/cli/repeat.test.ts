@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { workplace } from "./command.ts";
-import { small } from "./documents.ts";
+import { createCliSandbox } from "./command.ts";
+import { small } from "./scenarios.ts";
 
-const { run, write } = workplace();
+const { run, write } = createCliSandbox();
 
 interface Repeated {
   readonly runs: number;

@@ -6,10 +6,10 @@ import { COMMAND_GROUPS } from "../../src/cli/commands/index.ts";
 import { RECORDED_COMMANDS, RECORDED_FLAGS } from "../../src/cli/results/result-record.ts";
 import { ENGINE } from "../../src/scenario/index.ts";
 import { sweepRecord } from "../../src/ui/pages/sweep/sweep-command.ts";
-import { workplace } from "./command.ts";
-import { small } from "./documents.ts";
+import { createCliSandbox } from "./command.ts";
+import { small } from "./scenarios.ts";
 
-const { run, runAlone, write, path, files } = workplace();
+const { run, runAlone, write, path, files } = createCliSandbox();
 
 const lightcone = (line: string) => run(...line.split(" "));
 const read = (file: string): Buffer => readFileSync(join(path(), file));

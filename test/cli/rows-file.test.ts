@@ -3,12 +3,12 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { takeRows } from "../../src/cli/results/known-rows.ts";
 import { RowsReader, RowsWriter } from "../../src/cli/results/rows-file.ts";
-import type { RowsHead } from "../../src/cli/results/rows-head.ts";
+import type { RowsHeader } from "../../src/cli/results/rows-header.ts";
 import type { SweepRow } from "../../src/experiments/index.ts";
-import { workplace } from "./command.ts";
+import { createCliSandbox } from "./command.ts";
 
-const { path } = workplace();
-const head = { shard: { number: 1, of: 1 } } as RowsHead;
+const { path } = createCliSandbox();
+const head = { shard: { number: 1, of: 1 } } as RowsHeader;
 const row: SweepRow = {
   index: 0,
   set: [],

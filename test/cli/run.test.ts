@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { small } from "./documents.ts";
-import { workplace } from "./command.ts";
+import { small } from "./scenarios.ts";
+import { createCliSandbox } from "./command.ts";
 
-const { run, write, files } = workplace();
+const { run, write, files } = createCliSandbox();
 
 describe("lightcone run", () => {
   it("prints the result as one JSON object", async () => {

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
-import { small } from "./documents.ts";
-import { workplace } from "./command.ts";
+import { small } from "./scenarios.ts";
+import { createCliSandbox } from "./command.ts";
 
-const { run, write, path } = workplace();
+const { run, write, path } = createCliSandbox();
 
 interface RunFile {
   engine: string;

@@ -2,10 +2,10 @@ import seedrandom from "seedrandom";
 import { expect, it } from "vitest";
 import type { SensitivityResult } from "../../src/experiments/index.ts";
 import { isThorough } from "../thorough.ts";
-import { exactShares, midpoints } from "../variance-shares.ts";
-import { workplace } from "./command.ts";
+import { exactSobolIndices, midpoints } from "../sobol-indices.ts";
+import { createCliSandbox } from "./command.ts";
 
-const { run, write } = workplace();
+const { run, write } = createCliSandbox();
 
 /**
  * Settings that do not affect the mean. The first two change only which random numbers are drawn, and the last changes
@@ -56,7 +56,7 @@ metrics: [latency mean]
   return {
     text,
     flags: [...varied.map(({ vary }) => vary), INERT[model % 3]!].flatMap((vary) => ["--vary", vary]),
-    exact: exactShares([...varied.map(({ values }) => values), [0]], meanLatency),
+    exact: exactSobolIndices([...varied.map(({ values }) => values), [0]], meanLatency),
   };
 }
 

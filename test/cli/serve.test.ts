@@ -6,10 +6,10 @@ import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import { beforeAll, expect, it, onTestFinished } from "vitest";
-import { workplace } from "./command.ts";
-import { small } from "./documents.ts";
+import { createCliSandbox } from "./command.ts";
+import { small } from "./scenarios.ts";
 
-const { link, path, run, write } = workplace();
+const { link, path, run, write } = createCliSandbox();
 const INDEX = "<title>Lightcone</title>";
 
 // Use a copy of the built CLI, so that the tests control the contents of `dist/page`.

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import { prepareSweep, parseCombination } from "../../src/experiments/index.ts";
 import { replayCommand } from "../../src/scenario/run/internal-error.ts";
-import { workplace } from "./command.ts";
+import { createCliSandbox } from "./command.ts";
 
-const { run, write } = workplace();
+const { run, write } = createCliSandbox();
 
 const text = `lightcone: 2
 title: One service

@@ -2,9 +2,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parquetMetadata, parquetReadObjects } from "hyparquet";
 import { describe, expect, it } from "vitest";
-import { workplace } from "./command.ts";
+import { createCliSandbox } from "./command.ts";
 
-const { run, write, path } = workplace();
+const { run, write, path } = createCliSandbox();
 
 const text = `lightcone: 2
 title: One service

@@ -3,10 +3,10 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parquetReadObjects } from "hyparquet";
 import { describe, expect, it, vi } from "vitest";
-import { small } from "./documents.ts";
-import { workplace } from "./command.ts";
+import { small } from "./scenarios.ts";
+import { createCliSandbox } from "./command.ts";
 
-const { run, runAlone, runAfter, start, write, files, path } = workplace();
+const { run, runAlone, runAfter, start, write, files, path } = createCliSandbox();
 
 const read = (name: string): string => readFileSync(join(path(), name), "utf8");
 

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { workplace } from "./command.ts";
+import { createCliSandbox } from "./command.ts";
 
-const { run, write } = workplace();
+const { run, write } = createCliSandbox();
 
 const SOURCE = `lightcone: 2
 title: T
@@ -34,7 +34,10 @@ it("abridges long lists of warnings and ineffective faults, except in JSON", asy
     { length: 50 },
     (_, index) => `  - { at: ${index + 1}ms, disk-stall: s1, for: 100us }`,
   );
-  const file = write("many.yaml", `${SOURCE.replace(", cancellable: true", "")}faults:\n${faults.join("\n")}`);
+  const file = write(
+    "many.yaml",
+    `${SOURCE.replace(", cancellable: true", "")}faults:\n${faults.join("\n")}`,
+  );
   const { out, err } = await run("run", file);
   expect(out.match(/many\.yaml:\d+/g)).toEqual(["many.yaml:8", "many.yaml:9", "many.yaml:10"]);
   expect(err.match(/Warning:/g)).toHaveLength(3);

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { unattainableText } from "../../src/cli/output/format-interval.ts";
+import { formatUnattainable } from "../../src/cli/output/format-interval.ts";
 import { addRow, createCell, summarizeCell } from "../../src/experiments/sweep/cell.ts";
 import { planSweep, Replication, runJobs, RunWarnings, type SweepRow } from "../../src/experiments/index.ts";
 import {
@@ -95,7 +95,7 @@ metrics: [time-to-detect 1h]
   });
   for (let count = 0; count < 20; count++) replication.take(rows);
   expect(replication.result().isPrecise).toBe(false);
-  expect(unattainableText(replication.result())).toEqual([
+  expect(formatUnattainable(replication.result())).toEqual([
     "time-to-detect 1h is known only within wide bounds",
   ]);
 });

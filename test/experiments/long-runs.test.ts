@@ -248,15 +248,18 @@ describe("optimize", () => {
       "undecided",
       "0 of 4 runs of 20s, with 4 undecided (",
     ],
-  ])("does not confirm a configuration that fails %s of a long run", (_, span, condition, verdict, counts) => {
-    const text = scenario("s: { serviceTime: 10ms, maxInFlight: 2 }").replace(
-      "clients: {",
-      `clients: { batch: { calls: s, rate: 150/s, arrivals: constant, ${span}, policy: {} },`,
-    );
-    const result = cheapest(text, condition, "services.s.serviceTime", ["10ms", "1ms"]);
-    expect(result.tried.map((one) => one.verdict)).toEqual([verdict, "holds"]);
-    expect(formatOptimizeResult(result, String)).toContain(counts);
-  });
+  ])(
+    "does not confirm a configuration that fails %s of a long run",
+    (_, span, condition, verdict, counts) => {
+      const text = scenario("s: { serviceTime: 10ms, maxInFlight: 2 }").replace(
+        "clients: {",
+        `clients: { batch: { calls: s, rate: 150/s, arrivals: constant, ${span}, policy: {} },`,
+      );
+      const result = cheapest(text, condition, "services.s.serviceTime", ["10ms", "1ms"]);
+      expect(result.tried.map((one) => one.verdict)).toEqual([verdict, "holds"]);
+      expect(formatOptimizeResult(result, String)).toContain(counts);
+    },
+  );
 
   it("does not present mixed long runs as a confirmation", () => {
     expect(formatConfirmation({ untilUs: 20e6, passed: 29, runs: 32, undecided: 1, evidence: "why" })).toBe(

@@ -33,7 +33,9 @@ claims:
   - { description: It has fewer requests., with: { clients.people.rate: 20/s }, expect: metric(recovered) == 1 }
 `;
   const found = findMitigations({ file: "shop.yaml", text, set: [] })!;
-  expect(found.list).toMatchObject([{ description: "Nobody asks again.", atUs: 3_000_000, isFromStart: true }]);
+  expect(found.list).toMatchObject([
+    { description: "Nobody asks again.", atUs: 3_000_000, isFromStart: true },
+  ]);
   const [remedy] = found.list;
   const helped = runMitigation(found.source, remedy!, "1");
   const alone = runMitigation(found.source, { ...remedy!, set: [] }, "1");

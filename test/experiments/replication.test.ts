@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { Replication, type ReplicationPlan, type SweepRow } from "../../src/experiments/index.ts";
 import { drawExponential, RandomStreams } from "../../src/kernel/index.ts";
-import { tries } from "../thorough.ts";
+import { scaledRuns } from "../thorough.ts";
 
 /** Runs a replication in which `measure` computes the metrics, using the batch sizes that the experiment chooses. */
 function repeat(
@@ -29,7 +29,7 @@ function repeat(
 describe("a scenario repeated until its metrics are precise", () => {
   it("covers the true mean at the stated confidence despite sequential stopping", () => {
     const plan = { confidence: 0.95, precision: 0.1, mostRuns: 10_000 };
-    const results = Array.from({ length: tries(500) }, (_, index) => {
+    const results = Array.from({ length: scaledRuns(500) }, (_, index) => {
       const random = new RandomStreams(String(index)).get("waits");
       return repeat(plan, () => ({ wait: drawExponential(random) }));
     });
@@ -125,13 +125,13 @@ describe("a scenario repeated until its metrics are precise", () => {
     const random = new RandomStreams("rare").get("events");
     const measure = () => ({ count: base + (random() < probability ? 1 : 0) });
     const misses = (plan: ReplicationPlan): number =>
-      Array.from({ length: tries(1000) }, () => repeat(plan, measure).metrics["count"]!).filter(
+      Array.from({ length: scaledRuns(1000) }, () => repeat(plan, measure).metrics["count"]!).filter(
         ({ value, low = value!, high = value!, maxDifferingFraction = 0 }) =>
           base + probability < low || base + probability > high + maxDifferingFraction,
       ).length;
-    expect(misses({ confidence: 0.95, mostRuns: 30 })).toBeLessThanOrEqual(0.08 * tries(1000));
+    expect(misses({ confidence: 0.95, mostRuns: 30 })).toBeLessThanOrEqual(0.08 * scaledRuns(1000));
     expect(misses({ confidence: 0.95, precision: 0.3, mostRuns: 5000 })).toBeLessThanOrEqual(
-      0.08 * tries(1000),
+      0.08 * scaledRuns(1000),
     );
   });
 

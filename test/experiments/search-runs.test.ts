@@ -325,75 +325,78 @@ it("fails a limit on a growing queue with the length that it reached", () => {
   expect([held, evidence]).toEqual([false, "metric(queue-length max) is 500"]);
 });
 
-describe.each(["full", "metrics"])("a service whose service time exceeds the run duration, recording %s", (record) => {
-  const run = `run: { until: 5s, record: ${record} }`;
-  const open = "rate: 10/s, policy: {}";
+describe.each(["full", "metrics"])(
+  "a service whose service time exceeds the run duration, recording %s",
+  (record) => {
+    const run = `run: { until: 5s, record: ${record} }`;
+    const open = "rate: 10/s, policy: {}";
 
-  it.each([8, 15, 19])("is evaluated by its service time of %d s if no request waits", (seconds) => {
-    const held = (condition: string) =>
-      evaluate(condition, `serviceTime: ${seconds}s, concurrency: 1000`, open, run).held;
-    expect(held(`metric(latency p99) < ${seconds + 1}s`)).toBe(true);
-    expect(held(`metric(latency mean) < ${seconds + 1}s`)).toBe(true);
-    expect(held(`metric(latency p99) < ${seconds - 1}s`)).toBe(false);
-    expect(held("metric(availability) > 0.99")).toBe(true);
-  });
+    it.each([8, 15, 19])("is evaluated by its service time of %d s if no request waits", (seconds) => {
+      const held = (condition: string) =>
+        evaluate(condition, `serviceTime: ${seconds}s, concurrency: 1000`, open, run).held;
+      expect(held(`metric(latency p99) < ${seconds + 1}s`)).toBe(true);
+      expect(held(`metric(latency mean) < ${seconds + 1}s`)).toBe(true);
+      expect(held(`metric(latency p99) < ${seconds - 1}s`)).toBe(false);
+      expect(held("metric(availability) > 0.99")).toBe(true);
+    });
 
-  const closed = "count: 4, thinkTime: 10ms, policy: {}";
+    const closed = "count: 4, thinkTime: 10ms, policy: {}";
 
-  // Every request succeeds eventually. The longest run follows requests until 160 s.
-  it.each([
-    ["serviceTime: 30s, concurrency: 1000", open, true],
-    ["serviceTime: 1h, concurrency: 100000", open, undefined],
-    ['serviceTime: "mix(90% 1ms, 10% 1h)", concurrency: 1000', open, undefined],
-    ["serviceTime: 1h, concurrency: 4", closed, undefined],
-    [
-      "serviceTime: 1h, concurrency: 9999, calls: d, policy: {} }, d: { serviceTime: 1h, concurrency: 9999",
-      open,
-      undefined,
-    ],
-  ])("does not count slow requests as lost: { %s } with { %s }", (service, clients, held) => {
-    const row = evaluate("metric(availability) > 0.99", service, clients, run);
-    expect(row.held, row.evidence).toBe(held);
-  });
+    // Every request succeeds eventually. The longest run follows requests until 160 s.
+    it.each([
+      ["serviceTime: 30s, concurrency: 1000", open, true],
+      ["serviceTime: 1h, concurrency: 100000", open, undefined],
+      ['serviceTime: "mix(90% 1ms, 10% 1h)", concurrency: 1000', open, undefined],
+      ["serviceTime: 1h, concurrency: 4", closed, undefined],
+      [
+        "serviceTime: 1h, concurrency: 9999, calls: d, policy: {} }, d: { serviceTime: 1h, concurrency: 9999",
+        open,
+        undefined,
+      ],
+    ])("does not count slow requests as lost: { %s } with { %s }", (service, clients, held) => {
+      const row = evaluate("metric(availability) > 0.99", service, clients, run);
+      expect(row.held, row.evidence).toBe(held);
+    });
 
-  it("counts requests that are lost in a crash", () => {
-    const more = `faults: [{ at: 1s, crash: s }]\n${run}`;
-    for (const clients of [open, closed])
+    it("counts requests that are lost in a crash", () => {
+      const more = `faults: [{ at: 1s, crash: s }]\n${run}`;
+      for (const clients of [open, closed])
+        expect(
+          evaluate("metric(availability) > 0.99", "serviceTime: 30s, concurrency: 1000", clients, more).held,
+        ).toBe(false);
+    });
+
+    it("meets an objective although closed-loop clients wait for it", () => {
+      const clients = "count: 4, thinkTime: 10ms, policy: {}";
       expect(
-        evaluate("metric(availability) > 0.99", "serviceTime: 30s, concurrency: 1000", clients, more).held,
-      ).toBe(false);
-  });
+        evaluate("metric(latency p99) < 9s", "serviceTime: 8s, concurrency: 1000", clients, run).held,
+      ).toBe(true);
+    });
 
-  it("meets an objective although closed-loop clients wait for it", () => {
-    const clients = "count: 4, thinkTime: 10ms, policy: {}";
-    expect(
-      evaluate("metric(latency p99) < 9s", "serviceTime: 8s, concurrency: 1000", clients, run).held,
-    ).toBe(true);
-  });
+    it("meets its objective however the number of requests in flight varies", () => {
+      for (let seed = 1; seed <= 100; seed++) {
+        const row = evaluate(
+          "metric(latency p99) < 10s",
+          "serviceTime: 8s, concurrency: 1000",
+          open,
+          run,
+          String(seed),
+        );
+        expect([row.held, row.growingBacklog], row.evidence).toEqual([true, undefined]);
+      }
+    });
 
-  it("meets its objective however the number of requests in flight varies", () => {
-    for (let seed = 1; seed <= 100; seed++) {
-      const row = evaluate(
-        "metric(latency p99) < 10s",
+    it("reports the coverage of the requests that the value is computed from", () => {
+      const { evidence } = evaluate(
+        "metric(latency p99) < 1s",
         "serviceTime: 8s, concurrency: 1000",
         open,
         run,
-        String(seed),
       );
-      expect([row.held, row.growingBacklog], row.evidence).toEqual([true, undefined]);
-    }
-  });
-
-  it("reports the coverage of the requests that the value is computed from", () => {
-    const { evidence } = evaluate(
-      "metric(latency p99) < 1s",
-      "serviceTime: 8s, concurrency: 1000",
-      open,
-      run,
-    );
-    expect(evidence).toMatch(/^metric\(latency p99\) is 8s( \(covers 100%.*)?$/);
-  });
-});
+      expect(evidence).toMatch(/^metric\(latency p99\) is 8s( \(covers 100%.*)?$/);
+    });
+  },
+);
 
 it.each([
   ["write-behind cache", "program: cache, calls: w, writePolicy: write-behind"],
@@ -534,7 +537,8 @@ it("does not blame a queue for in-flight requests of clients that do not use it"
 });
 
 it("does not let the loss of one consumer group hide that of another", () => {
-  const group = (calls: string) => `{ consumer: ${calls}, commit: before, maxPollRecords: 1000, sessionTimeout: 2s }`;
+  const group = (calls: string) =>
+    `{ consumer: ${calls}, commit: before, maxPollRecords: 1000, sessionTimeout: 2s }`;
   const services = `program: stream, consumerGroups: { a: ${group("v")}, b: ${group("w")} } }, v: { serviceTime: 1ms }, w: { serviceTime: 1ms`;
   const more =
     "faults: [{ at: 5s, crash: v1, for: 500ms }, { at: 15s, crash: w1, for: 400ms }]\nrun: { until: 30s }";

@@ -10,8 +10,8 @@ import {
   type SensitivityPlan,
   type SweepRow,
 } from "../../src/experiments/index.ts";
-import { tries } from "../thorough.ts";
-import { exactShares, midpoints } from "../variance-shares.ts";
+import { scaledRuns } from "../thorough.ts";
+import { exactSobolIndices, midpoints } from "../sobol-indices.ts";
 
 /**
  * Analyzes a formula over the settings x0, x1, … with the command's default sample sizes. A result of "stopped"
@@ -154,7 +154,7 @@ const SHAPES: readonly ((x: number) => number)[] = [
 ];
 
 it("covers the Sobol indices of generated nonlinear, noisy formulas, and rarely detects the inert setting", () => {
-  const outcomes = Array.from({ length: tries(200) }, (_, model) => {
+  const outcomes = Array.from({ length: scaledRuns(200) }, (_, model) => {
     const random = seedrandom.alea(`model ${model}`);
     const terms = Array.from({ length: 2 + (model % 2) }, () => ({
       weight: 0.2 + random(),
@@ -175,7 +175,7 @@ it("covers the Sobol indices of generated nonlinear, noisy formulas, and rarely 
       (x, seed) =>
         mean(x) - noise * (0.5 + x[0]!) * (1 + Math.log(seedrandom.alea(`${model} ${seed} ${x.at(-1)}`)())),
     );
-    const exact = exactShares([...terms.map(() => midpoints(0, 1)), [0]], mean);
+    const exact = exactSobolIndices([...terms.map(() => midpoints(0, 1)), [0]], mean);
     const covers = examined.every((factor, index) =>
       (["alone", "total"] as const).every((kind) => {
         const { low, high } = variance![kind][index]!;

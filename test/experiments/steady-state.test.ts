@@ -157,7 +157,10 @@ it.each<[string, Variation]>([
     [`\`${key}\` is expected 0.00`, { network: `${key}: 0.000001` }],
     [`\`${key}\` is expected 0.00`, { network: `clients: { ${key}: 0.000001 }` }],
   ]),
-  ["`packet-loss` is expected 0.00", { faults: "{ at: 0s, packet-loss: [users, s], probability: 0.000001 }" }],
+  [
+    "`packet-loss` is expected 0.00",
+    { faults: "{ at: 0s, packet-loss: [users, s], probability: 0.000001 }" },
+  ],
   [
     'the tail of a distribution of "s"',
     { faults: '{ at: 0s, reconfigure: s, to: { serviceTime: "mix(99.99% 1ms, 0.01% 20s)" } }' },

@@ -6,7 +6,7 @@ import {
   toOperations,
   type HistoryFile,
 } from "../../src/history/index.ts";
-import { bytesOf, tellTransactions } from "./sessions/recordings.ts";
+import { bytesOf, formatRecordedTransactions } from "./sessions/recordings.ts";
 
 const file = (name: string, text: string): HistoryFile => ({ name, bytes: new TextEncoder().encode(text) });
 
@@ -32,7 +32,7 @@ describe("per-client files", () => {
       { name: "x/T1.log", bytes: bytesOf("big", "S", 2, "R", 1, 7, 500, 0, "C", 2) },
       { name: "x/T2.log", bytes: new Uint8Array() },
     ]);
-    expect(read.ok && tellTransactions(read.value)).toEqual(["T0 ok: w 500 7", "T1 ok: r 500 = 7"]);
+    expect(read.ok && formatRecordedTransactions(read.value)).toEqual(["T0 ok: w 500 7", "T1 ok: r 500 = 7"]);
   });
 
   it("are merged into one Porcupine history, sorted by time", () => {

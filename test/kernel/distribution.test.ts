@@ -10,7 +10,7 @@ import {
   RandomStreams,
   type Distribution,
 } from "../../src/kernel/index.ts";
-import { tries } from "../thorough.ts";
+import { scaledRuns } from "../thorough.ts";
 
 function parsed(text: string): Distribution {
   const result = parseDistribution(text);
@@ -43,7 +43,7 @@ function normalBelow(x: number): number {
 }
 
 /** Sample size. With a correct sampler, the distance exceeds `LIMIT` for only 1 seed in 10,000. */
-const COUNT = tries(200_000);
+const COUNT = scaledRuns(200_000);
 const LIMIT = 2.23 / Math.sqrt(COUNT);
 
 describe("ziggurat", () => {

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { EventQueue } from "../../src/kernel/event-queue.ts";
-import { tries } from "../thorough.ts";
+import { scaledRuns } from "../thorough.ts";
 
 /** Reference model of the queue: a list sorted by (time, sequence). */
 class NaiveQueue {
@@ -108,7 +108,7 @@ function replay(steps: readonly Step[]): void {
 
 describe("event queue", () => {
   it("matches a sorted list for any sequence of schedule, cancel and restore operations", () => {
-    fc.assert(fc.property(fc.array(anyStep, { maxLength: 300 }), replay), { numRuns: tries(400) });
+    fc.assert(fc.property(fc.array(anyStep, { maxLength: 300 }), replay), { numRuns: scaledRuns(400) });
   });
 
   it("preserves order with hundreds of pending events and many ties", () => {
@@ -131,7 +131,7 @@ describe("event queue", () => {
       ),
       { minLength: 1500, maxLength: 2000 },
     );
-    fc.assert(fc.property(crowd, replay), { numRuns: tries(10) });
+    fc.assert(fc.property(crowd, replay), { numRuns: scaledRuns(10) });
   });
 
   it("preserves order when events are scheduled before those already sorted by a pop that reached its horizon", () => {

@@ -109,7 +109,7 @@ function falseViolations(
     new Set(storing.map(({ spec }) => spec.group)).size === 1 &&
     storing.every(({ program, spec }) => (program.tokens?.(spec.options) ?? "needless") === "needless") &&
     // Caches, queues and streams can respond before a write reaches the store.
-    replicas.every((node) => storing.includes(node) || node.program.owes === undefined) &&
+    replicas.every((node) => storing.includes(node) || node.program.pendingWrites === undefined) &&
     // The store sees a retry through a proxy as a new request, so a write really can be applied twice.
     (isDirect || values["updates-duplicated"] === 0);
   return checks

@@ -147,7 +147,7 @@ function drawClients(systems: readonly DrawnSystem[], luck: FuzzRandom): Record<
         calls: name,
         count: luck.between(1, 3),
         kind: luck.pick(
-          program.answers?.(schema.parse(options)) ?? [
+          program.workloads?.(schema.parse(options)) ?? [
             "key-value",
             "key-value",
             "key-value",
@@ -207,12 +207,14 @@ function drawFault(systems: readonly DrawnSystem[], groups: readonly string[], l
   const formOf = (action: string): JsonSchema =>
     faultForms.find(({ required }) => required!.includes(action))!;
   // Crashes, pauses and reconfigurations interact with the most code, so half of all faults are drawn from them.
-  const form = luck.chance(0.5) ? formOf(luck.pick(["crash", "pause", "reconfigure"])) : luck.pick(faultForms);
+  const form = luck.chance(0.5)
+    ? formOf(luck.pick(["crash", "pause", "reconfigure"]))
+    : luck.pick(faultForms);
   const replicas = systems.flatMap(({ name, nodes }) => [name, ...nodes]);
   const nodes = luck.chance(0.2) ? [...replicas, ...groups.map((name) => `${name}1`)] : replicas;
   const words = systems.flatMap(({ component: { program } }) => [
     ...program.timers,
-    ...(program.requests ?? []),
+    ...(program.commands ?? []),
     "none",
   ]);
   const fault = drawValue(
@@ -230,7 +232,7 @@ function drawFault(systems: readonly DrawnSystem[], groups: readonly string[], l
   const targets = [
     ...groups.map((name) => ({ name, keys: ["policy"] })),
     ...systems.flatMap(({ name, component: { program } }) =>
-      program.changes === undefined ? [] : [{ name, keys: program.changes }],
+      program.reconfigurable === undefined ? [] : [{ name, keys: program.reconfigurable }],
     ),
   ];
   const { name, keys } = luck.pick(targets);

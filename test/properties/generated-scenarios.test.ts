@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
-import { tries } from "../thorough.ts";
+import { scaledRuns } from "../thorough.ts";
 import { checkRun } from "./check-run.ts";
 import { drawScenario } from "./draw-scenario.ts";
 
 /** `npm run soak` checks 20,000 scenarios. `SOAK_FROM=5000 SOAK_RUNS=100 npm run soak` checks seeds 5000 to 5099. */
 const isSoak = process.env["SOAK"] === "1";
 const FIRST_SEED = Number(process.env["SOAK_FROM"] ?? 0);
-const RUNS = Number(process.env["SOAK_RUNS"] ?? (isSoak ? 20_000 : tries(5_000)));
+const RUNS = Number(process.env["SOAK_RUNS"] ?? (isSoak ? 20_000 : scaledRuns(5_000)));
 const BATCH = 500;
 
 const batches = Array.from({ length: Math.ceil(RUNS / BATCH) }, (_, index) => [

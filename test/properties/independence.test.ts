@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../src/base/index.ts";
 import { createRun, metrics, withValueAt } from "../../src/scenario/index.ts";
-import { tries } from "../thorough.ts";
+import { scaledRuns } from "../thorough.ts";
 import { components, parse, servicesOf, systemOf, tryParse } from "./components.ts";
 import { drawScenario, type Generated } from "./draw-scenario.ts";
 import { format, type Data } from "./draw-value.ts";
@@ -36,7 +36,7 @@ function observe(data: Data, subject?: Generated): Data {
 }
 
 /** Generated scenarios, without the faults that select among all nodes by position. */
-const generated = Array.from({ length: tries(1_200) }, (_, index): Generated => {
+const generated = Array.from({ length: scaledRuns(1_200) }, (_, index): Generated => {
   const data = drawScenario(100_000 + index);
   return { ...data, network: NETWORK, faults: data.faults.filter((fault) => !("partition" in fault)) };
 }).filter((data) => tryParse(data) !== undefined);

@@ -19,7 +19,11 @@ const CASES: readonly (readonly [string, unknown, Data, Data?])[] = [
   ["services.s.refreshAhead", "80%", { ...CACHE, slidingTtl: true }],
   ["services.s.slidingTtl", true, { ...CACHE, refreshAhead: "80%" }],
   ["services.s.retries.onlyIdempotent", true, { ...BALANCER, retries: { most: 2 } }],
-  ["services.s.slowStart", "100ms", { ...BALANCER, passiveHealthCheck: { maxFailures: 3, ejectionDuration: "10s" } }],
+  [
+    "services.s.slowStart",
+    "100ms",
+    { ...BALANCER, passiveHealthCheck: { maxFailures: 3, ejectionDuration: "10s" } },
+  ],
   ["services.s.redeliveryDelay", "20ms", { ...QUEUE, ttl: "10ms" }],
   ["services.s.maxLength", 5, { ...QUEUE, ttl: "20ms" }],
   ["services.s.maxDeliveries", 3, QUEUE],
@@ -30,8 +34,18 @@ const CASES: readonly (readonly [string, unknown, Data, Data?])[] = [
   [`${POLICY}.retry.retryMethods`, "safe", BACKEND, { timeout: "30ms", retry: {} }],
   [`${POLICY}.retry.multiplier`, 5, BACKEND, { timeout: "40ms", retry: {} }],
   [`${POLICY}.retry.capAfterJitter`, true, BACKEND, { timeout: "40ms", retry: { maxBackoff: "60ms" } }],
-  [`${POLICY}.circuitBreaker.compat.evaluateOnSuccess`, true, BACKEND, { timeout: "30ms", circuitBreaker: BREAKER }],
-  [`${POLICY}.circuitBreaker.compat.closeOnLateSuccess`, true, BACKEND, { timeout: "30ms", circuitBreaker: BREAKER }],
+  [
+    `${POLICY}.circuitBreaker.compat.evaluateOnSuccess`,
+    true,
+    BACKEND,
+    { timeout: "30ms", circuitBreaker: BREAKER },
+  ],
+  [
+    `${POLICY}.circuitBreaker.compat.closeOnLateSuccess`,
+    true,
+    BACKEND,
+    { timeout: "30ms", circuitBreaker: BREAKER },
+  ],
 ];
 
 const FAULTS = [[], [{ at: "100ms", for: "200ms", crash: ["w1"] }]];

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { valuesOf } from "../../src/base/index.ts";
 import { metrics } from "../../src/scenario/metrics/registry.ts";
-import { metricsOf, runOf, script } from "../services/answers-of.ts";
+import { metricsOf, runOf, script } from "../services/harness.ts";
 
 /** Metrics and measures of resources and of backend health, which probes do affect. */
 const PHYSICAL =

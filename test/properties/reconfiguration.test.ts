@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { measureNode } from "../../src/runtime/index.ts";
 import { FuzzRandom } from "../../src/experiments/fuzz/random.ts";
 import { createRun, type JsonSchema } from "../../src/scenario/index.ts";
-import { tries } from "../thorough.ts";
+import { scaledRuns } from "../thorough.ts";
 import { OUTCOMES, withHangGuard } from "./check-run.ts";
 import { components, servicesOf, tryParse } from "./components.ts";
 import { drawValue, format, formsOf, type Data } from "./draw-value.ts";
@@ -60,25 +60,32 @@ function drains(services: Data, client: Data, change: Data): boolean {
 }
 
 const settings = components.flatMap((component) =>
-  (component.program.changes ?? []).map((key) => ({ name: `${component.name}.${key}`, component, key })),
+  (component.program.reconfigurable ?? []).map((key) => ({
+    name: `${component.name}.${key}`,
+    component,
+    key,
+  })),
 );
 
-it.each(settings)("every request completes after changing $name from any value to any other", ({ component, key }) => {
-  const before = [{}, ...valuesOf(component.fields[key]!, 6, "before").map((value) => ({ [key]: value }))];
-  const accepted = before.flatMap((options) =>
-    valuesOf(changeable[key]!, 3, "after").filter((value) =>
-      drains(
-        servicesOf([component], options),
-        { policy: { timeout: "1min" } },
-        { reconfigure: "s0", to: { [key]: value } },
+it.each(settings)(
+  "every request completes after changing $name from any value to any other",
+  ({ component, key }) => {
+    const before = [{}, ...valuesOf(component.fields[key]!, 6, "before").map((value) => ({ [key]: value }))];
+    const accepted = before.flatMap((options) =>
+      valuesOf(changeable[key]!, 3, "after").filter((value) =>
+        drains(
+          servicesOf([component], options),
+          { policy: { timeout: "1min" } },
+          { reconfigure: "s0", to: { [key]: value } },
+        ),
       ),
-    ),
-  );
-  expect(accepted.length).toBeGreaterThanOrEqual(before.length);
-});
+    );
+    expect(accepted.length).toBeGreaterThanOrEqual(before.length);
+  },
+);
 
 it("every request completes after changing a client from any policy to any other", () => {
-  const count = tries(1_500);
+  const count = scaledRuns(1_500);
   const [before, after] = ["before", "after"].map((name) => valuesOf(changeable["policy"]!, count, name));
   const accepted = before!.filter((policy, index) =>
     drains(

@@ -15,9 +15,7 @@ const EXCEPTIONS: Record<string, readonly string[]> = {
   // These change only measurements: the error budget, utilization, and the numbers of acknowledged and retained
   // messages.
   clients: ["slo", "priorRate"],
-  ...Object.fromEntries(
-    workloads.slice(1).map(({ name }) => [`${name} clients`, ["slo", "priorRate"]]),
-  ),
+  ...Object.fromEntries(workloads.slice(1).map(({ name }) => [`${name} clients`, ["slo", "priorRate"]])),
   service: ["concurrency"],
   stream: ["retention"],
   queue: ["delivery"],
@@ -27,7 +25,8 @@ const EXCEPTIONS: Record<string, readonly string[]> = {
 };
 
 /** Options that define the scenario's structure or select a preset. */
-const SKIPPED = /\.(calls|consumer|program|kind|preset|nodes|count|replicas|script|overrides|nodeOptions|discovery)$/;
+const SKIPPED =
+  /\.(calls|consumer|program|kind|preset|nodes|count|replicas|script|overrides|nodeOptions|discovery)$/;
 
 const CLIENTS = { calls: "s", rate: "100/s", keys: 8 };
 const PRODUCERS = { ...CLIENTS, mix: { write: 1 } };

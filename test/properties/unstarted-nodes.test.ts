@@ -2,12 +2,12 @@
 import { expect, it } from "vitest";
 import { DELIVERY_CHECKS } from "../../src/scenario/evaluate/delivery-checks.ts";
 import { createRun, metrics } from "../../src/scenario/index.ts";
-import { tries } from "../thorough.ts";
+import { scaledRuns } from "../thorough.ts";
 import { parse } from "./components.ts";
 import { drawScenario } from "./draw-scenario.ts";
 
 it("evaluates every metric and check before all nodes have started, and finds no violation", () => {
-  for (let seed = 0; seed < tries(3_000); seed++) {
+  for (let seed = 0; seed < scaledRuns(3_000); seed++) {
     const data = { ...drawScenario(seed), metrics: metrics.map(({ name }) => name) };
     const run = createRun(
       parse(seed % 2 === 0 ? data : { ...data, checks: [...Object.keys(DELIVERY_CHECKS), "convergence"] }),

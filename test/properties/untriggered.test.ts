@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { valuesOf } from "../../src/base/index.ts";
 import { createRun, untriggeredSettings, withValueAt } from "../../src/scenario/index.ts";
-import { tries } from "../thorough.ts";
+import { scaledRuns } from "../thorough.ts";
 import { tryParse } from "./components.ts";
 import { drawScenario } from "./draw-scenario.ts";
 import type { Data } from "./draw-value.ts";
@@ -67,7 +67,9 @@ function loosen(data: Data, setting: string) {
     : others;
   for (const candidate of candidates) {
     // Health checks are requests, so their schedule must stay the same.
-    const value = setting.endsWith("healthCheck") ? { ...(current as Data), ...(candidate as Data) } : candidate;
+    const value = setting.endsWith("healthCheck")
+      ? { ...(current as Data), ...(candidate as Data) }
+      : candidate;
     const result = run(withValueAt(data, path, value) as Data);
     if (result !== undefined) return result;
   }
@@ -77,7 +79,7 @@ function loosen(data: Data, setting: string) {
 it("loosening an untriggered setting leaves the history of a generated scenario unchanged", () => {
   const changed: string[] = [];
   let compared = 0;
-  for (let seed = 0; seed < tries(600); seed++) {
+  for (let seed = 0; seed < scaledRuns(600); seed++) {
     const data = drawScenario(seed);
     const original = run(data);
     for (const { setting } of original?.untriggered ?? []) {

@@ -39,9 +39,9 @@ describe.each(Object.entries(protocols))("%s", (name, { program, options, proble
   });
 
   it("gives each invariant a description and a source", () => {
-    for (const { name: invariant, says, source } of program.invariants ?? []) {
+    for (const { name: invariant, description, source } of program.invariants ?? []) {
       expect(invariant).toMatch(/^[a-z-]+$/);
-      expect(says, invariant).toMatch(/^[A-Z].*\.$/);
+      expect(description, invariant).toMatch(/^[A-Z].*\.$/);
       expect(source, invariant).not.toBe("");
     }
   });

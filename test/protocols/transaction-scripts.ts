@@ -3,9 +3,13 @@ import { toOperations, type MicroOperation, type Operation, type Value } from ".
 import type { Run } from "../../src/scenario/index.ts";
 
 /** A scripted transaction: its send time, client and steps. */
-export type Scripted = readonly [atMs: number, client: string, ...steps: (readonly (string | number)[])[]];
+export type ScriptedTransaction = readonly [
+  atMs: number,
+  client: string,
+  ...steps: (readonly (string | number)[])[],
+];
 
-export function scriptOf(transactions: readonly Scripted[]): object[] {
+export function scriptOf(transactions: readonly ScriptedTransaction[]): object[] {
   return transactions.map(([at, client, ...txn]) => ({ at: `${at}ms`, client, txn }));
 }
 

@@ -11,7 +11,7 @@ function createDisk() {
   const files: Record<string, ReturnType<typeof createAppendList<unknown>>> = {};
   const disk: Pick<Disk, "append" | "fold"> = {
     append: (file, value) => pushTo((files[file] ??= createAppendList()), value),
-    fold: (file, count, result) => foldList(files[file]!, count, result),
+    compact: (file, count, result) => foldList(files[file]!, count, result),
   };
   return { disk: disk as Disk, durable: { cells: {}, files } };
 }

@@ -1,26 +1,26 @@
 import { describe, expect, it } from "vitest";
-import { LoneCaller } from "./lone-caller.ts";
+import { RpcClientHarness } from "./rpc-client-harness.ts";
 
 const redirect = { session: 4, id: 1, outcome: "redirect" } as const;
 
 describe("a call", () => {
   it("ends with its response, and the next call reuses its session with a higher ID", () => {
-    const lone = new LoneCaller();
+    const lone = new RpcClientHarness();
     expect(lone.begin("write")).toBe(4);
     expect(lone.begin("write")).toBe(14);
     expect(lone.requests().map(({ session, id }) => [session, id])).toEqual([
       [4, 1],
       [14, 2],
     ]);
-    const ended = lone.hear(0, { session: 4, id: 1, outcome: "ok" });
+    const ended = lone.receive(0, { session: 4, id: 1, outcome: "ok" });
     expect(ended).toMatchObject({ session: 4, type: "ok", value: 7 });
-    expect(lone.hear(0, { session: 4, id: 1, outcome: "ok" })).toBeUndefined();
+    expect(lone.receive(0, { session: 4, id: 1, outcome: "ok" })).toBeUndefined();
     expect(lone.begin("read")).toBe(4);
     expect(lone.requests()).toMatchObject([{ session: 4, id: 3 }]);
   });
 
   it("is retried at the next node after a timeout, with the same session and ID, until its deadline", () => {
-    const lone = new LoneCaller({ deadlineUs: 250 });
+    const lone = new RpcClientHarness({ deadlineUs: 250 });
     lone.begin("write");
     expect(lone.fire("timeout")).toBeUndefined();
     expect(lone.fire("timeout")).toBeUndefined();
@@ -35,66 +35,66 @@ describe("a call", () => {
   });
 
   it("follows redirects, but backs off in a redirect loop", () => {
-    const lone = new LoneCaller();
+    const lone = new RpcClientHarness();
     lone.begin("write");
-    lone.hear(0, { ...redirect, leader: 2 });
-    lone.hear(2, { ...redirect, leader: 0 });
-    expect(lone.asked()).toEqual([0, 2, 0]);
-    lone.hear(0, { ...redirect, leader: 2 });
-    expect(lone.asked()).toEqual([]);
+    lone.receive(0, { ...redirect, leader: 2 });
+    lone.receive(2, { ...redirect, leader: 0 });
+    expect(lone.receivers()).toEqual([0, 2, 0]);
+    lone.receive(0, { ...redirect, leader: 2 });
+    expect(lone.receivers()).toEqual([]);
     lone.fire("backoff");
-    expect(lone.asked()).toEqual([2]);
+    expect(lone.receivers()).toEqual([2]);
   });
 });
 
 describe("an indeterminate response", () => {
   it("ends a read as fail and a write as info", () => {
-    const lone = new LoneCaller();
+    const lone = new RpcClientHarness();
     lone.begin("read");
     lone.begin("write");
     const unknown = { outcome: "info", error: "timeout" } as const;
-    expect(lone.hear(0, { session: 4, id: 1, ...unknown })).toMatchObject({
+    expect(lone.receive(0, { session: 4, id: 1, ...unknown })).toMatchObject({
       type: "fail",
       error: "timeout",
     });
-    expect(lone.hear(0, { session: 14, id: 2, ...unknown })).toMatchObject({ type: "info" });
+    expect(lone.receive(0, { session: 14, id: 2, ...unknown })).toMatchObject({ type: "info" });
   });
 });
 
 describe("a lost connection", () => {
   it("immediately retries only the calls in flight to that node", () => {
-    const lone = new LoneCaller();
+    const lone = new RpcClientHarness();
     lone.begin("read");
     lone.begin("write");
     lone.begin("write");
-    lone.hear(0, { session: 14, id: 2, outcome: "redirect", leader: 2 });
-    lone.hear(0, { session: 24, id: 3, outcome: "redirect" });
-    lone.asked();
+    lone.receive(0, { session: 14, id: 2, outcome: "redirect", leader: 2 });
+    lone.receive(0, { session: 24, id: 3, outcome: "redirect" });
+    lone.receivers();
     expect(lone.disconnect(0)).toEqual([]);
     expect(lone.requests()).toMatchObject([{ session: 4, id: 1, to: 1, attempt: 2 }]);
     expect([...lone.timers.keys()].sort()).toEqual(["backoff 2", "timeout 0", "timeout 1"]);
   });
 
   it("makes a call back off after every node has disconnected", () => {
-    const lone = new LoneCaller();
+    const lone = new RpcClientHarness();
     lone.begin("write");
     for (const node of [0, 1, 2]) lone.disconnect(node);
-    expect(lone.asked()).toEqual([0, 1, 2]);
+    expect(lone.receivers()).toEqual([0, 1, 2]);
     expect([...lone.timers]).toEqual([["backoff 0", 20]]);
     lone.fire("backoff");
-    expect(lone.asked()).toEqual([0]);
+    expect(lone.receivers()).toEqual([0]);
   });
 
   it("makes a call with a fixed target back off", () => {
-    const lone = new LoneCaller({ target: 1 });
+    const lone = new RpcClientHarness({ target: 1 });
     lone.begin("read");
     lone.disconnect(1);
-    expect(lone.asked()).toEqual([1]);
+    expect(lone.receivers()).toEqual([1]);
     expect([...lone.timers.keys()]).toEqual(["backoff 0"]);
   });
 
   it("ends a read as fail and a write as info if retries are disabled", () => {
-    const lone = new LoneCaller({ retry: false });
+    const lone = new RpcClientHarness({ retry: false });
     lone.begin("read");
     lone.begin("write");
     expect(lone.disconnect(0)).toMatchObject([
@@ -105,12 +105,12 @@ describe("a lost connection", () => {
   });
 
   it("clears the leader hint, so the next call goes to another node", () => {
-    const lone = new LoneCaller();
+    const lone = new RpcClientHarness();
     lone.begin("read");
-    lone.hear(2, { ...redirect, outcome: "ok" });
+    lone.receive(2, { ...redirect, outcome: "ok" });
     lone.disconnect(2);
-    lone.asked();
+    lone.receivers();
     lone.begin("read");
-    expect(lone.asked()).toEqual([0]);
+    expect(lone.receivers()).toEqual([0]);
   });
 });

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { Cluster, type Fault, type NetworkSpec } from "../../src/runtime/index.ts";
 import { Trace } from "../../src/kernel/index.ts";
 import { chatter, link, planned, specOf } from "./chatter.ts";
-import { tries } from "../thorough.ts";
+import { scaledRuns } from "../thorough.ts";
 
 const node = fc
   .constantFrom("n1", "n2", "n3", "n4", "n5", "leader", "follower", "random")
@@ -91,7 +91,7 @@ describe("checkpoint and restore", () => {
           expect(again.events).toBe(whole.events);
         },
       ),
-      { numRuns: tries(60) },
+      { numRuns: scaledRuns(60) },
     );
   });
 
@@ -115,7 +115,7 @@ describe("checkpoint and restore", () => {
           expect(branch.fingerprint()).toBe(fresh.fingerprint());
         },
       ),
-      { numRuns: tries(60) },
+      { numRuns: scaledRuns(60) },
     );
   });
 

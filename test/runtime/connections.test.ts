@@ -12,7 +12,7 @@ import {
   type Program,
 } from "../../src/runtime/index.ts";
 import { distribution, link, planned, specOf } from "./chatter.ts";
-import { tries } from "../thorough.ts";
+import { scaledRuns } from "../thorough.ts";
 
 interface Sent extends Message {
   readonly kind: "Beat" | "Answer";
@@ -188,14 +188,17 @@ describe("retransmission", () => {
     ["only the dropped transmissions", 36, 20, 101],
     ["only the transmission that gets through", 70, 40, 601],
     ["all transmissions", 36, 100, 601],
-  ])("uses the link delay at the time of each transmission: a slow-link fault covers %s", (_, fromMs, forMs, atMs) => {
-    const slow: Fault = { do: "slow-link", ...forward, factor: 1, addUs: 500_000, forUs: forMs * 1000 };
-    const faults: Faults = [
-      [35, { do: "cut", ...forward, forUs: 30_000 }],
-      [fromMs, slow],
-    ];
-    expect(stateOf(run(faults, 700, patient), 1).heard[3]).toBe(`4 at ${atMs}`);
-  });
+  ])(
+    "uses the link delay at the time of each transmission: a slow-link fault covers %s",
+    (_, fromMs, forMs, atMs) => {
+      const slow: Fault = { do: "slow-link", ...forward, factor: 1, addUs: 500_000, forUs: forMs * 1000 };
+      const faults: Faults = [
+        [35, { do: "cut", ...forward, forUs: 30_000 }],
+        [fromMs, slow],
+      ];
+      expect(stateOf(run(faults, 700, patient), 1).heard[3]).toBe(`4 at ${atMs}`);
+    },
+  );
 
   it("never delivers a message sooner than a slow link allows", () => {
     const spec = specWith([[0, { do: "slow-link", ...forward, factor: 1, addUs: 300_000 }]], 2000, {
@@ -289,7 +292,7 @@ describe("a connection under random faults", () => {
         const held = cluster.nodes.flatMap(({ backlog }) => backlog);
         expect(underWay).toBe(waiting + held.filter(({ kind }) => kindOf(kind) === EventKind.deliver).length);
       }),
-      { numRuns: tries(50) },
+      { numRuns: scaledRuns(50) },
     );
   });
 
@@ -302,7 +305,7 @@ describe("a connection under random faults", () => {
         const isWhole = heard.every((count, index) => count === index + 1);
         if (!isWhole) expect(stateOf(cluster, 0).ended.length).toBeGreaterThan(0);
       }),
-      { numRuns: tries(150) },
+      { numRuns: scaledRuns(150) },
     );
   });
 });

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { hasServices } from "../../src/runtime/index.ts";
-import { runOf } from "../services/answers-of.ts";
+import { runOf } from "../services/harness.ts";
 
 const STORE = "db: { program: single-node, nodes: 1 }";
 

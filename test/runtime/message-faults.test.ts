@@ -4,7 +4,7 @@ import { Cluster, describeFault, EventKind, type Fault, type LinkSpec } from "..
 import { Trace } from "../../src/kernel/index.ts";
 import { beat, type BeatState } from "./beat.ts";
 import { chatter, distribution, link, planned, specOf } from "./chatter.ts";
-import { tries } from "../thorough.ts";
+import { scaledRuns } from "../thorough.ts";
 
 type Planned = readonly (readonly [number, Fault])[];
 
@@ -239,7 +239,7 @@ describe("faults on in-flight messages", () => {
         }
       },
     );
-    fc.assert(property, { numRuns: tries(15), seed: 4 });
-    expect(hits).toBeGreaterThan(tries(30));
+    fc.assert(property, { numRuns: scaledRuns(15), seed: 4 });
+    expect(hits).toBeGreaterThan(scaledRuns(30));
   });
 });

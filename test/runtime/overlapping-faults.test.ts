@@ -79,7 +79,11 @@ describe("links", () => {
   });
 
   it("describes a reconfiguration with its values", () => {
-    const settings = { concurrency: 8, serviceTime: { kind: "constant", us: 40_000 }, rateLimit: { calls: 100, perUs: 1e6 } };
+    const settings = {
+      concurrency: 8,
+      serviceTime: { kind: "constant", us: 40_000 },
+      rateLimit: { calls: 100, perUs: 1e6 },
+    };
     expect(describeFault({ do: "reconfigure", nodes: ["s"], settings })).toBe(
       "reconfigure s: concurrency 8, serviceTime 40ms, rateLimit 100/s",
     );

@@ -15,7 +15,7 @@ const alarms: Program<null, never> = {
     return null;
   },
   onMessage: () => undefined,
-  onTimer: (_state, _name, ctx, key) => ctx.note("alarm", String(key)),
+  onTimer: (_state, _name, ctx, key) => ctx.annotate("alarm", String(key)),
   onRestart(_durable, ctx, options) {
     return alarms.init(options, ctx);
   },

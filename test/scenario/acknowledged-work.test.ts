@@ -53,7 +53,11 @@ describe("acknowledged work without a store behind it", () => {
       `${QUEUE}, delivery: at-most-once, prefetch: 3, visibilityTimeout: 2s`,
       "{ at: 2s, crash: w }",
     ],
-    ["a session expires", stream("commit: before, maxPollRecords: 3, sessionTimeout: 3s"), "{ at: 2s, crash: w }"],
+    [
+      "a session expires",
+      stream("commit: before, maxPollRecords: 3, sessionTimeout: 3s"),
+      "{ at: 2s, crash: w }",
+    ],
     ["a stream crashes", stream("commit: before, maxPollRecords: 3"), "{ at: 2s, crash: q, for: 10s }"],
   ])("is unconfirmed if %s", (_, front, faults) => {
     expect(run(front, faults, "serviceTime: 3s, concurrency: 3").summary).toMatchObject({

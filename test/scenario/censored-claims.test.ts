@@ -13,7 +13,9 @@ const CRASH = service("20/s", "timeout: 100ms", "{ at: 10s, crash: s1 }");
 
 describe.each([undefined, "least"] as const)("record: %s", (record) => {
   function expectVerdicts(text: string, expected: Record<string, Verdict>, isObjective = false): RunResult {
-    const claims = JSON.stringify(Object.keys(expected).map((claim) => ({ description: claim, expect: claim })));
+    const claims = JSON.stringify(
+      Object.keys(expected).map((claim) => ({ description: claim, expect: claim })),
+    );
     const run = createRun(
       open(`lightcone: 2\ntitle: Test\n${text}\nclaims: ${claims}`),
       record && { record },

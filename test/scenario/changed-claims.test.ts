@@ -25,7 +25,11 @@ function parse(set: readonly SettingText[]): Scenario {
 }
 
 it.each<[string, readonly SettingText[], string]>([
-  ["a changed setting", [["serviceTime", "20ms"]], "Condition of a claim is not met with the changed settings"],
+  [
+    "a changed setting",
+    [["serviceTime", "20ms"]],
+    "Condition of a claim is not met with the changed settings",
+  ],
   ["the settings of its `with`", WITH, "Claim is false"],
   ["its `with` and another seed", [...WITH, ["seed", "2"]], "Claim is false"],
   ["its `with` and an unchanged value", [...WITH, ["network.latency", "1ms"]], "Claim is false"],
@@ -48,7 +52,11 @@ it("compares a series of edits with the original scenario", () => {
     if (changed.ok) recipe = changed.value;
     return recipe.scenario.claims[0]!.isForOtherSettings === true;
   };
-  expect([after("serviceTime", "20ms"), after("title", "Other"), after("serviceTime", "5ms")]).toEqual([true, true, false]);
+  expect([after("serviceTime", "20ms"), after("title", "Other"), after("serviceTime", "5ms")]).toEqual([
+    true,
+    true,
+    false,
+  ]);
 });
 
 it("quotes the condition of an undecided claim, not its description, if the settings have changed", () => {

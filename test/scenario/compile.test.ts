@@ -194,7 +194,10 @@ describe("a nemesis", () => {
 
   it("starts and ends its faults within its time window, and leaves a quiet period", () => {
     for (const seed of ["1", "2", "3", "4", "5"]) {
-      const plan = planOf("{ from: 2s, quietPeriod: 3s, every: exponential(200ms), for: exponential(2s) }", seed);
+      const plan = planOf(
+        "{ from: 2s, quietPeriod: 3s, every: exponential(200ms), for: exponential(2s) }",
+        seed,
+      );
       const tail = plan.slice(-3);
       expect(tail.map(({ atUs, fault }) => [atUs, fault.do])).toEqual([
         [7_000_000, "heal"],

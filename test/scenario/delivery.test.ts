@@ -530,9 +530,7 @@ describe("an update that a service holds behind an at-most-once queue", () => {
   it("is lost if the request has failed before the call to the store, while a parallel call continues", () => {
     const worker =
       "w: { serviceTime: 1ms, calls: [[{ to: down, policy: { timeout: 1s } }, slow], bank], policy: { timeout: 1h } }";
-    expect(
-      behindQueue(`${worker}, down: { serviceTime: 1h }, slow: { serviceTime: 1h }`),
-    ).toEqual(LOST);
+    expect(behindQueue(`${worker}, down: { serviceTime: 1h }, slow: { serviceTime: 1h }`)).toEqual(LOST);
   });
 });
 

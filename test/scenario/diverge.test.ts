@@ -4,7 +4,7 @@ import { Cluster } from "../../src/runtime/index.ts";
 import type { Trace } from "../../src/kernel/index.ts";
 import { compile, divergeUs, type Scenario } from "../../src/scenario/index.ts";
 import { open } from "./open.ts";
-import { tries } from "../thorough.ts";
+import { scaledRuns } from "../thorough.ts";
 
 const HEAD = "lightcone: 2\ntitle: T\ncluster: { program: raft }\nrun: { until: 10s }\n";
 
@@ -149,8 +149,8 @@ describe("two runs", () => {
         if (fromUs === Infinity) expect(one.fingerprint()).toBe(other.fingerprint());
         else if (one.fingerprint() !== other.fingerprint() && fromUs > 0) apart++;
       }),
-      { numRuns: tries(80), seed: 11 },
+      { numRuns: scaledRuns(80), seed: 11 },
     );
-    expect(apart).toBeGreaterThan(tries(15));
+    expect(apart).toBeGreaterThan(scaledRuns(15));
   });
 });

@@ -12,7 +12,7 @@ import {
 import { formatFlowYaml } from "../../src/scenario/edit/flow-text.ts";
 import { readYaml } from "../../src/scenario/parse/yaml-text.ts";
 import { open } from "./open.ts";
-import { tries } from "../thorough.ts";
+import { scaledRuns } from "../thorough.ts";
 
 const HEAD = "lightcone: 2\ntitle: T\ncluster: { program: raft } # three nodes\nrun: { until: 10s }\n";
 
@@ -267,8 +267,8 @@ describe("a corrupted scenario", () => {
       ];
       count += edits.filter(({ ok }) => ok).length;
     });
-    fc.assert(property, { numRuns: tries(700), seed: 3 });
-    expect(count).toBeGreaterThan(tries(300));
+    fc.assert(property, { numRuns: scaledRuns(700), seed: 3 });
+    expect(count).toBeGreaterThan(scaledRuns(300));
   });
 });
 
@@ -279,7 +279,7 @@ describe("formatFlowYaml", () => {
       expect(readYaml(text, "f")).toMatchObject({ ok: true, value: { data: [{ at: "1s", key: value }, 1] } });
       expect(text).not.toContain("\n");
     });
-    fc.assert(property, { numRuns: tries(300), seed: 5 });
+    fc.assert(property, { numRuns: scaledRuns(300), seed: 5 });
     expect(formatFlowYaml({ cut: ["n1", "n2"], for: "2s", at: "1ms, 2ms", "a b": {} })).toBe(
       '{ cut: [n1, n2], for: 2s, at: "1ms, 2ms", a b: {} }',
     );

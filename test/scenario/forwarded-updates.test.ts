@@ -60,11 +60,14 @@ describe("the readers of a store behind an outbox", () => {
     expect(metrics["resurrected-keys"]).toBe(1);
   });
 
-  it.each(["0.01%", "99.99%"])("cannot be checked if writes are forwarded with a probability of %s", (share) => {
-    expect(
-      outcome(`d: ${outbox("w")}, w: { calls: [{ to: v, probability: ${share} }] }, v: ${STORE}`, steps),
-    ).toEqual(["unknown", null]);
-  });
+  it.each(["0.01%", "99.99%"])(
+    "cannot be checked if writes are forwarded with a probability of %s",
+    (share) => {
+      expect(
+        outcome(`d: ${outbox("w")}, w: { calls: [{ to: v, probability: ${share} }] }, v: ${STORE}`, steps),
+      ).toEqual(["unknown", null]);
+    },
+  );
 
   it("cannot be checked if the key of a compare-and-set has another writer", () => {
     expect(

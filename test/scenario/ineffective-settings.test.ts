@@ -513,7 +513,8 @@ const CASES: readonly (readonly [setting: string, scenario: string, ...enablers:
  * Settings whose effect depends on timing. The run reports them as untriggered instead of the parser warning about
  * them.
  */
-const REPORTED_BY_RUN = /policy\.(deadline|retry\.)|\.(eviction=fifo|queueDiscipline=lifo|maxInFlight=2|queueSize=1|queueTimeout=2ms)/;
+const REPORTED_BY_RUN =
+  /policy\.(deadline|retry\.)|\.(eviction=fifo|queueDiscipline=lifo|maxInFlight=2|queueSize=1|queueTimeout=2ms)/;
 
 function settingOf(text: string): SettingText {
   return [text.slice(0, text.indexOf("=")), text.slice(text.indexOf("=") + 1)];
@@ -526,7 +527,9 @@ describe.for(CASES)("%s (%#)", ([text, source, ...enablers]) => {
       open(source, [...set, ["metrics", "[latency mean]"]]),
     );
     // These change only internal events: different timers for the same service time, or cancellations that are ignored.
-    return /warmUp|cores|cancellable|propagateCancellation/.test(text) ? { operations, metrics } : fingerprint;
+    return /warmUp|cores|cancellable|propagateCancellation/.test(text)
+      ? { operations, metrics }
+      : fingerprint;
   };
   const isReported = (set: readonly SettingText[]): boolean => {
     const scenario = open(source, set);
@@ -593,12 +596,24 @@ it.each([
   ["retry: { maxAttempts: 2, multiplier: 5 }", "retry.multiplier"],
   ["retry: { jitter: decorrelated, capAfterJitter: true }", "retry.capAfterJitter"],
   ["retry: { retryAfter: { onExceeded: fail } }", "retry.retryAfter.onExceeded"],
-  ["circuitBreaker: { consecutiveFailures: 3, compat: { inclusiveThreshold: true } }", "circuitBreaker.compat.inclusiveThreshold"],
-  ["circuitBreaker: { window: 20, compat: { countShortCircuited: true } }", "circuitBreaker.compat.countShortCircuited"],
-  ["circuitBreaker: { consecutiveFailures: 3, compat: { retainOnClose: all } }", "circuitBreaker.compat.retainOnClose"],
+  [
+    "circuitBreaker: { consecutiveFailures: 3, compat: { inclusiveThreshold: true } }",
+    "circuitBreaker.compat.inclusiveThreshold",
+  ],
+  [
+    "circuitBreaker: { window: 20, compat: { countShortCircuited: true } }",
+    "circuitBreaker.compat.countShortCircuited",
+  ],
+  [
+    "circuitBreaker: { consecutiveFailures: 3, compat: { retainOnClose: all } }",
+    "circuitBreaker.compat.retainOnClose",
+  ],
   ["circuitBreaker: { halfOpenFailureThreshold: 50% }", "circuitBreaker.halfOpenFailureThreshold"],
   ["circuitBreaker: { halfOpenCalls: 2, halfOpenFailureThreshold: 50% }", undefined],
-  ["circuitBreaker: { halfOpenCalls: 0, compat: { retainOnClose: all } }", "circuitBreaker.compat.retainOnClose"],
+  [
+    "circuitBreaker: { halfOpenCalls: 0, compat: { retainOnClose: all } }",
+    "circuitBreaker.compat.retainOnClose",
+  ],
   ["retry: {}, order: [circuitBreaker, retry]", "order"],
   ["retry: {}, circuitBreaker: {}, order: [circuitBreaker, retry]", undefined],
   [

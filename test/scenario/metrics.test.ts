@@ -6,7 +6,7 @@ import { toOperations, toCanonicalJson, type Operation, type Value } from "../..
 import { compile, findMetric, metrics, type Scenario } from "../../src/scenario/index.ts";
 import { staleReads } from "../../src/scenario/metrics/stores/stale-reads.ts";
 import { open } from "./open.ts";
-import { tries } from "../thorough.ts";
+import { scaledRuns } from "../thorough.ts";
 
 const SOURCE = `lightcone: 2
 title: T
@@ -214,7 +214,7 @@ describe("stale reads", () => {
         // The count is null if every read returned a value that was never written.
         expect(staleReads.compute(view) ?? 0).toBe(countStaleNaively(operations));
       }),
-      { numRuns: tries(500), seed: 11 },
+      { numRuns: scaledRuns(500), seed: 11 },
     );
   });
 });

@@ -50,7 +50,10 @@ const INEFFECTIVE: readonly (readonly [program: string, settings: string, setup?
   ["multi-paxos", "backoff=1ms bug=ignore-accepted", { options: "proposers: any", faults: "[]" }],
   ["primary-backup", "failover=manual heartbeatInterval=5ms fencing=false", { workload: TOKENS }],
   ["primary-backup", "failoverTimeout=60ms reads=any", { faults: "[]" }],
-  ["raft", "heartbeatInterval=5ms checkQuorum=true bug=ack-before-sync bug=skip-log-check bug=commit-most-frequent"],
+  [
+    "raft",
+    "heartbeatInterval=5ms checkQuorum=true bug=ack-before-sync bug=skip-log-check bug=commit-most-frequent",
+  ],
   ["raft", "heartbeatInterval=140ms clockDriftBound=9", { options: "reads: lease" }],
   ["spanner", "placement=hash retransmitInterval=1ms", { workload: "kind: transactions" }],
   ["spanner", "bug=forget-prepared", { faults: "[]" }],

@@ -4,7 +4,7 @@ import { Cluster } from "../../src/runtime/index.ts";
 import { Trace } from "../../src/kernel/index.ts";
 import { compile, createRun, parseScenario, checkDeterminism } from "../../src/scenario/index.ts";
 import { open, resultOf } from "./open.ts";
-import { tries } from "../thorough.ts";
+import { scaledRuns } from "../thorough.ts";
 
 const node = fc.constantFrom("n1", "n2", "n3", "leader", "random", "follower");
 const at = fc.integer({ min: 1, max: 1_900 }).map((ms) => `${ms}ms`);
@@ -77,7 +77,7 @@ describe("random scenarios", () => {
         rest.run(Infinity);
         expect(rest.fingerprint()).toBe(fingerprint);
       }),
-      { numRuns: tries(40), seed: 5 },
+      { numRuns: scaledRuns(40), seed: 5 },
     );
   });
 
@@ -87,7 +87,7 @@ describe("random scenarios", () => {
         const result = resultOf(open(JSON.stringify(document)));
         expect(result.checks.filter(({ verdict }) => verdict !== "valid")).toEqual([]);
       }),
-      { numRuns: tries(60), seed: 6 },
+      { numRuns: scaledRuns(60), seed: 6 },
     );
   });
 
@@ -108,7 +108,7 @@ describe("random scenarios", () => {
           for (const { line, column, problem } of parsed.error)
             expect([line > 0, column > 0, problem.length > 0]).toEqual([true, true, true]);
       }),
-      { numRuns: tries(400), seed: 7 },
+      { numRuns: scaledRuns(400), seed: 7 },
     );
   });
 });

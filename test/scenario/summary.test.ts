@@ -526,8 +526,10 @@ describe("a scripted client with two reads", () => {
     ["101ms", "none", "convergence", "2 of 2 requests succeeded"],
     ["101ms", "token", "monotonic-reads, linearizable", "Linearizable"],
     ["200ms", "token", "monotonic-reads", "Monotonic reads satisfied"],
-  ])("the second at %s, with session %s and checks %s, has the headline: %s", (at, session, checks, title) => {
-    const { summary } = run(`cluster: { program: causal, nodes: 3 }
+  ])(
+    "the second at %s, with session %s and checks %s, has the headline: %s",
+    (at, session, checks, title) => {
+      const { summary } = run(`cluster: { program: causal, nodes: 3 }
 network: { latency: 5ms }
 workload:
   clients: [eve]
@@ -535,8 +537,9 @@ workload:
   script: [{ at: 100ms, client: eve, read: x }, { at: ${at}, client: eve, read: x }]
 run: { until: 3s }
 checks: [${checks}]`);
-    expect(summary.title).toBe(title);
-  });
+      expect(summary.title).toBe(title);
+    },
+  );
 
   it("reports the overlap if the first read never completes", () => {
     const { summary } = run(`cluster: { program: causal, nodes: 3 }
@@ -568,13 +571,16 @@ metrics: [messages-lost, writes-ok]`);
 it.each([
   ["", "none succeeded after 4 s"],
   [", for: 5s", undefined],
-])("reports the time of the last success only if the outage persists, after a crash%s", (duration, expected) => {
-  const { summary } = run(`services: { s: { serviceTime: 1ms } }
+])(
+  "reports the time of the last success only if the outage persists, after a crash%s",
+  (duration, expected) => {
+    const { summary } = run(`services: { s: { serviceTime: 1ms } }
 clients: { p: { calls: s, rate: 50/s, arrivals: constant, policy: { timeout: 1s } } }
 faults: [{ at: 3990ms, crash: s${duration} }]
 run: { until: 20s }`);
-  expect(/none succeeded after [\d.]+ s/.exec(JSON.stringify(summary))?.[0]).toBe(expected);
-});
+    expect(/none succeeded after [\d.]+ s/.exec(JSON.stringify(summary))?.[0]).toBe(expected);
+  },
+);
 
 describe("a default check that covers only one of two stores", () => {
   const text = (rate: string): string => `services:

@@ -219,9 +219,21 @@ describe("untriggered settings", () => {
       `${BREAKER}, openDuration: 100ms, buckets: 2, window: 1s }`,
     ],
     ["circuitBreaker.window", `${BREAKER}, window: 50 }`, `${BREAKER}, window: 10 }`],
-    ["circuitBreaker.compat.lateResults", `${BREAKER}, compat: { lateResults: counts } }`, `${BREAKER}, compat: { lateResults: counts }, openDuration: 5ms }`],
-    ["circuitBreaker.compat.openTimerStart", `${BREAKER}, compat: { openTimerStart: failure } }`, `${BREAKER}, compat: { openTimerStart: failure }, openDuration: 100ms }`],
-    ["circuitBreaker.compat.countLocalRejections", `${BREAKER}, compat: { countLocalRejections: true } }`, `${BREAKER}, compat: { countLocalRejections: true } }, bulkhead: 1`],
+    [
+      "circuitBreaker.compat.lateResults",
+      `${BREAKER}, compat: { lateResults: counts } }`,
+      `${BREAKER}, compat: { lateResults: counts }, openDuration: 5ms }`,
+    ],
+    [
+      "circuitBreaker.compat.openTimerStart",
+      `${BREAKER}, compat: { openTimerStart: failure } }`,
+      `${BREAKER}, compat: { openTimerStart: failure }, openDuration: 100ms }`,
+    ],
+    [
+      "circuitBreaker.compat.countLocalRejections",
+      `${BREAKER}, compat: { countLocalRejections: true } }`,
+      `${BREAKER}, compat: { countLocalRejections: true } }, bulkhead: 1`,
+    ],
     [
       "retryBudget.successCredit",
       "timeout: 30ms, retry: {}, retryBudget: { successCredit: 2 }",
@@ -292,7 +304,9 @@ describe("untriggered settings", () => {
 
   it("exclude a limit that was reached only before a crash, or only on one replica", () => {
     const slow = "{ at: 0s, slow-node: s1, factor: 100, for: 500ms }";
-    expect(run(`s: { ${FAST}, maxInFlight: 2 }`, "{}", `${slow}, { at: 1s, crash: s, for: 100ms }`)).toEqual([]);
+    expect(run(`s: { ${FAST}, maxInFlight: 2 }`, "{}", `${slow}, { at: 1s, crash: s, for: 100ms }`)).toEqual(
+      [],
+    );
     expect(run(`s: { ${FAST}, maxInFlight: 2, replicas: 2 }`, "{}", slow)).toEqual([]);
   });
 });

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { runOf, script } from "./answers-of.ts";
+import { runOf, script } from "./harness.ts";
 
 const DB = "db: { serviceTime: 1ms }";
 const CACHE = `s: { program: cache, calls: db }\ndb: { program: single-node, nodes: 1 }`;

@@ -14,14 +14,14 @@ export const arrivals: Program<Arrivals, ClientRequest | ClientReply, Pick<Arriv
   timers: ["next"],
   stream: "client",
   init({ gap }, ctx) {
-    ctx.setTimer("next", ctx.drawUs(gap));
+    ctx.setTimer("next", ctx.sampleUs(gap));
     return { gap, sent: 0 };
   },
   onMessage: () => undefined,
   onTimer(state, _name, ctx) {
     const id = ++state.sent;
     ctx.send(ctx.replicas[0]!, { kind: "Request", session: 0, id, f: "read", key: "", value: null });
-    ctx.setTimer("next", ctx.drawUs(state.gap));
+    ctx.setTimer("next", ctx.sampleUs(state.gap));
   },
   onRestart: (_durable, ctx, options) => arrivals.init(options, ctx),
   describe: ({ sent }) => ({ rows: [["sent", String(sent)]] }),

@@ -5,7 +5,7 @@ import { Trace } from "../../src/kernel/index.ts";
 import { compile } from "../../src/scenario/index.ts";
 import { measureAt } from "../../src/scenario/metrics/service-metrics.ts";
 import { open, resultOf } from "../scenario/open.ts";
-import { tries } from "../thorough.ts";
+import { scaledRuns } from "../thorough.ts";
 
 const BROKERS = [
   "program: queue, consumer: w, delivery: at-most-once, visibilityTimeout: 1s, prefetch: 100",
@@ -57,7 +57,7 @@ describe.each(BROKERS)("messages lost by { %s }", (broker) => {
         expect(actual).toBeGreaterThanOrEqual(low);
         expect(actual).toBeLessThanOrEqual(high);
       }),
-      { numRuns: tries(400), seed: 1 },
+      { numRuns: scaledRuns(400), seed: 1 },
     );
   });
 

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { measureNode } from "../../src/runtime/index.ts";
-import { runOf } from "./answers-of.ts";
+import { runOf } from "./harness.ts";
 
 const QUEUE = "program: queue, consumer: w";
 const STREAM = "program: stream, durable: true, consumerGroups: { g: { consumer: w } }";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../src/base/index.ts";
-import { outcomesOf, runOf, script } from "./answers-of.ts";
+import { outcomesOf, runOf, script } from "./harness.ts";
 
 const DB = "db: { program: single-node, nodes: 1 }";
 const duplicate = (link: string): string => `faults: [{ at: 0s, duplicate: ${link}, probability: 100% }]`;

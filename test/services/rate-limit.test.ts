@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { answersOf, runOf } from "./answers-of.ts";
-import { problemsOf } from "./problems-of.ts";
+import { collectResponses, runOf } from "./harness.ts";
+import { problemsOf } from "./validation-errors.ts";
 
 /** Returns a client that sends ten requests at 1 s and ten more at `again`. */
 function bursts(client: string, again: string, settings = "retry: false, "): string {
@@ -9,15 +9,15 @@ function bursts(client: string, again: string, settings = "retry: false, "): str
   return `${client}s: { calls: s, count: [${client}], ${settings}script: [${ten("1s")}, ${ten(again)}] }`;
 }
 
-const errorsAt = (answers: ReturnType<typeof answersOf>, ms: number): number =>
+const errorsAt = (answers: ReturnType<typeof collectResponses>, ms: number): number =>
   answers.filter(([, at, error]) => at === ms && error === "throttled").length;
 
 describe.each([
   "s: { serviceTime: 0, LIMIT }",
   "s: { program: load-balancer, calls: t, LIMIT }\nt: { serviceTime: 0 }",
 ])("the rate limit of %s", (services) => {
-  const limited = (limit: string, clients: string): ReturnType<typeof answersOf> =>
-    answersOf(services.replace("LIMIT", `rateLimit: ${limit}`), clients);
+  const limited = (limit: string, clients: string): ReturnType<typeof collectResponses> =>
+    collectResponses(services.replace("LIMIT", `rateLimit: ${limit}`), clients);
 
   it("admits a burst and then limits requests to the rate", () => {
     const answers = limited("{ rate: 4/s, burst: 6 }", bursts("a", "1500ms"));
@@ -45,7 +45,7 @@ describe.each([
 
 it("returns a Retry-After delay that callers honor", () => {
   const policy = "policy: { retry: { maxAttempts: 2, initialBackoff: 1ms, jitter: 100% } }, ";
-  const answers = answersOf(
+  const answers = collectResponses(
     "s: { serviceTime: 0, rateLimit: { rate: 10/s, burst: 1 } }",
     bursts("a", "20s", policy),
   );

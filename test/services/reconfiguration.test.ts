@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../src/base/index.ts";
 import { parseScenario } from "../../src/scenario/index.ts";
-import { answersOf, metricsOf, runOf } from "./answers-of.ts";
+import { collectResponses, metricsOf, runOf } from "./harness.ts";
 
 const change = (who: string, to: string, at = "1500ms"): string =>
   `faults: [{ at: ${at}, reconfigure: ${who}, to: { ${to} } }]`;
@@ -20,7 +20,7 @@ q: { calls: s, count: [d], priority: 2, policy: {}, script: [{ at: 1030ms, clien
   it.each(Object.keys(ORDERS).flatMap((from) => Object.entries(ORDERS).map((to) => [from, ...to])))(
     "from %s to %s",
     (from, to, order) => {
-      const answers = answersOf(
+      const answers = collectResponses(
         `s: { serviceTime: 1s, queueDiscipline: ${from} }`,
         clients,
         change("s", `queueDiscipline: ${to}`),
@@ -44,7 +44,9 @@ it("keeps utilization at or below 1 after concurrency is reduced", () => {
 
 it("shares the cores among running requests after concurrency is raised above the core count", () => {
   // `a` has 500 ms left when `b` starts, and both run at half speed until `a` is done.
-  expect(answersOf("s: { cores: 1, serviceTime: 1s }", burst("ab"), change("s", "concurrency: 2"))).toEqual([
+  expect(
+    collectResponses("s: { cores: 1, serviceTime: 1s }", burst("ab"), change("s", "concurrency: 2")),
+  ).toEqual([
     ["a", 2500],
     ["b", 3000],
   ]);
@@ -53,11 +55,11 @@ it("shares the cores among running requests after concurrency is raised above th
 it("applies a reconfiguration of a paused service when it resumes", () => {
   const faults =
     "faults: [{ at: 1100ms, pause: s, for: 1s }, { at: 2s, reconfigure: s, to: { concurrency: 2 } }]";
-  expect(answersOf("s: { serviceTime: 1s, queueTimeout: 1100ms }", burst("ab"), faults)).toEqual([
+  expect(collectResponses("s: { serviceTime: 1s, queueTimeout: 1100ms }", burst("ab"), faults)).toEqual([
     ["a", 3000],
     ["b", 3100],
   ]);
-  expect(answersOf("s: { serviceTime: 1s, queueTimeout: 1s }", burst("ab"), faults)).toEqual([
+  expect(collectResponses("s: { serviceTime: 1s, queueTimeout: 1s }", burst("ab"), faults)).toEqual([
     ["b", 2100, "rejected"],
     ["a", 3000],
   ]);
@@ -76,12 +78,12 @@ it.each([
 
 it("applies only the relevant settings to each system when several are reconfigured", () => {
   const services = "s: { program: cache, calls: t }\nt: { serviceTime: 1s }";
-  expect(answersOf(services, burst("ab"), change("all", "concurrency: 2, serviceTime: 200ms", "0s"))).toEqual(
-    [
-      ["a", 1400],
-      ["b", 1410],
-    ],
-  );
+  expect(
+    collectResponses(services, burst("ab"), change("all", "concurrency: 2, serviceTime: 200ms", "0s")),
+  ).toEqual([
+    ["a", 1400],
+    ["b", 1410],
+  ]);
 });
 
 it.each([
@@ -115,7 +117,7 @@ describe("a new policy", () => {
       [bulkhead(2), [2000, 2500, 3000, 3500]],
       [bulkhead(2, OUTSIDE), [2000, 2500, 3000, 3500]],
     ])("admits queued calls in order: %s", (after, times) => {
-      const answers = answersOf(
+      const answers = collectResponses(
         "s: { concurrency: 9, serviceTime: 1s }",
         burst("abcd", before),
         change("p", `policy: ${after}`),
@@ -126,7 +128,7 @@ describe("a new policy", () => {
 
   it("counts calls in flight toward a new bulkhead", () => {
     const faults = change("p", "policy: { bulkhead: 2 }", "1015ms");
-    expect(answersOf("s: { concurrency: 9, serviceTime: 1s }", burst("abc"), faults)[0]).toEqual([
+    expect(collectResponses("s: { concurrency: 9, serviceTime: 1s }", burst("abc"), faults)[0]).toEqual([
       "c",
       1020,
       "bulkhead-full",

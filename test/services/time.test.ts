@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../src/base/index.ts";
-import { answersOf, metricsOf, runOf } from "./answers-of.ts";
+import { collectResponses, metricsOf, runOf } from "./harness.ts";
 
 const ONE_READ = "p: { calls: s, count: [c], policy: {}, script: [{ at: 1s, client: c, read: x }] }";
 
@@ -27,7 +27,7 @@ describe.each(WITH_SERVICE_TIME)("service time of %s", (services) => {
     ["does not drift with the clock", "{ at: 0s, clock-drift: s, by: 20% }", 2000],
     ["ignores a clock step", "{ at: 1500ms, clock-step: s, by: -60s }", 2000],
   ])("%s", (_, faults, doneMs) => {
-    expect(answersOf(services, ONE_READ, `faults: [${faults}]`)).toEqual([["x", doneMs]]);
+    expect(collectResponses(services, ONE_READ, `faults: [${faults}]`)).toEqual([["x", doneMs]]);
   });
 
   it("excludes the wait for a paused node, which is queue time", () => {
@@ -89,7 +89,7 @@ describe.each(COMPONENTS)("%s }", (entry) => {
 it("applies a load change to a paused client once, when it resumes", () => {
   const faults = "faults: [{ at: 1s, pause: p, for: 1s }, { at: 1500ms, load: p, to: 20/s }]";
   const clients = "p: { calls: s, rate: 10/s, arrivals: constant, mix: { read: 1 } }";
-  const times = answersOf("s: { serviceTime: 0 }", clients, faults, "4s").map(([, ms]) => ms);
+  const times = collectResponses("s: { serviceTime: 0 }", clients, faults, "4s").map(([, ms]) => ms);
   expect(times.filter((ms) => ms > 3000)).toHaveLength(20);
 });
 
@@ -108,7 +108,7 @@ describe("Little's law holds when sums exceed 2^53 µs:", () => {
 it("does not count the time of a pause toward the warm-up", () => {
   const faults = "faults: [{ at: 0s, crash: s, for: 100ms }, { at: 100001us, pause: s, for: 899ms }]";
   // The process has run for 1 ms of its 1 s warm-up. The remaining 999 ms complete 749.5 ms of the work.
-  const [[, doneMs]] = answersOf(
+  const [[, doneMs]] = collectResponses(
     "s: { serviceTime: 1s, warmUp: { duration: 1s, initialSpeed: 50% } }",
     ONE_READ,
     faults,
@@ -159,7 +159,7 @@ function readsAtMs(...times: number[]): string {
 }
 
 function doneMsOf(services: string, clients: string, faults: string): number[] {
-  const answers = answersOf(services, clients, `faults: [${faults}]`, "20s");
+  const answers = collectResponses(services, clients, `faults: [${faults}]`, "20s");
   return answers.toSorted(([a], [b]) => a.localeCompare(b)).map(([, ms]) => ms);
 }
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { createSession } from "../../src/session/index.ts";
-import { learn } from "./small-run.ts";
+import { collectBranchData } from "./small-run.ts";
 
 /**
  * A service with concurrency 1 and a service time of 100 ms, behind a load balancer. Three clients call it concurrently
@@ -24,7 +24,7 @@ test("lists an operation's attempts with the node behind the load balancer, incl
   const session = createSession(() => performance.now());
   const opened = await session.open({ file: "attempts.yaml", text });
   if (!opened.ok) throw new Error(opened.error[0]!.problem);
-  const { history } = await learn(session, opened.value);
+  const { history } = await collectBranchData(session, opened.value);
   const told = history
     .filter(({ type }) => type === "invoke")
     .map(async ({ event, process, node }) => {

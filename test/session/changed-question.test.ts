@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { createSession, type Change, type SessionApi } from "../../src/session/index.ts";
-import { edited } from "./small-run.ts";
+import { applyValidEdit } from "./small-run.ts";
 
 const TEXT = `lightcone: 2
 title: Test
@@ -25,24 +25,24 @@ it.each<[string, Change, boolean]>([
   ["another title", { do: "set", path: "title", value: "Other" }, false],
 ])("reports whether %s invalidates the answer to the question", async (_what, change, expected) => {
   const session = await open();
-  expect((await edited(session, change)).questionWrittenFor !== undefined).toBe(expected);
+  expect((await applyValidEdit(session, change)).questionWrittenFor !== undefined).toBe(expected);
   expect((await session.undo()).questionWrittenFor !== undefined).toBe(false);
 });
 
 it("ties a new question to the settings under which it was written", async () => {
   const session = await open();
-  await edited(session, MORE_LOAD);
-  const asked = await edited(session, { do: "set", path: "predict.answer", value: "2" });
+  await applyValidEdit(session, MORE_LOAD);
+  const asked = await applyValidEdit(session, { do: "set", path: "predict.answer", value: "2" });
   expect(asked.questionWrittenFor !== undefined).toBe(false);
-  expect((await edited(session, { ...MORE_LOAD, value: "80/s" })).questionWrittenFor !== undefined).toBe(
-    true,
-  );
+  expect(
+    (await applyValidEdit(session, { ...MORE_LOAD, value: "80/s" })).questionWrittenFor !== undefined,
+  ).toBe(true);
 });
 
 it("ties a typed question to its settings when the text is edited again", async () => {
   const session = await open();
   const type = (answer: number, rate: number) =>
-    edited(session, {
+    applyValidEdit(session, {
       do: "text",
       text: TEXT.replace("answer: 1", `answer: ${answer}`).replace("80/s", `${rate}/s`),
     });

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { createSession, type FaultSpan } from "../../src/session/index.ts";
 import { lastingFaults } from "../../src/session/exports/fault-spans.ts";
-import { factsOf } from "./exports/facts-of.ts";
+import { createExportInput } from "./exports/export-input.ts";
 
 const scenario = (faults: string): string => `lightcone: 2
 title: T
@@ -42,7 +42,7 @@ it.each<[string, (number | undefined)[]]>([
 ])("gives the timeline and the exports the same spans for %s", async (faults, ends) => {
   const spans = await spansOf(faults);
   expect(spans.map(({ endUs }) => endUs && endUs / 1e6)).toEqual(ends);
-  const facts = factsOf("1", scenario(faults));
+  const facts = createExportInput("1", scenario(faults));
   const lasting = spans.filter(({ startUs, endUs }) => endUs !== startUs);
   expect(lastingFaults(facts).map(({ startUs, endUs }) => [startUs, endUs])).toEqual(
     lasting.map(({ startUs, endUs = facts.cluster.nowUs }) => [startUs, endUs]),

@@ -6,7 +6,7 @@ import {
   type RunInfo,
   type SessionApi,
 } from "../../src/session/index.ts";
-import { learn } from "./small-run.ts";
+import { collectBranchData } from "./small-run.ts";
 
 /** A scenario in which the first worker receives the message and crashes before finishing it. */
 const queue = `lightcone: 2
@@ -39,7 +39,7 @@ async function opened(text: string): Promise<{ session: SessionApi; info: RunInf
   const session = createSession(() => performance.now());
   const run = await session.open({ file: "follow.yaml", text });
   if (!run.ok) throw new Error(run.error[0]!.problem);
-  const { history } = await learn(session, run.value);
+  const { history } = await collectBranchData(session, run.value);
   return { session, info: run.value, events: history.map(({ event }) => event) };
 }
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { formatDuration } from "../../src/base/index.ts";
 import type { EventDetail, Frame, InFlight, SessionApi } from "../../src/session/index.ts";
-import { edited, finish, openSmall } from "./small-run.ts";
+import { applyValidEdit, finish, openSmallSession } from "./small-run.ts";
 
 const isSame = (one: InFlight, other: InFlight): boolean =>
   one.from === other.from && one.to === other.to && one.sentUs === other.sentUs && one.tag === other.tag;
@@ -27,7 +27,7 @@ async function strike(
   what: string,
   more: string,
 ): Promise<{ before: InFlight; frame: Frame; end: EventDetail }> {
-  const { session, info } = await openSmall();
+  const { session, info } = await openSmallSession();
   const { times } = await finish(session);
   let event = times.findIndex((us) => us > 500_000);
   let seen = await session.frame({ event });
@@ -36,7 +36,7 @@ async function strike(
   const before = seen.messages.find(isEarlier)!;
   const ends = `[${info.nodes[before.from]!.name}, ${info.nodes[before.to]!.name}]`;
   const yaml = `{ ${what}: ${ends}, sent: ${formatDuration(before.sentUs)}, type: ${info.tags[before.tag]!.name}${more} }`;
-  await edited(session, { do: "inject", atUs: seen.timeUs, yaml });
+  await applyValidEdit(session, { do: "inject", atUs: seen.timeUs, yaml });
   await finish(session);
   const fault = await findEvent(session, seen.timeUs, ({ text }) =>
     text.startsWith(what.replace("-message", " ")),

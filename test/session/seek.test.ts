@@ -2,8 +2,8 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { Cluster } from "../../src/runtime/index.ts";
 import { compile, parseScenario } from "../../src/scenario/index.ts";
-import { edited, finish, openSmall } from "./small-run.ts";
-import { isThorough, tries } from "../thorough.ts";
+import { applyValidEdit, finish, openSmallSession } from "./small-run.ts";
+import { isThorough, scaledRuns } from "../thorough.ts";
 
 /** The interval between seek targets, in events. */
 const STEP = isThorough ? 1 : 11;
@@ -19,9 +19,9 @@ function forwardHashes(text: string): string[] {
 }
 
 it("reproduces the forward run's state when seeking to any event of any branch in any order", async () => {
-  const { session, info } = await openSmall();
+  const { session, info } = await openSmallSession();
   await finish(session);
-  const branch = await edited(session, { do: "inject", atUs: 2_500_000, yaml: "crash: leader" });
+  const branch = await applyValidEdit(session, { do: "inject", atUs: 2_500_000, yaml: "crash: leader" });
   await finish(session);
   const forward = new Map([
     [0, forwardHashes(info.text)],
@@ -38,7 +38,7 @@ it("reproduces the forward run's state when seeking to any event of any branch i
         expect([id, frame.event, frame.stateHash]).toEqual([id, event, hashes[at]]);
       }
     }),
-    { numRuns: tries(40) },
+    { numRuns: scaledRuns(40) },
   );
   expect(forward.get(0)).not.toEqual(forward.get(branch.branch));
 });

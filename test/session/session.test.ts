@@ -6,14 +6,14 @@ import {
   type RunInfo,
   type SessionApi,
 } from "../../src/session/index.ts";
-import { finish, fingerprintOf, openSmall, smallText as text } from "./small-run.ts";
+import { finish, fingerprintOf, openSmallSession, smallText as text } from "./small-run.ts";
 
 describe("session", () => {
   let session: SessionApi;
   let info: RunInfo;
   let total: { records: number; last: Progress; times: number[] };
   beforeAll(async () => {
-    ({ session, info } = await openSmall());
+    ({ session, info } = await openSmallSession());
     total = await finish(session);
   });
 
@@ -70,7 +70,7 @@ describe("session", () => {
   });
 
   it("lists untriggered settings once the run is complete", async () => {
-    const { session: other } = await openSmall();
+    const { session: other } = await openSmallSession();
     await other.edit({ do: "text", text: text.replace("keys: 2", "keys: 2, policy: { timeout: 1h }") });
     expect((await other.judge()).untriggered).toBeUndefined();
     await finish(other);
@@ -80,7 +80,7 @@ describe("session", () => {
   });
 
   it("reports each metric with its unit", async () => {
-    const { session: other } = await openSmall();
+    const { session: other } = await openSmallSession();
     await other.edit({ do: "text", text: `${text}metrics: [latency p99, elections]\n` });
     await finish(other);
     expect((await other.judge()).metrics).toEqual([
@@ -101,7 +101,7 @@ describe("session", () => {
 
 describe("an injected fault", () => {
   it("reuses the prefix, matches a fresh run of the edited scenario, and can be undone and redone", async () => {
-    const { session } = await openSmall();
+    const { session } = await openSmallSession();
     const { last: first, times } = await finish(session);
     const injected = await session.edit({
       do: "inject",
@@ -133,7 +133,7 @@ describe("an injected fault", () => {
   });
 
   it("changes the file name in the replay command", async () => {
-    const { session, info } = await openSmall();
+    const { session, info } = await openSmallSession();
     expect([info.fileName, info.command]).toEqual(["small.yaml", "npx lightcone run small.yaml --seed 7"]);
     const injected = await session.edit({ do: "inject", atUs: 1_000_000, yaml: "{ crash: n2 }" });
     if (!injected.ok) throw new Error(injected.error[0]!.problem);
@@ -142,7 +142,7 @@ describe("an injected fault", () => {
   });
 
   it("gives each branch a distinct file name that is the same across formats", async () => {
-    const { session } = await openSmall();
+    const { session } = await openSmallSession();
     for (const [name, stem] of [
       ["n1 | n2, n3", "small.n1-n2-n3.seed-7"],
       ["n1, n2 | n3", "small.n1-n2-n3-2.seed-7"],
@@ -158,7 +158,7 @@ describe("an injected fault", () => {
   });
 
   it("is rejected if invalid, leaving the run unchanged", async () => {
-    const { session, info } = await openSmall();
+    const { session, info } = await openSmallSession();
     const { last } = await finish(session);
     for (const fault of ["{ crash: n9 }", "{ crsh: n1 }", "[", ""]) {
       const refused = await session.edit({ do: "inject", atUs: 1_000_000, yaml: fault });
@@ -173,7 +173,7 @@ describe("an injected fault", () => {
 
 describe("a parameter change", () => {
   it("keeps injected faults, updates the replay command, and can be undone", async () => {
-    const { session } = await openSmall();
+    const { session } = await openSmallSession();
     const { last: first } = await finish(session);
     const alone = await session.edit({ do: "set", path: "loss", value: "0.2" });
     if (!alone.ok) throw new Error(alone.error[0]!.problem);
@@ -193,7 +193,7 @@ describe("a parameter change", () => {
   });
 
   it("is rejected if invalid, leaving the run unchanged", async () => {
-    const { session } = await openSmall();
+    const { session } = await openSmallSession();
     const { last } = await finish(session);
     expect((await session.edit({ do: "set", path: "loss", value: "much" })).ok).toBe(false);
     expect((await session.edit({ do: "set", path: "no.such.path", value: "1" })).ok).toBe(false);

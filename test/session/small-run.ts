@@ -22,7 +22,9 @@ params:
 `;
 
 /** Opens the small scenario with frequent checkpoints, so that an edit in the middle of the run can reuse a prefix. */
-export async function openSmall(mostKeptEvents?: number): Promise<{ session: SessionApi; info: RunInfo }> {
+export async function openSmallSession(
+  mostKeptEvents?: number,
+): Promise<{ session: SessionApi; info: RunInfo }> {
   const keeping = { interval: 37, ...(mostKeptEvents === undefined ? {} : { mostKeptEvents }) };
   // Each reading of the clock takes 1 ms, so the progress of `advance` does not depend on the machine's speed.
   let nowMs = 0;
@@ -51,7 +53,7 @@ export async function finish(
 }
 
 /** Applies an edit, and throws if it is rejected. */
-export async function edited(session: SessionApi, change: Change): Promise<RunInfo> {
+export async function applyValidEdit(session: SessionApi, change: Change): Promise<RunInfo> {
   const answer = await session.edit(change);
   if (!answer.ok) throw new Error(answer.error[0]!.problem);
   return answer.value;
@@ -67,7 +69,7 @@ export function fingerprintOf(scenarioText: string, seed = "7"): string {
 }
 
 /** The data that the web app accumulates for a branch from the engine's progress reports. */
-export interface Known {
+export interface CollectedBranchData {
   readonly columns: (readonly number[])[];
   readonly notes: Progress["notes"][number][];
   readonly history: Progress["history"][number][];
@@ -76,8 +78,12 @@ export interface Known {
 /**
  * Runs a branch to its end and accumulates its data. `before` is the data of the parent branch, whose prefix is reused.
  */
-export async function learn(session: SessionApi, info: RunInfo, before?: Known): Promise<Known> {
-  const known: Known = {
+export async function collectBranchData(
+  session: SessionApi,
+  info: RunInfo,
+  before?: CollectedBranchData,
+): Promise<CollectedBranchData> {
+  const known: CollectedBranchData = {
     columns: before?.columns.slice(0, info.keepRecords) ?? [],
     notes: before?.notes.slice(0, info.keepNotes) ?? [],
     history: before?.history.slice(0, info.keepHistory) ?? [],

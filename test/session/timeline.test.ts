@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { Cluster } from "../../src/runtime/index.ts";
 import { Timeline } from "../../src/session/timeline.ts";
 import { chatter, planned, specOf } from "../runtime/chatter.ts";
-import { tries } from "../thorough.ts";
+import { scaledRuns } from "../thorough.ts";
 
 const spec = specOf(chatter, {
   untilUs: 8_000_000,
@@ -40,7 +40,7 @@ describe("timeline", () => {
           }
         },
       ),
-      { numRuns: tries(15) },
+      { numRuns: scaledRuns(15) },
     );
   });
 

@@ -6,7 +6,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { chromium } from "playwright-core";
-import { LONGEST_WAIT_MS } from "../browser/lab-steps.ts";
+import { MAX_WAIT_MS } from "../browser/run-page-steps.ts";
 
 export interface Program {
   readonly name: string;
@@ -121,7 +121,7 @@ export async function findChromium(): Promise<ChromiumLaunch | undefined> {
 
 async function canLaunch(launch: ChromiumLaunch): Promise<boolean> {
   try {
-    const browser = await chromium.launch({ ...launch, timeout: LONGEST_WAIT_MS });
+    const browser = await chromium.launch({ ...launch, timeout: MAX_WAIT_MS });
     await browser.close();
     return true;
   } catch {
@@ -215,7 +215,7 @@ function subfolders(root: string, pattern: RegExp): string[] {
 }
 
 function versionOf(path: string, user?: typeof databaseUser): string | undefined {
-  const options = { ...user, cwd: "/", encoding: "utf8", timeout: LONGEST_WAIT_MS } as const;
+  const options = { ...user, cwd: "/", encoding: "utf8", timeout: MAX_WAIT_MS } as const;
   const { status, stdout } = spawnSync(path, ["--version"], options);
   return status === 0 ? stdout : undefined;
 }

@@ -1,5 +1,12 @@
 import type { Published } from "./published.ts";
-import { inside, people, share, toPublished, type Exact, type Row } from "./queues.ts";
+import {
+  meanTimeInSystem,
+  openLoopClients,
+  percentageOf,
+  toPublished,
+  type ExactFigure,
+  type Row,
+} from "./queues.ts";
 
 /**
  * Overload protections (rate limits, load shedding and fair sharing), with expected values that follow from their
@@ -10,18 +17,18 @@ const rows: readonly Row[] = [
     what: "token bucket of 5, ρ = 0.8",
     source: "M/D/1 with limited work",
     services: "s: { serviceTime: 0, rateLimit: { rate: 1/s, burst: 5 } }",
-    clients: people("0.8/s"),
+    clients: openLoopClients("0.8/s"),
     runs: 60,
-    figures: [share("requests-throttled", "requests", 3.53, 0.1)],
+    figures: [percentageOf("requests-throttled", "requests", 3.53, 0.1)],
   },
-  aroundTheEnd("fixed-window", 20),
-  aroundTheEnd("sliding-log", 11),
+  windowBoundaryBurst("fixed-window", 20),
+  windowBoundaryBurst("sliding-log", 11),
   {
     what: "CoDel, waits above the target for good",
     source: "RFC 8289, interval / √n",
     services: "s: { serviceTime: 200us, loadShedding: codel }",
     // With constant arrivals, the first 5 ms wait ends at 10.1 ms, and the first request is shed one interval later.
-    clients: people("10000/s", "arrivals: constant, policy: {}"),
+    clients: openLoopClients("10000/s", "arrivals: constant, policy: {}"),
     runs: 2,
     until: "440ms",
     record: "full",
@@ -34,7 +41,7 @@ const rows: readonly Row[] = [
     what: "client throttling, K = 2, a tenth is accepted",
     source: "Google SRE book, ch. 21",
     services: "s: { serviceTime: 0, rateLimit: 100/s }",
-    clients: people("1000/s", "policy: { adaptiveThrottling: { multiplier: 2, window: 10s } }"),
+    clients: openLoopClients("1000/s", "policy: { adaptiveThrottling: { multiplier: 2, window: 10s } }"),
     runs: 4,
     until: "60s",
     figures: [{ metric: "requests from 20s to 60s", expected: 200, within: "5%", scale: 1 / 40 }],
@@ -43,7 +50,7 @@ const rows: readonly Row[] = [
     what: "burn-rate alerts, everything fails from 50 s on",
     source: "SRE workbook, table 5-8",
     services: "s: { replicas: 3, concurrency: 100, serviceTime: 10ms }",
-    clients: people("100/s", "policy: { timeout: 50ms }"),
+    clients: openLoopClients("100/s", "policy: { timeout: 50ms }"),
     faults: "{ at: 50s, crash: s }",
     // The first alert fires after 5,184 failures. That count has a standard deviation of 72, which corresponds to 0.7
     // s.
@@ -63,21 +70,22 @@ const rows: readonly Row[] = [
     what: `one key, asked for twice in its time to live${setting}`,
     source,
     services: `s: { program: cache, calls: t, ttl: 2s${setting} }, t: { concurrency: 1000, serviceTime: 0 }`,
-    clients: people("1/s", "keys: 1, policy: {}"),
+    clients: openLoopClients("1/s", "keys: 1, policy: {}"),
     runs: 16,
     figures: [{ metric: "hit-ratio", expected, within: "0.3", scale: 100 }],
   })),
-  madeAnew("single flight", "singleFlight: true", 0.0951),
-  madeAnew("without it", "singleFlight: false", 4.85),
+  cacheRecomputation("single flight", "singleFlight: true", 0.0951),
+  cacheRecomputation("without it", "singleFlight: false", 4.85),
   {
     what: "two tenants share a processor 2 : 1",
     source: "Fayolle et al. 1980",
-    services: "s: { concurrency: 100000, cores: 1, tenantWeights: { gold: 2 }, serviceTime: exponential(1s) }",
+    services:
+      "s: { concurrency: 100000, cores: 1, tenantWeights: { gold: 2 }, serviceTime: exponential(1s) }",
     clients: ["gold", "free"]
-      .map((tenant) => people("0.4/s", `policy: {}, tenant: ${tenant}`).replace("people", tenant))
+      .map((tenant) => openLoopClients("0.4/s", `policy: {}, tenant: ${tenant}`).replace("people", tenant))
       .join(", "),
     runs: 100,
-    figures: [inside(3.8889, 3, " of gold"), inside(6.1111, 3, " of free")],
+    figures: [meanTimeInSystem(3.8889, 3, " of gold"), meanTimeInSystem(6.1111, 3, " of free")],
   },
 ];
 
@@ -87,12 +95,12 @@ export const protection: readonly Published[] = rows.map(toPublished);
  * Returns an experiment with a cached value that is read 100 times per second, has a TTL of 10 s, and takes 0.5 s to
  * recompute.
  */
-function madeAnew(what: string, setting: string, perSecond: number): Row {
+function cacheRecomputation(what: string, setting: string, perSecond: number): Row {
   return {
     what: `a value made anew, ${what}`,
     source: "renewal theory: (1 + λf) / (T + f + 1/λ)",
     services: `s: { program: cache, calls: t, ttl: 10s, policy: { timeout: 2s }, ${setting} }, t: { concurrency: 1000, serviceTime: constant(500ms) }`,
-    clients: people("100/s", "keys: 1, policy: {}"),
+    clients: openLoopClients("100/s", "keys: 1, policy: {}"),
     runs: 16,
     until: "1100s",
     figures: [{ metric: "cache-fetches from 100s", expected: perSecond, within: "2%", scale: 1 / 1000 }],
@@ -103,7 +111,7 @@ function madeAnew(what: string, setting: string, perSecond: number): Row {
  * Returns an experiment with a rate limit window that starts at 1 s, and 20 requests each just before and just after
  * its end.
  */
-function aroundTheEnd(by: string, expected: number): Row {
+function windowBoundaryBurst(by: string, expected: number): Row {
   const at = (ms: number, count: number): string[] =>
     Array.from({ length: count }, () => `{ at: ${ms}ms, client: c, read: x }`);
   const script = [...at(1000, 1), ...at(1995, 20), ...at(2001, 20)].join(", ");
@@ -122,7 +130,7 @@ function aroundTheEnd(by: string, expected: number): Row {
  * Expects one request to be shed at `ms` milliseconds, after `before` others. The metric counts operations by start
  * time. One starts every 0.1 ms and one is dequeued every 0.2 ms, in addition to those that are shed.
  */
-function shedAt(ms: number, before: number): Exact {
+function shedAt(ms: number, before: number): ExactFigure {
   const begunUs = Math.round((ms / 2) * 1000) + before * 100;
   return {
     metric: `operations-fail from ${begunUs - 200}us to ${begunUs + 200}us`,

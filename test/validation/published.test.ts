@@ -12,7 +12,7 @@ import { queues } from "./queues.ts";
 import { quorums } from "./quorums.ts";
 import { retries } from "./retries.ts";
 import { commandOf, Sweeper } from "./sweeps.ts";
-import { show, tableHead, tableRow } from "./table.ts";
+import { formatFigureValue, tableHead, tableRow } from "./table.ts";
 import { transients } from "./transients.ts";
 
 const isUpdating = process.env["UPDATE_PINS"] === "1";
@@ -71,6 +71,6 @@ function checkTolerances({ what, figures }: Published, rows: readonly SweepRow[]
     const isMet = value >= figure.low && value <= figure.high && isPrecise;
     table.push(tableRow(what, figure, value, isMet));
     const note = isPrecise ? "" : ", and its interval is too wide";
-    return isMet ? [] : [`${figure.name} is ${show(value)} ${figure.unit}${note}`];
+    return isMet ? [] : [`${figure.name} is ${formatFigureValue(value)} ${figure.unit}${note}`];
   });
 }

@@ -40,7 +40,7 @@ export const published: readonly Published[] = [
   splitVote(4, 0.2),
   availSim(0, { mean: 429.9, median: 409.5, p99: 836 }),
   figure16("150ms..200ms", "3s", { p10: 111, p25: 125, p50: 147, p75: 167, p90: 194 }),
-  nobodyElected(),
+  noLeaderElected(),
   termRise(true),
   termRise(false),
   commitLatency(),
@@ -153,7 +153,7 @@ function figure16(
 }
 
 /** Reproduces the result in section 9.3 of the paper that almost no election succeeds without randomized timeouts. */
-function nobodyElected(): Published {
+function noLeaderElected(): Published {
   return {
     what: "Figure 16, timeouts 150ms..150ms",
     source: "Raft 2014, 9.3",

@@ -21,10 +21,10 @@ export interface Row {
   readonly until?: string;
   /** The recording level. With "full", operation times are exact. */
   readonly record?: "full";
-  readonly figures: readonly Exact[];
+  readonly figures: readonly ExactFigure[];
 }
 
-export interface Exact {
+export interface ExactFigure {
   readonly metric: string;
   readonly expected: number;
   /** The tolerance, as a percentage of the expected value or as an absolute amount. */
@@ -35,7 +35,7 @@ export interface Exact {
   readonly of?: string;
 }
 
-export const people = (rate: string, more = "policy: {}"): string =>
+export const openLoopClients = (rate: string, more = "policy: {}"): string =>
   `people: { calls: s, rate: ${rate}, mix: { read: 100 }, ${more} }`;
 
 /**
@@ -45,7 +45,7 @@ export const people = (rate: string, more = "policy: {}"): string =>
 const END = "19800s";
 
 /** Expects a mean time in system, in seconds. */
-export const inside = (expected: number, percent: number, of = ""): Exact => ({
+export const meanTimeInSystem = (expected: number, percent: number, of = ""): ExactFigure => ({
   metric: `latency mean${of} from 1000s to ${END}`,
   expected,
   within: `${percent}%`,
@@ -53,14 +53,14 @@ export const inside = (expected: number, percent: number, of = ""): Exact => ({
 });
 
 /** Expects a mean queueing delay, in seconds. */
-const wait = (expected: number, percent: number, of = ""): Exact => ({
+const wait = (expected: number, percent: number, of = ""): ExactFigure => ({
   metric: `queue-time${of} from 1000s to ${END}`,
   expected,
   within: `${percent}%`,
   scale: 1 / 1000,
 });
 
-export const share = (counted: string, of: string, percent: number, points: number): Exact => ({
+export const percentageOf = (counted: string, of: string, percent: number, points: number): ExactFigure => ({
   metric: counted,
   of,
   expected: percent,
@@ -81,10 +81,10 @@ const rows: readonly Row[] = [
     what: "M/M/1, ρ = 0.8",
     source: "1/(μ−λ)",
     services: "s: { serviceTime: exponential(1s) }",
-    clients: people("0.8/s"),
+    clients: openLoopClients("0.8/s"),
     runs: 60,
     figures: [
-      inside(5, 2),
+      meanTimeInSystem(5, 2),
       { metric: `latency sd from 1000s to ${END}`, expected: 5, within: "4%", scale: 1 / 1000 },
     ],
   },
@@ -92,7 +92,7 @@ const rows: readonly Row[] = [
     what: "M/M/1, ρ = 0.5",
     source: "−ln(1−p)/(μ−λ)",
     services: "s: { serviceTime: exponential(1s) }",
-    clients: people("0.5/s"),
+    clients: openLoopClients("0.5/s"),
     runs: 60,
     figures: [
       { metric: `latency p50 from 1000s to ${END}`, expected: 1.3863, within: "2%", scale: 1 / 1000 },
@@ -104,39 +104,39 @@ const rows: readonly Row[] = [
     what: "M/M/2, a = 1.6",
     source: "Erlang C",
     services: "s: { concurrency: 2, serviceTime: exponential(1s) }",
-    clients: people("1.6/s"),
+    clients: openLoopClients("1.6/s"),
     runs: 56,
-    figures: [wait(1.77778, 2), share("requests-queued", "requests", 71.111, 0.5)],
+    figures: [wait(1.77778, 2), percentageOf("requests-queued", "requests", 71.111, 0.5)],
   },
   {
     what: "M/M/10, a = 8",
     source: "Erlang C",
     services: "s: { concurrency: 10, serviceTime: exponential(1s) }",
-    clients: people("8/s"),
+    clients: openLoopClients("8/s"),
     runs: 36,
-    figures: [wait(0.20459, 2), share("requests-queued", "requests", 40.918, 0.8)],
+    figures: [wait(0.20459, 2), percentageOf("requests-queued", "requests", 40.918, 0.8)],
   },
   ...anyLaw.map((work, index): Row => ({
     what: `M/G/5/5, a = 3, C² = ${squares[index]!}`,
     source: "Erlang B",
     services: `s: { concurrency: 5, maxInFlight: 5, serviceTime: "${work}" }`,
-    clients: people("3/s"),
+    clients: openLoopClients("3/s"),
     runs: [10, 10, 24][index]!,
-    figures: [share("requests-rejected", "requests", 11.0054, 0.2)],
+    figures: [percentageOf("requests-rejected", "requests", 11.0054, 0.2)],
   })),
   {
     what: "M/M/1/5, ρ = 0.8",
     source: "birth–death chain",
     services: "s: { maxInFlight: 5, serviceTime: exponential(1s) }",
-    clients: people("0.8/s"),
+    clients: openLoopClients("0.8/s"),
     runs: 40,
-    figures: [share("requests-rejected", "requests", 8.8819, 0.17)],
+    figures: [percentageOf("requests-rejected", "requests", 8.8819, 0.17)],
   },
   {
     what: "M/D/1, ρ = 0.8",
     source: "Pollaczek–Khinchine",
     services: "s: { serviceTime: 1s }",
-    clients: people("0.8/s"),
+    clients: openLoopClients("0.8/s"),
     runs: 44,
     figures: [wait(2, 2)],
   },
@@ -153,7 +153,7 @@ const rows: readonly Row[] = [
     what: "newest first, ρ = 0.8",
     source: "Kingman 1962",
     services: "s: { serviceTime: exponential(1s), queueDiscipline: lifo }",
-    clients: people("0.8/s"),
+    clients: openLoopClients("0.8/s"),
     runs: 240,
     // The second moment of the wait is 200, compared with 40 for FIFO. The time in system also includes the variance of
     // the service time.
@@ -171,53 +171,53 @@ const rows: readonly Row[] = [
     what: `processor sharing, C² = ${squares[index]!}`,
     source: "insensitivity",
     services: `s: { concurrency: 100000, cores: 1, serviceTime: "${work}" }`,
-    clients: people("0.8/s"),
+    clients: openLoopClients("0.8/s"),
     runs: [40, 60, 200][index]!,
-    figures: [inside(5, 3)],
+    figures: [meanTimeInSystem(5, 3)],
   })),
   {
     what: "M/D/2, ρ = 0.8",
     source: "Crommelin 1932",
     services: "s: { concurrency: 2, serviceTime: 1s }",
-    clients: people("1.6/s"),
+    clients: openLoopClients("1.6/s"),
     runs: 28,
-    figures: [wait(0.9033, 2), share("requests-queued", "requests", 70.19, 0.7)],
+    figures: [wait(0.9033, 2), percentageOf("requests-queued", "requests", 70.19, 0.7)],
   },
   {
     what: "a client leaves the queue after 5",
     source: "Barrer 1957",
     services: "s: { serviceTime: exponential(1s), queueTimeout: 5s }",
-    clients: people("0.8/s"),
+    clients: openLoopClients("0.8/s"),
     runs: 30,
-    figures: [share("requests-expired", "requests", 7.7, 0.2)],
+    figures: [percentageOf("requests-expired", "requests", 7.7, 0.2)],
   },
   {
     what: "patience, exponential, 10 servers, a = 10",
     source: "Garnett et al. 2002",
     services: "s: { concurrency: 10, serviceTime: exponential(1s), queueTimeout: exponential(1s) }",
-    clients: people("10/s"),
+    clients: openLoopClients("10/s"),
     runs: 4,
     figures: [
-      share("requests-queued", "requests", 54.21, 0.4),
-      share("requests-expired", "requests", 12.51, 0.4),
+      percentageOf("requests-queued", "requests", 54.21, 0.4),
+      percentageOf("requests-expired", "requests", 12.51, 0.4),
     ],
   },
   {
     what: "round robin, 2 servers, ρ = 0.8",
     source: "Erlang arrivals",
     services: "b: { program: load-balancer, calls: s }, s: { replicas: 2, serviceTime: exponential(1s) }",
-    clients: people("1.6/s").replace("calls: s", "calls: b"),
+    clients: openLoopClients("1.6/s").replace("calls: s", "calls: b"),
     runs: 32,
-    figures: [inside(3.844, 2)],
+    figures: [meanTimeInSystem(3.844, 2)],
   },
   {
     what: "least connections, 2 servers, ρ = 0.8",
     source: "exact chain",
     services:
       "b: { program: load-balancer, calls: s, algorithm: least-connections }, s: { replicas: 2, serviceTime: exponential(1s) }",
-    clients: people("1.6/s").replace("calls: s", "calls: b"),
+    clients: openLoopClients("1.6/s").replace("calls: s", "calls: b"),
     runs: 32,
-    figures: [inside(2.956, 2)],
+    figures: [meanTimeInSystem(2.956, 2)],
   },
   ...[
     { load: 0.9, draws: 2, expected: 2.614 },
@@ -227,7 +227,7 @@ const rows: readonly Row[] = [
     what: `the best of ${draws}, 500 servers, ρ = ${load}`,
     source: "Mitzenmacher 1996",
     services: `b: { program: load-balancer, calls: s, algorithm: power-of-two-choices, choiceCount: ${draws} }, s: { replicas: 500, serviceTime: exponential(1s) }`,
-    clients: people(`${500 * load}/s`).replace("calls: s", "calls: b"),
+    clients: openLoopClients(`${500 * load}/s`).replace("calls: s", "calls: b"),
     runs: 8,
     until: "300s",
     figures: [{ metric: "latency mean from 60s", expected, within: "3%", scale: 1 / 1000 }],
@@ -236,12 +236,12 @@ const rows: readonly Row[] = [
     what: "two copies at once, the other cancelled",
     source: "Gardner et al. 2017",
     services: "s: { replicas: 10, serviceTime: exponential(1s), cancellable: true }",
-    clients: people(
+    clients: openLoopClients(
       "7/s",
       "target: random, policy: { hedging: { delay: 0, maxAttempts: 2 }, propagateCancellation: true }",
     ),
     runs: 4,
-    figures: [inside(1.102, 2)],
+    figures: [meanTimeInSystem(1.102, 2)],
   },
   // Without cancellation, sending two copies helps below ρ = 1/3 and hurts above it. The mean latency with one copy is
   // 1/(1−ρ).
@@ -249,7 +249,10 @@ const rows: readonly Row[] = [
     what: `two copies of everything, ρ = ${load}, one copy ${(1 / (1 - load)).toFixed(3)}`,
     source: "Vulimiri et al. 2013",
     services: "s: { replicas: 200, serviceTime: exponential(1s) }",
-    clients: people(`${200 * load}/s`, "target: random, policy: { hedging: { delay: 0, maxAttempts: 2 } }"),
+    clients: openLoopClients(
+      `${200 * load}/s`,
+      "target: random, policy: { hedging: { delay: 0, maxAttempts: 2 } }",
+    ),
     runs: 16,
     until: "400s",
     figures: [
@@ -265,7 +268,10 @@ const rows: readonly Row[] = [
     what: "four attempts, of which 51% fail",
     source: "(1−f⁴)/(1−f)",
     services: "s: { concurrency: 100000, serviceTime: 0 }",
-    clients: people("50/s", "policy: { timeout: 100ms, retry: { maxAttempts: 4, initialBackoff: 1ms } }"),
+    clients: openLoopClients(
+      "50/s",
+      "policy: { timeout: 100ms, retry: { maxAttempts: 4, initialBackoff: 1ms } }",
+    ),
     // An attempt fails if the request or the response is lost, with probability 1 − 0.7².
     network: "latency: 1ms, loss: 30%",
     runs: 8,
@@ -280,15 +286,15 @@ const rows: readonly Row[] = [
     source: "Flatto & Hahn 1984",
     services:
       "s: { concurrency: 100000, serviceTime: 0, calls: [[a, b]], policy: {} }, a: { serviceTime: exponential(1s) }, b: { serviceTime: exponential(1s) }",
-    clients: people("0.8/s"),
+    clients: openLoopClients("0.8/s"),
     runs: 40,
-    figures: [inside(7, 3)],
+    figures: [meanTimeInSystem(7, 3)],
   },
   {
     what: "ten parallel calls, one in a hundred takes a second",
     source: "1 − (1−p)ⁿ",
     services: `s: { concurrency: 100000, serviceTime: 0, calls: [[${new Array(10).fill("a").join(", ")}]], policy: {} }, a: { concurrency: 100000, serviceTime: "mix(99% constant(0s), 1% constant(1s))" }`,
-    clients: people("20/s"),
+    clients: openLoopClients("20/s"),
     runs: 24,
     until: "200s",
     figures: [{ metric: "latency mean", expected: 95.618, within: "3%" }],
@@ -297,15 +303,15 @@ const rows: readonly Row[] = [
     what: "off when idle, start takes 10",
     source: "Welch 1964",
     services: "s: { serviceTime: exponential(1s), coldStart: 10s }",
-    clients: people("0.5/s"),
+    clients: openLoopClients("0.5/s"),
     runs: 20,
-    figures: [inside(7.8333, 2)],
+    figures: [meanTimeInSystem(7.8333, 2)],
   },
   {
     what: "pauses as a higher priority",
     source: "Cobham 1954",
     services: "s: { serviceTime: exponential(10ms), pauses: { interval: exponential(2s), duration: 200ms } }",
-    clients: people("60/s"),
+    clients: openLoopClients("60/s"),
     runs: 64,
     until: "1000s",
     figures: [{ metric: "latency mean from 10s", expected: 70.4, within: "3%" }],
@@ -315,16 +321,16 @@ const rows: readonly Row[] = [
     source: "exact chain",
     services:
       "s: { concurrency: 3, serviceTime: exponential(1s), calls: d, policy: {} }, d: { serviceTime: exponential(500ms) }",
-    clients: people("1.2/s"),
+    clients: openLoopClients("1.2/s"),
     runs: 20,
-    figures: [inside(2.984, 3)],
+    figures: [meanTimeInSystem(2.984, 3)],
   },
   {
     what: "three calls in a row, none holds a slot",
     source: "Reich 1957",
     services:
       "s: { serviceTime: exponential(10ms), blocking: false, calls: t, policy: {} }, t: { serviceTime: exponential(10ms), blocking: false, calls: u, policy: {} }, u: { serviceTime: exponential(10ms) }",
-    clients: people("80/s"),
+    clients: openLoopClients("80/s"),
     runs: 16,
     until: "600s",
     figures: [
@@ -339,13 +345,19 @@ const rows: readonly Row[] = [
     services: "s: { serviceTime: exponential(1s) }",
     clients: "people: { calls: s, count: 20, thinkTime: exponential(10s), mix: { read: 100 }, policy: {} }",
     runs: 8,
-    figures: [inside(10.04, 2), { metric: `goodput from 1000s to ${END}`, expected: 0.9981, within: "2%" }],
+    figures: [
+      meanTimeInSystem(10.04, 2),
+      { metric: `goodput from 1000s to ${END}`, expected: 0.9981, within: "2%" },
+    ],
   },
   {
     what: "one hedge after p95",
     source: "S(t)·S(t−d)",
     services: "s: { replicas: 2, concurrency: 100000, serviceTime: exponential(1s) }",
-    clients: people("20/s", "target: random, policy: { hedging: { delay: 2995732us, maxAttempts: 2 } }"),
+    clients: openLoopClients(
+      "20/s",
+      "target: random, policy: { hedging: { delay: 2995732us, maxAttempts: 2 } }",
+    ),
     runs: 8,
     until: "2000s",
     figures: [
@@ -394,7 +406,7 @@ export function toPublished({
   };
 }
 
-function toFigure({ metric: name, expected, within, scale = 1, of }: Exact): Figure {
+function toFigure({ metric: name, expected, within, scale = 1, of }: ExactFigure): Figure {
   const isPercent = within.endsWith("%");
   const tolerance = isPercent ? (expected * Number.parseFloat(within)) / 100 : Number(within);
   const valuesOf = (runs: readonly SweepRow[]): number[] => {

@@ -1,6 +1,6 @@
 import { metric, within, type Figure, type Published } from "./published.ts";
 import { mean } from "./statistics.ts";
-import { inside, people, toPublished, type Row } from "./queues.ts";
+import { meanTimeInSystem, openLoopClients, toPublished, type Row } from "./queues.ts";
 
 const THREE = "policy: { retry: { maxAttempts: 3, initialBackoff: 1ms } }";
 
@@ -10,13 +10,13 @@ const rows: readonly Row[] = [
     what: "no queue, retries after exponential(1) for ever, ρ = 0.8",
     source: "Falin & Templeton 1997",
     services: "s: { maxInFlight: 1, serviceTime: exponential(1s) }",
-    clients: people(
+    clients: openLoopClients(
       "0.8/s",
       "policy: { retry: { maxAttempts: 1000000, initialBackoff: 1s, multiplier: 1, jitter: exponential, retryOn: [rejected] } }",
     ),
     runs: 30,
     figures: [
-      inside(9, 3),
+      meanTimeInSystem(9, 3),
       // Each waiting client retries once per second on average, so the mean number of waiting clients equals the retry
       // rate.
       {
@@ -31,7 +31,7 @@ const rows: readonly Row[] = [
     what: "five layers of three attempts",
     source: "3⁵",
     services: `${["a", "b", "c", "d"].map((name, layer) => `${name}: { concurrency: 1000, serviceTime: 0, calls: ${"bcde"[layer]!}, ${THREE} }`).join(", ")}, e: { maxInFlight: 1, serviceTime: 1000000s }`,
-    clients: people("2/s", THREE).replace("calls: s", "calls: a"),
+    clients: openLoopClients("2/s", THREE).replace("calls: s", "calls: a"),
     runs: 4,
     until: "60s",
     // The first request occupies the last layer permanently.
@@ -43,7 +43,7 @@ const rows: readonly Row[] = [
     what: "retries for a tenth of all successes, 51% fail",
     source: "token bucket",
     services: "s: { concurrency: 1000, serviceTime: 0 }",
-    clients: people(
+    clients: openLoopClients(
       "100/s",
       "count: [c], policy: { timeout: 100ms, retry: { maxAttempts: 4, initialBackoff: 1ms }, retryBudget: { maxTokens: 100, retryCost: 10, successCredit: 1 } }",
     ),

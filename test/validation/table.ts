@@ -12,9 +12,9 @@ export function tableRow(
   return line(
     what,
     name,
-    `${show(expected)} ${unit}`,
+    `${formatFigureValue(expected)} ${unit}`,
     tolerance,
-    `${show(value)} ${unit}`,
+    `${formatFigureValue(value)} ${unit}`,
     isMet ? "✓" : "✗",
   );
 }
@@ -24,6 +24,6 @@ function line(...cells: readonly [string, string, string, string, string, string
   return cells.map((cell, index) => cell.padEnd(widths[index]!)).join(" ");
 }
 
-export function show(value: number): string {
+export function formatFigureValue(value: number): string {
   return value.toFixed(Math.abs(value) >= 100 ? 1 : 3);
 }

@@ -1,5 +1,5 @@
 import { metric, within, type Published } from "./published.ts";
-import { people, toPublished, type Exact, type Row } from "./queues.ts";
+import { openLoopClients, toPublished, type ExactFigure, type Row } from "./queues.ts";
 
 /** Transient behavior, before a system reaches its steady state or when it leaves it. */
 const rows: readonly Row[] = [
@@ -7,7 +7,7 @@ const rows: readonly Row[] = [
     what: "start from empty, M/M/1, ρ = 0.9",
     source: "exact chain; Law",
     services: "s: { serviceTime: exponential(1s) }",
-    clients: people("0.9/s", "maxOperations: 500, policy: {}"),
+    clients: openLoopClients("0.9/s", "maxOperations: 500, policy: {}"),
     runs: 5_600,
     until: "750s",
     record: "full",
@@ -27,7 +27,7 @@ export const transients: readonly Published[] = [
  * Expects the time in system of the given customer, computed from its mean wait in seconds. The tolerance is about 3%
  * of the wait.
  */
-function customer(number: number, wait: number): Exact {
+function customer(number: number, wait: number): ExactFigure {
   return {
     metric: `latency mean number ${number}`,
     expected: wait + 1,
@@ -61,7 +61,7 @@ function hittingTime(
           "services",
           "{ s: { concurrency: 40, maxInFlight: 40, serviceTime: exponential(1s), contention: { halfSpeedAt: 10, exponent: 2 } } }",
         ],
-        ["clients", `{ ${people("4/s", `count: [c], policy: {}, script: [${first.join(", ")}]`)} }`],
+        ["clients", `{ ${openLoopClients("4/s", `count: [c], policy: {}, script: [${first.join(", ")}]`)} }`],
         ["metrics", JSON.stringify([name])],
         ["claims", "[]"],
         ["run.record", "metrics"],

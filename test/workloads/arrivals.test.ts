@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../src/base/index.ts";
 import type { RecordedEntry } from "../../src/runtime/index.ts";
 import { createRun, parseScenario } from "../../src/scenario/index.ts";
-import { metricsOf } from "../services/answers-of.ts";
+import { metricsOf } from "../services/harness.ts";
 
 function historyOf(workload: string, network = "{ latency: 1ms }", until = "200s"): RecordedEntry[] {
   const text = `lightcone: 2\ntitle: T\ncluster: { program: raft, nodes: 1 }\nnetwork: ${network}\nworkload: ${workload}\nrun: { until: ${until} }\n`;

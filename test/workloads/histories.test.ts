@@ -4,7 +4,7 @@ import { valuesOf } from "../../src/base/index.ts";
 import type { RecordedEntry } from "../../src/runtime/index.ts";
 import type { Value } from "../../src/history/index.ts";
 import { createRun, parseScenario, type Run } from "../../src/scenario/index.ts";
-import { tries } from "../thorough.ts";
+import { scaledRuns } from "../thorough.ts";
 
 function runOf(document: object, seed: string): Run {
   const parsed = parseScenario(
@@ -117,7 +117,7 @@ describe("client histories", () => {
           .filter((value) => !value.includes("by hand"));
         expect(new Set(written).size).toBe(written.length);
       }),
-      { numRuns: tries(60), seed: 3 },
+      { numRuns: scaledRuns(60), seed: 3 },
     );
   });
 

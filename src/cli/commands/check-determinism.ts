@@ -1,16 +1,16 @@
 import type { Command } from "commander";
 import type { DeterminismReport } from "../../scenario/index.ts";
-import { ENDED_TEXT, StoppedAtStartup } from "../cancellation.ts";
+import { STOP_REASON_TEXT, StoppedAtStartup } from "../cancellation.ts";
 import { EXIT, exitCodeOf, type ExitCode } from "../exit-code.ts";
 import { RunProgress } from "../output/progress.ts";
-import { printInputErrors, printJson, tell, thousands, verdictMark } from "../output/print.ts";
+import { printInputErrors, printJson, printLine, formatThousands, verdictMark } from "../output/print.ts";
 import { addRunFlags, type RunFlags } from "../input/open-run.ts";
 import type { Comparison } from "../input/saved-fingerprint.ts";
 import { withTaskThread } from "../tasks/thread.ts";
 import type { Verified } from "../tasks/verify.ts";
 import { jsonOption } from "../options/common.ts";
 
-interface VerifyOptions extends RunFlags {
+interface CheckDeterminismOptions extends RunFlags {
   readonly json?: boolean;
 }
 
@@ -18,10 +18,10 @@ export function defineCheckDeterminism(command: Command, exit: (code: ExitCode) 
   command.description("Run a scenario twice, compare the traces event by event, and print the fingerprint.");
   addRunFlags(command, "Wall-clock limit, after which the result is unknown")
     .addOption(jsonOption())
-    .action(async (file: string, options: VerifyOptions) => exit(await verifyFile(file, options)));
+    .action(async (file: string, options: CheckDeterminismOptions) => exit(await verifyFile(file, options)));
 }
 
-async function verifyFile(file: string, options: VerifyOptions): Promise<ExitCode> {
+async function verifyFile(file: string, options: CheckDeterminismOptions): Promise<ExitCode> {
   const json = options.json === true;
   let progress: RunProgress | undefined;
   let partial: Verified | undefined;
@@ -37,14 +37,14 @@ async function verifyFile(file: string, options: VerifyOptions): Promise<ExitCod
   const verified = finished?.value ?? partial;
   if (verified === undefined) throw new StoppedAtStartup("interrupted");
   const { result, comparison } = verified;
-  if (json) printJson({ ...result, ...toldOf(comparison) });
-  else tell([describeVerification(result), ...describeComparison(comparison)].join("\n"), false);
+  if (json) printJson({ ...result, ...comparisonToJson(comparison) });
+  else printLine([describeVerification(result), ...describeComparison(comparison)].join("\n"), false);
   if (result.same === null) return EXIT.unknown;
   if (!result.same) return EXIT.bug;
   return comparison === undefined ? EXIT.valid : exitCodeOf(comparison.verdict);
 }
 
-function toldOf(comparison: Comparison | undefined): { readonly saved?: object } {
+function comparisonToJson(comparison: Comparison | undefined): { readonly saved?: object } {
   if (comparison === undefined) return {};
   const { saved, verdict } = comparison;
   return { saved: { ...saved, verdict } };
@@ -56,8 +56,9 @@ function describeComparison(comparison: Comparison | undefined): string[] {
 
 function describeVerification({ same, events, fingerprint, difference, budget }: DeterminismReport): string {
   const why =
-    budget === "interrupted" ? `stopped ${ENDED_TEXT.interrupted}` : `the budget of ${budget} ran out`;
-  if (same === null) return `? unknown  ${why}; no difference in the ${thousands(events)} events until then`;
-  if (same) return `✓ same  ${thousands(events)} events, fingerprint ${fingerprint}`;
-  return `✗ differs at event ${thousands(events)}: ${difference}`;
+    budget === "interrupted" ? `stopped ${STOP_REASON_TEXT.interrupted}` : `the budget of ${budget} ran out`;
+  if (same === null)
+    return `? unknown  ${why}; no difference in the ${formatThousands(events)} events until then`;
+  if (same) return `✓ same  ${formatThousands(events)} events, fingerprint ${fingerprint}`;
+  return `✗ differs at event ${formatThousands(events)}: ${difference}`;
 }

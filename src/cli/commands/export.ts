@@ -2,14 +2,14 @@ import type { Command } from "commander";
 import { pluralize, formatDuration, unknownName, type InputError } from "../../base/index.ts";
 import { createRun } from "../../scenario/index.ts";
 import { EXPORT_FORMATS, exportFactsOf, exportParts, jepsenOmission } from "../../session/index.ts";
-import { withEnding, type Ending } from "../cancellation.ts";
+import { withCancellation, type Cancellation } from "../cancellation.ts";
 import { EXIT, type ExitCode } from "../exit-code.ts";
 import { PREFIX_EVENTS } from "../output/interrupted-run.ts";
 import { addRunFlags, openRun, type RunFlags } from "../input/open-run.ts";
-import { printInputErrors, tell } from "../output/print.ts";
-import { complete, stoppedText } from "./run/run.ts";
-import { warnOfOther } from "../input/saved-fingerprint.ts";
-import { Target } from "../output/atomic-file.ts";
+import { printInputErrors, printLine } from "../output/print.ts";
+import { complete, formatStopCause } from "./run/run.ts";
+import { warnOnFingerprintMismatch } from "../input/saved-fingerprint.ts";
+import { AtomicFile } from "../output/atomic-file.ts";
 import { writeExport } from "../output/write-export.ts";
 
 interface ExportOptions extends RunFlags {
@@ -23,38 +23,48 @@ export function defineExport(command: Command, exit: (code: ExitCode) => void): 
     .requiredOption("--format <format>", `Output format: ${EXPORT_FORMATS.join(", ")}`)
     .option("--out <file>", "Write to this file instead of standard output")
     .action(async (file: string, options: ExportOptions) =>
-      exit(await withEnding((ending) => exportFile(file, options, ending))),
+      exit(await withCancellation((cancellation) => exportFile(file, options, cancellation))),
     );
 }
 
-async function exportFile(name: string, options: ExportOptions, ending: Ending): Promise<ExitCode> {
+async function exportFile(
+  name: string,
+  options: ExportOptions,
+  cancellation: Cancellation,
+): Promise<ExitCode> {
   const format = EXPORT_FORMATS.find((known) => known === options.format);
   if (format === undefined) return printInputErrors([unknownFormat(options.format)], false);
-  const opened = await ending.startUp(() => openRun(name, options));
+  const opened = await cancellation.startUp(() => openRun(name, options));
   if (!opened.ok) return printInputErrors(opened.error, false);
   const { scenario, limits, record, saved } = opened.value;
-  const target = options.out === undefined ? undefined : Target.open("--out", options.out);
+  const target = options.out === undefined ? undefined : AtomicFile.open("--out", options.out);
   if (target?.ok === false) return printInputErrors([target.error], false);
   try {
     const run = createRun(scenario, { ...limits, record: "full", trace: "full" });
-    const { outcome } = await complete(run, limits.shouldStop, ending);
+    const { outcome } = await complete(run, limits.shouldStop, cancellation);
     const facts = exportFactsOf(run, outcome);
-    await writeExport(target?.value, (some) => exportParts(format, some), { run, outcome, record }, ending);
-    if (saved !== undefined && facts.fingerprint !== undefined) warnOfOther(saved, facts.fingerprint);
-    if (ending.why !== undefined) {
+    await writeExport(
+      target?.value,
+      (some) => exportParts(format, some),
+      { run, outcome, record },
+      cancellation,
+    );
+    if (saved !== undefined && facts.fingerprint !== undefined)
+      warnOnFingerprintMismatch(saved, facts.fingerprint);
+    if (cancellation.why !== undefined) {
       // For a larger run, `writeExport` has already reported which events the file covers.
       const { events, nowUs } = run.cluster;
       const extent =
         events <= PREFIX_EVENTS && outcome !== "done"
           ? ` The run stopped after ${pluralize(events, "event")}; --until ${formatDuration(nowUs)} reproduces all of them.`
           : "";
-      tell(`Interrupted: the export is incomplete.${extent}`, true);
+      printLine(`Interrupted: the export is incomplete.${extent}`, true);
       return EXIT.unknown;
     }
     const omission = format === "jepsen" ? jepsenOmission(run.cluster) : undefined;
-    if (omission !== undefined) tell(`Warning: ${omission}`, true);
+    if (omission !== undefined) printLine(`Warning: ${omission}`, true);
     if (run.budget === undefined) return EXIT.valid;
-    tell(`The export is incomplete: ${stoppedText(run.budget)}.`, true);
+    printLine(`The export is incomplete: ${formatStopCause(run.budget)}.`, true);
     return EXIT.unknown;
   } catch (error) {
     target?.value.abandon();

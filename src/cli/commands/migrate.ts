@@ -4,8 +4,8 @@ import { err, type InputError, type Result } from "../../base/index.ts";
 import { migrateSource } from "../../scenario/index.ts";
 import { EXIT, type ExitCode } from "../exit-code.ts";
 import { fileProblem } from "../io-error.ts";
-import { Target } from "../output/atomic-file.ts";
-import { printInputErrors, tell } from "../output/print.ts";
+import { AtomicFile } from "../output/atomic-file.ts";
+import { printInputErrors, printLine } from "../output/print.ts";
 
 export function defineMigrate(command: Command, exit: (code: ExitCode) => void): void {
   command
@@ -24,13 +24,13 @@ function migrateFile(file: string): readonly InputError[] {
   const migrated = readMigrated(file);
   if (!migrated.ok) return migrated.error;
   if (migrated.value === undefined) {
-    tell(`${file} is already version 2`, false);
+    printLine(`${file} is already version 2`, false);
     return [];
   }
-  const unwritable = Target.check("migrate", file);
+  const unwritable = AtomicFile.check("migrate", file);
   if (unwritable !== undefined) return [unwritable];
-  Target.save("migrate", file, migrated.value);
-  tell(`Migrated ${file}`, false);
+  AtomicFile.save("migrate", file, migrated.value);
+  printLine(`Migrated ${file}`, false);
   return [];
 }
 

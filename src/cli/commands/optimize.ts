@@ -18,19 +18,24 @@ import {
   type Variations,
 } from "../../experiments/index.ts";
 import { unitOfMetric } from "../../scenario/index.ts";
-import { conduct, type Conducted } from "../execution/run-experiment.ts";
-import { startUp, ENDED_TEXT } from "../cancellation.ts";
+import { runExperiment, type ExperimentOutcome } from "../execution/run-experiment.ts";
+import { startUp, STOP_REASON_TEXT } from "../cancellation.ts";
 import { EXIT, type ExitCode } from "../exit-code.ts";
-import { readWallTime } from "../options/experiment-options.ts";
-import { table } from "../output/format-interval.ts";
-import { confidenceOption, parseShare, wholeNumber, workersOption } from "../options/precision-options.ts";
-import { printInputErrors, printJson, tell, thousands } from "../output/print.ts";
+import { parseTimeLimit } from "../options/experiment-options.ts";
+import { formatTable } from "../output/format-interval.ts";
+import {
+  confidenceOption,
+  parseProbabilityFlag,
+  integerParser,
+  workersOption,
+} from "../options/precision-options.ts";
+import { printInputErrors, printJson, printLine, formatThousands } from "../output/print.ts";
 import { parseVariation, settingsOption } from "../options/settings.ts";
 import { readSource } from "../input/sweep-source.ts";
 import { jsonOption, scenarioArgument, timeLimitOption } from "../options/common.ts";
 import type { Invoked } from "../results/result-record.ts";
 
-interface CheapestOptions extends OptimizationQuestion, Invoked {
+interface OptimizeFlags extends OptimizationQuestion, Invoked {
   readonly timeLimit?: string;
   readonly workers: number;
   readonly json?: boolean;
@@ -61,56 +66,56 @@ export function defineOptimize(command: Command, exit: (code: ExitCode) => void)
     .addOption(settingsOption())
     .addOption(
       new Option("--probability <percent>", "Fraction of runs that must meet the constraint")
-        .argParser(parseShare)
+        .argParser(parseProbabilityFlag)
         .default(0.95, "95%"),
     )
     .addOption(confidenceOption())
-    .option("--max-runs <n>", "Maximum number of runs per combination", wholeNumber(MOST_RUNS), 1_000)
+    .option("--max-runs <n>", "Maximum number of runs per combination", integerParser(MOST_RUNS), 1_000)
     .addOption(timeLimitOption())
     .addOption(workersOption())
     .addOption(jsonOption())
-    .action(async (file: string, options: CheapestOptions) => exit(await cheapest(file, options)));
+    .action(async (file: string, options: OptimizeFlags) => exit(await runOptimize(file, options)));
 }
 
-async function cheapest(name: string, options: CheapestOptions): Promise<ExitCode> {
+async function runOptimize(name: string, options: OptimizeFlags): Promise<ExitCode> {
   const { json = false, set, workers } = options;
-  const asked = await startUp(() =>
+  const loaded = await startUp(() =>
     readSource(name, set, {
       varied: options.vary.map(([path]) => path),
       reserved: RESERVED_BY_CONDITION,
     }),
   );
-  if (!asked.ok) return printInputErrors(asked.error, json);
-  const forMs = readWallTime(options.timeLimit);
+  if (!loaded.ok) return printInputErrors(loaded.error, json);
+  const forMs = parseTimeLimit(options.timeLimit);
   if (!forMs.ok) return printInputErrors([forMs.error], json);
   const deadlineMs = forMs.value && performance.now() + forMs.value;
-  const planned = await startUp(() => planOptimization(asked.value, options), deadlineMs);
+  const planned = await startUp(() => planOptimization(loaded.value, options), deadlineMs);
   if (!planned.ok) return printInputErrors(planned.error, json);
   const { plan, source, title } = planned.value;
   const search = new Optimizer(plan);
-  const conducted = await conduct(search, source, {
+  const outcome = await runExperiment(search, source, {
     workers,
     forMs: deadlineMs && Math.max(0, deadlineMs - performance.now()),
   });
-  if (conducted.errors !== undefined) return printInputErrors(conducted.errors, json);
+  if (outcome.errors !== undefined) return printInputErrors(outcome.errors, json);
   const result = search.result();
-  const { ended, wallMs, missedFaultRuns } = conducted;
+  const { ended, wallMs, missedFaultRuns } = outcome;
   if (json)
     printJson({
       title,
-      ...resultRecordOf(asked.value, options, "1 to the number of runs of each combination"),
+      ...resultRecordOf(loaded.value, options, "1 to the number of runs of each combination"),
       ...toJson(options, result),
       missedFaultRuns,
       ...(ended === undefined ? {} : { ended }),
       wallMs,
     });
   else
-    tell(
+    printLine(
       describe(
         title,
         options,
         result,
-        conducted,
+        outcome,
         plan.cost.kind === "metric" ? unitOfMetric(plan.cost.metric) : "",
       ),
       false,
@@ -119,7 +124,7 @@ async function cheapest(name: string, options: CheapestOptions): Promise<ExitCod
 }
 
 function toJson(
-  { constraint, minimize, probability }: CheapestOptions,
+  { constraint, minimize, probability }: OptimizeFlags,
   { kind, best, tried, runs, rivals, untilUs, extendedToUs }: OptimizeResult,
 ): object {
   const plain = ({ set, ...rest }: EvaluatedSetting): object => ({
@@ -142,21 +147,21 @@ function toJson(
 }
 
 /** Maximum number of table rows, centered on the best combination. */
-const MOST_ROWS = 12;
+const MAX_ROWS = 12;
 
 function describe(
   title: string,
-  { constraint, minimize, probability }: CheapestOptions,
+  { constraint, minimize, probability }: OptimizeFlags,
   result: OptimizeResult,
-  { ended, wallMs }: Conducted,
+  { ended, wallMs }: ExperimentOutcome,
   costUnit: string,
 ): string {
   const { best, tried, runs } = result;
   const measured = tried.filter((one) => one.runs > 0);
-  const centered = best === undefined ? 0 : measured.indexOf(best) - MOST_ROWS / 2;
-  const at = Math.max(0, Math.min(centered, measured.length - MOST_ROWS));
+  const centered = best === undefined ? 0 : measured.indexOf(best) - MAX_ROWS / 2;
+  const at = Math.max(0, Math.min(centered, measured.length - MAX_ROWS));
   const rows = measured
-    .slice(at, at + MOST_ROWS)
+    .slice(at, at + MAX_ROWS)
     .map((one) => [
       one === best ? "▸" : "",
       settingText(one.set),
@@ -171,13 +176,15 @@ function describe(
     "",
     `  constraint ${constraint}, in ${formatPercent(probability)} of the runs`,
     `  cost       ${minimize}${costUnit === "" ? "" : ` (${costUnit})`}`,
-    `  runs       ${thousands(runs)} in ${Math.round(wallMs / 100) / 10} s`,
+    `  runs       ${formatThousands(runs)} in ${Math.round(wallMs / 100) / 10} s`,
     ...(parseSearchCondition(constraint).kind === "expression" ? [`  counting   ${COUNTING_NOTE}`] : []),
-    ...(ended === undefined ? [] : [`  status     stopped early: ${ENDED_TEXT[ended]}`]),
-    ...(rows.length === 0 ? [] : ["", ...table([["", "setting", "cost", "passed", "example run"], ...rows])]),
+    ...(ended === undefined ? [] : [`  status     stopped early: ${STOP_REASON_TEXT[ended]}`]),
+    ...(rows.length === 0
+      ? []
+      : ["", ...formatTable([["", "setting", "cost", "passed", "example run"], ...rows])]),
     ...(rows.length < measured.length
       ? [
-          `  The table shows ${rows.length} of the ${thousands(measured.length)} combinations tried; --json lists all of them.`,
+          `  The table shows ${rows.length} of the ${formatThousands(measured.length)} combinations tried; --json lists all of them.`,
         ]
       : []),
   ].join("\n");

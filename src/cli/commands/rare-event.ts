@@ -10,25 +10,25 @@ import {
   type RareEventQuery,
   type RareResult,
 } from "../../experiments/index.ts";
-import { startUp, ENDED_TEXT, Ending, GRACE_MS, type Ended } from "../cancellation.ts";
+import { startUp, STOP_REASON_TEXT, Cancellation, GRACE_MS, type StopReason } from "../cancellation.ts";
 import { EXIT, type ExitCode } from "../exit-code.ts";
-import { readWallTime } from "../options/experiment-options.ts";
+import { parseTimeLimit } from "../options/experiment-options.ts";
 import {
   confidenceOption,
   parsePrecision,
-  wholeNumber,
+  integerParser,
   workersOption,
 } from "../options/precision-options.ts";
-import { printInputErrors, printJson, tell, thousands } from "../output/print.ts";
+import { printInputErrors, printJson, printLine, formatThousands } from "../output/print.ts";
 import { Progress } from "../output/progress.ts";
 import { searchOnThreads } from "../execution/search-on-threads.ts";
 import { settingsOption, type Settings } from "../options/settings.ts";
 import { readSource } from "../input/sweep-source.ts";
-import { Target } from "../output/atomic-file.ts";
+import { AtomicFile } from "../output/atomic-file.ts";
 import { jsonOption, scenarioArgument, timeLimitOption } from "../options/common.ts";
 import { withEngineComment, type Invoked } from "../results/result-record.ts";
 
-interface RareOptions extends RareEventQuery, Invoked {
+interface RareEventFlags extends RareEventQuery, Invoked {
   readonly set: Settings;
   readonly precision: number;
   readonly maxRuns: number;
@@ -49,15 +49,19 @@ export function defineRareEvent(command: Command, exit: (code: ExitCode) => void
       "--gauge <expression>",
       'Gauge or sum of gauges to observe, such as "queue-length + active of orders"',
     )
-    .requiredOption("--threshold <n>", "Gauge value that defines the rare event", wholeNumber(1_000_000_000))
+    .requiredOption(
+      "--threshold <n>",
+      "Gauge value that defines the rare event",
+      integerParser(1_000_000_000),
+    )
     .addOption(
       new Option("--baseline <n>", "Gauge value at or below which the system has recovered")
-        .argParser(wholeNumber(1_000_000_000, 0))
+        .argParser(integerParser(1_000_000_000, 0))
         .default(0),
     )
     .addOption(settingsOption())
     .option("--seed <seed>", "Seed from which all others are derived (default: the scenario's)")
-    .option("--splits <n>", "Number of branches to run from each level", wholeNumber(1_000_000), 200)
+    .option("--splits <n>", "Number of branches to run from each level", integerParser(1_000_000), 200)
     .addOption(
       new Option(
         "--precision <percent>",
@@ -67,15 +71,15 @@ export function defineRareEvent(command: Command, exit: (code: ExitCode) => void
         .default(0.25, "25%"),
     )
     .addOption(confidenceOption())
-    .option("--max-runs <n>", "Maximum number of independent estimates", wholeNumber(1_000_000), 1_000)
+    .option("--max-runs <n>", "Maximum number of independent estimates", integerParser(1_000_000), 1_000)
     .addOption(timeLimitOption())
     .addOption(workersOption())
     .option("--out <file>", "Write a scenario that reproduces the event to a .yaml file")
     .addOption(jsonOption())
-    .action(async (file: string, options: RareOptions) => exit(await rare(file, options)));
+    .action(async (file: string, options: RareEventFlags) => exit(await runRareEvent(file, options)));
 }
 
-async function rare(name: string, options: RareOptions): Promise<ExitCode> {
+async function runRareEvent(name: string, options: RareEventFlags): Promise<ExitCode> {
   const {
     json = false,
     gauge,
@@ -89,53 +93,53 @@ async function rare(name: string, options: RareOptions): Promise<ExitCode> {
     out,
     seed,
   } = options;
-  const wrongSeed = seed === undefined ? undefined : validateSeed(seed);
-  if (wrongSeed !== undefined) return printInputErrors([flagError("--seed", wrongSeed)], json);
+  const seedError = seed === undefined ? undefined : validateSeed(seed);
+  if (seedError !== undefined) return printInputErrors([flagError("--seed", seedError)], json);
   const reserved = { ...RESERVED_BY_RARE, seed: "use --seed" };
   const source = await startUp(() => readSource(name, options.set, { reserved }));
   if (!source.ok) return printInputErrors(source.error, json);
-  const question = { gauge, baseline, threshold, splits, ...(seed === undefined ? {} : { seed }) };
-  const prepared = await startUp(() => prepareRare(source.value, question));
+  const query = { gauge, baseline, threshold, splits, ...(seed === undefined ? {} : { seed }) };
+  const prepared = await startUp(() => prepareRare(source.value, query));
   if (!prepared.ok) return printInputErrors(prepared.error, json);
   if (threshold <= baseline)
     return printInputErrors(
       [flagError("--threshold", `${threshold} is not above --baseline ${baseline}`)],
       json,
     );
-  const forMs = readWallTime(options.timeLimit);
-  if (!forMs.ok) return printInputErrors([forMs.error], json);
-  const unwritable = out === undefined ? undefined : Target.check("--out", out);
+  const timeLimitMs = parseTimeLimit(options.timeLimit);
+  if (!timeLimitMs.ok) return printInputErrors([timeLimitMs.error], json);
+  const unwritable = out === undefined ? undefined : AtomicFile.check("--out", out);
   if (unwritable !== undefined) return printInputErrors([unwritable], json);
 
   const search = new RareSearch(prepared.value, { confidence, precision, most: maxRuns });
   const startMs = performance.now();
-  const ended = await carryOut(search, workers, forMs.value);
+  const ended = await runSearch(search, workers, timeLimitMs.value);
   const wallMs = Math.round(performance.now() - startMs);
   const result = search.result();
   const { path } = result;
   if (out !== undefined && path !== undefined)
-    Target.save("--out", out, withEngineComment(rareScenarioText(prepared.value, path)));
+    AtomicFile.save("--out", out, withEngineComment(rareScenarioText(prepared.value, path)));
   const { title } = prepared.value.scenario;
   if (json)
     printJson({
       title,
       ...resultRecordOf(source.value, options, `derived from ${prepared.value.seed}`),
-      ...question,
+      ...query,
       seed: prepared.value.seed,
       ...result,
       ended,
       wallMs,
     });
-  else tell(describe(title, options, result, { ended, wallMs }), false);
+  else printLine(describe(title, options, result, { ended, wallMs }), false);
   return result.isPrecise && ended === undefined ? EXIT.valid : EXIT.unknown;
 }
 
-async function carryOut(
+async function runSearch(
   search: RareSearch,
   workers: number,
-  forMs: number | undefined,
-): Promise<Ended | undefined> {
-  const ending = new Ending(forMs);
+  timeLimitMs: number | undefined,
+): Promise<StopReason | undefined> {
+  const cancellation = new Cancellation(timeLimitMs);
   const progress = new Progress();
   const worker = new URL("./rare.js", import.meta.url);
   try {
@@ -147,27 +151,27 @@ async function carryOut(
         const { estimates } = search.result();
         progress.update(estimates, estimates + 1, "estimates", estimates);
       },
-      ending,
+      cancellation,
       GRACE_MS,
     );
-    return search.isOver ? undefined : ending.why;
+    return search.isOver ? undefined : cancellation.why;
   } finally {
     progress.end();
-    ending.forget();
+    cancellation.dispose();
   }
 }
 
 function describe(
   title: string,
-  { gauge, threshold, baseline, confidence = CONFIDENCE, precision, out }: RareOptions,
+  { gauge, threshold, baseline, confidence = CONFIDENCE, precision, out }: RareEventFlags,
   result: RareResult,
-  { ended, wallMs }: { readonly ended: Ended | undefined; readonly wallMs: number },
+  { ended, wallMs }: { readonly ended: StopReason | undefined; readonly wallMs: number },
 ): string {
   const { method, inapplicable, observed, estimates, probability, everyS, isPrecise, path } = result;
   const details = {
     between:
       everyS &&
-      `${spanText(everyS.low, Math.floor)} and ${spanText(everyS.high, Math.ceil)}, with ${formatPercent(confidence)} confidence`,
+      `${formatSpan(everyS.low, Math.floor)} and ${formatSpan(everyS.high, Math.ceil)}, with ${formatPercent(confidence)} confidence`,
     precision: everyS === undefined || isPrecise ? undefined : `worse than ±${formatPercent(precision)}`,
     probability:
       probability && `${probability.value.toPrecision(3)} each time that it rises above ${baseline}`,
@@ -179,7 +183,7 @@ function describe(
           : pluralize(estimates, "independent estimate")
         : `not applicable: ${inapplicable}`,
     "wall time": `${Math.round(wallMs / 100) / 10} s`,
-    status: ended && `stopped early: ${ENDED_TEXT[ended]}`,
+    status: ended && `stopped early: ${STOP_REASON_TEXT[ended]}`,
     scenario: out && (path ? `${out}: it happens at ${formatInstant(path.reachedUs)}` : "none was written"),
   };
   return [
@@ -187,7 +191,7 @@ function describe(
     "",
     everyS === undefined
       ? `  Inconclusive: ${result.inconclusive!}.`
-      : `  ${gauge} first reaches ${threshold} after about ${spanText(everyS.value)} on average${method === "direct" ? ", as observed in direct runs" : ""}.`,
+      : `  ${gauge} first reaches ${threshold} after about ${formatSpan(everyS.value)} on average${method === "direct" ? ", as observed in direct runs" : ""}.`,
     "",
     ...Object.entries(details).flatMap(([name, text]) =>
       text === undefined ? [] : `  ${name.padEnd(13)}${text}`,
@@ -201,7 +205,7 @@ function formatObserved({
   firstHitUs,
   maxLevel,
 }: NonNullable<RareResult["observed"]>): string {
-  const span = spanText(durationUs / 1e6);
+  const span = formatSpan(durationUs / 1e6);
   return firstHitUs === undefined
     ? `not reached in ${span}; the maximum was ${maxLevel}`
     : `reached ${pluralize(hits, "time")} in ${span}, first at ${formatInstant(firstHitUs)}`;
@@ -216,11 +220,11 @@ const SPANS = [
 ] as const;
 
 /** Formats a duration with two significant digits, such as `3.2 years` or `41 s`. */
-function spanText(seconds: number, round = Math.round): string {
+function formatSpan(seconds: number, round = Math.round): string {
   const [length, unit] = SPANS.find(([one]) => seconds >= 2 * one) ?? SPANS.at(-1)!;
   const [mantissa, exponent] = (seconds / length).toExponential(12).split("e");
   const rounded = Number(`${round(Number(`${mantissa}e1`))}e${Number(exponent) - 1}`);
-  return `${rounded < 10 ? rounded : thousands(rounded)} ${unit}`;
+  return `${rounded < 10 ? rounded : formatThousands(rounded)} ${unit}`;
 }
 
 function flagError(file: string, problem: string): InputError {

@@ -5,8 +5,8 @@ import { z } from "zod";
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
 import { ENGINE } from "../../scenario/index.ts";
 import type { ExitCode } from "../exit-code.ts";
-import { piped, readInput } from "../files.ts";
-import { printInputErrors, tell } from "../output/print.ts";
+import { pipedInputs, readInput } from "../files.ts";
+import { printInputErrors, printLine } from "../output/print.ts";
 import { RECORDED_COMMANDS, RECORDED_FLAGS, sidecarOf } from "../results/result-record.ts";
 
 const recordSchema = z.object({
@@ -47,11 +47,11 @@ export function defineRerun(command: Command, exit: (code: ExitCode) => void): v
 /** Makes the recorded scenario readable under its original name, and returns the command line that runs it. */
 function prepare({ engine, rerun }: Recorded, extraFlags: readonly string[]): string[] {
   if (engine !== ENGINE)
-    tell(
+    printLine(
       `Warning: the result was computed by ${engine}, but this is ${ENGINE}. The new result may differ.`,
       true,
     );
-  piped.set(rerun.file, new TextEncoder().encode(rerun.text));
+  pipedInputs.set(rerun.file, new TextEncoder().encode(rerun.text));
   return [rerun.command, ...rerun.flags, ...extraFlags, "--", rerun.file];
 }
 

@@ -1,9 +1,9 @@
 import type { Command } from "commander";
 import { pluralize } from "../../base/index.ts";
 import { formatWarnings } from "../output/abridge.ts";
-import { ENDED_TEXT, type Ending } from "../cancellation.ts";
-import { EXIT, worse, type ExitCode } from "../exit-code.ts";
-import { printInputErrors, printJson, tell } from "../output/print.ts";
+import { STOP_REASON_TEXT, type Cancellation } from "../cancellation.ts";
+import { EXIT, worstExitCode, type ExitCode } from "../exit-code.ts";
+import { printInputErrors, printJson, printLine } from "../output/print.ts";
 import { withTaskThread, type RunTask } from "../tasks/thread.ts";
 import type { Validation } from "../tasks/validate.ts";
 
@@ -13,7 +13,9 @@ export function defineValidate(command: Command, exit: (code: ExitCode) => void)
     .option("--json", "Print one JSON object per file")
     .action(async (files: string[], options: { json?: boolean }) =>
       exit(
-        await withTaskThread((runTask, ending) => validateAll(files, options.json === true, runTask, ending)),
+        await withTaskThread((runTask, cancellation) =>
+          validateAll(files, options.json === true, runTask, cancellation),
+        ),
       ),
     );
 }
@@ -22,17 +24,20 @@ async function validateAll(
   files: readonly string[],
   json: boolean,
   runTask: RunTask,
-  ending: Ending,
+  cancellation: Cancellation,
 ): Promise<ExitCode> {
   const results: Validation[] = [];
   await runTask("validate", files, (result) => results.push(result));
   for (const result of results) report(result, json);
   const code = results.every(({ valid }) => valid) ? EXIT.valid : EXIT.input;
-  if (ending.why === undefined) return code;
+  if (cancellation.why === undefined) return code;
   const skipped = files.slice(results.length);
-  if (json) for (const file of skipped) printJson({ file, verdict: "unknown", ended: ending.why });
-  tell(`Stopped ${ENDED_TEXT.interrupted}: ${pluralize(skipped.length, "file")} not validated.`, true);
-  return skipped.length === 0 ? code : worse(code, EXIT.unknown);
+  if (json) for (const file of skipped) printJson({ file, verdict: "unknown", ended: cancellation.why });
+  printLine(
+    `Stopped ${STOP_REASON_TEXT.interrupted}: ${pluralize(skipped.length, "file")} not validated.`,
+    true,
+  );
+  return skipped.length === 0 ? code : worstExitCode(code, EXIT.unknown);
 }
 
 function report(result: Validation, json: boolean): void {
@@ -40,5 +45,5 @@ function report(result: Validation, json: boolean): void {
   printInputErrors(errors, false);
   if (json) printJson(result);
   else if (valid)
-    tell([`✓ ${file}`, ...formatWarnings(warnings).map((line) => `  ${line}`)].join("\n"), false);
+    printLine([`✓ ${file}`, ...formatWarnings(warnings).map((line) => `  ${line}`)].join("\n"), false);
 }

@@ -1,17 +1,17 @@
 import type { Command } from "commander";
 import { pluralize } from "../../base/index.ts";
 import { ENGINE } from "../../scenario/index.ts";
-import { GRACE_MS, withEnding, type Ending } from "../cancellation.ts";
+import { GRACE_MS, withCancellation, type Cancellation } from "../cancellation.ts";
 import { EXIT, type ExitCode } from "../exit-code.ts";
 import { workersOption } from "../options/precision-options.ts";
-import { printInputErrors, tell } from "../output/print.ts";
-import { connect, patient, placeOf, tellLosses } from "../redis/connect.ts";
+import { printInputErrors, printLine } from "../output/print.ts";
+import { connect, RECONNECT_OPTIONS, redactUrl, logConnectionChanges } from "../redis/connect.ts";
 import { presenceName } from "../redis/presence.ts";
-import { Refusals } from "../redis/refusals.ts";
+import { VersionMismatchMonitor } from "../redis/version-mismatch.ts";
 import { redisOption } from "../redis/redis-option.ts";
 
 /** Interval between checks for sweeps that this worker cannot serve, in milliseconds. */
-const LOOK_MS = 2_000;
+const POLL_INTERVAL_MS = 2_000;
 
 /** BullMQ lock settings. A killed worker is detected within 10 seconds, and its task is reassigned. */
 const recovery = { lockDuration: 8_000, stalledInterval: 2_000, maxStalledCount: 3 };
@@ -26,30 +26,35 @@ export function defineWorker(command: Command, exit: (code: ExitCode) => void): 
     .description("Run the jobs that `lightcone sweep --redis` adds to a Redis queue, until interrupted.")
     .addOption(redisOption("URL of the Redis server that the sweep uses").makeOptionMandatory())
     .addOption(workersOption())
-    .action(async (options: WorkerOptions) => exit(await withEnding((ending) => serve(options, ending))));
+    .action(async (options: WorkerOptions) =>
+      exit(await withCancellation((cancellation) => serve(options, cancellation))),
+    );
 }
 
-async function serve({ redis: url, workers: count }: WorkerOptions, ending: Ending): Promise<ExitCode> {
-  const redis = await connect(url, presenceName("worker", count), ending);
+async function serve(
+  { redis: url, workers: count }: WorkerOptions,
+  cancellation: Cancellation,
+): Promise<ExitCode> {
+  const redis = await connect(url, presenceName("worker", count), cancellation);
   if (!redis.ok) return printInputErrors([redis.error], false);
   const { Worker } = await import("bullmq");
   const workers = Array.from({ length: count }, () => {
     const worker = new Worker(ENGINE, new URL("./pool.js", import.meta.url), {
       ...recovery,
-      connection: { ...patient, url },
+      connection: { ...RECONNECT_OPTIONS, url },
       useWorkerThreads: true,
       workerThreadsOptions: { workerData: { url } },
     });
     // BullMQ recovers from lost connections and late results, so these errors can be ignored.
     worker.on("error", () => undefined);
-    worker.on("failed", (_, { message }) => tell(`a task failed: ${message}`, true));
+    worker.on("failed", (_, { message }) => printLine(`a task failed: ${message}`, true));
     return worker;
   });
-  tellLosses(redis.value, url);
-  const refusals = new Refusals(redis.value);
-  const look = setInterval(() => void refusals.look(), LOOK_MS);
-  tell(`${pluralize(count, "worker")} of ${ENGINE} at ${placeOf(url)}; Ctrl+C stops them`, true);
-  await ending.reached;
+  logConnectionChanges(redis.value, url);
+  const refusals = new VersionMismatchMonitor(redis.value);
+  const look = setInterval(() => void refusals.poll(), POLL_INTERVAL_MS);
+  printLine(`${pluralize(count, "worker")} of ${ENGINE} at ${redactUrl(url)}; Ctrl+C stops them`, true);
+  await cancellation.reached;
   clearInterval(look);
   // Abandon any task that is still running after the grace period. Its lock expires, and another worker picks it up.
   const deadline = setTimeout(() => process.exit(EXIT.valid), GRACE_MS);

@@ -5,14 +5,14 @@ export interface Batch {
 }
 
 /** Maximum number of jobs in a batch. */
-const LARGEST_BATCH = 2_000;
+const MAX_BATCH_SIZE = 2_000;
 /** Maximum number of jobs started ahead of the first unfinished one. Their rows are buffered in memory. */
-const MOST_AHEAD = 100_000;
+const MAX_JOBS_AHEAD = 100_000;
 /**
  * Number of batches per worker into which the remaining jobs are divided. Batches shrink toward the end, so that all
  * workers finish together.
  */
-const BATCHES_A_WORKER = 4;
+const BATCHES_PER_WORKER = 4;
 
 /**
  * Divides the jobs of a sweep into batches and returns their results in job order. A worker may return results for only
@@ -46,9 +46,9 @@ export class Batches<Row> {
   /** Returns the next batch, sized for the given number of workers, or undefined if none is currently available. */
   take(workers: number): Batch | undefined {
     const next = this.#waiting[0];
-    if (next === undefined || next.from > this.#inOrder + MOST_AHEAD) return undefined;
-    const share = Math.ceil(this.#waitingJobs / (workers * BATCHES_A_WORKER));
-    const until = Math.min(next.until, next.from + Math.min(share, LARGEST_BATCH));
+    if (next === undefined || next.from > this.#inOrder + MAX_JOBS_AHEAD) return undefined;
+    const size = Math.ceil(this.#waitingJobs / (workers * BATCHES_PER_WORKER));
+    const until = Math.min(next.until, next.from + Math.min(size, MAX_BATCH_SIZE));
     if (until === next.until) this.#waiting.shift();
     else this.#waiting[0] = { from: until, until: next.until };
     this.#waitingJobs -= until - next.from;
@@ -58,7 +58,7 @@ export class Batches<Row> {
   /** Records the results for a nonempty prefix of a batch. Returns the results that this makes available in order. */
   finish({ from, until }: Batch, rows: readonly Row[]): readonly Row[] {
     const end = from + rows.length;
-    if (end < until) this.#putBack({ from: end, until });
+    if (end < until) this.#requeue({ from: end, until });
     this.#early.set(from, rows);
     const ready: Row[] = [];
     for (
@@ -73,7 +73,7 @@ export class Batches<Row> {
     return ready;
   }
 
-  #putBack(rest: Batch): void {
+  #requeue(rest: Batch): void {
     const at = this.#waiting.findIndex(({ from }) => from > rest.from);
     this.#waiting.splice(at < 0 ? this.#waiting.length : at, 0, rest);
     this.#waitingJobs += rest.until - rest.from;

@@ -2,7 +2,7 @@ import type { InputError, Result } from "../../base/index.ts";
 import type { SweepRow, SweepTask } from "../../experiments/index.ts";
 
 /** The rows for a nonempty prefix of a batch, in job order, or the errors of a scenario that cannot be run. */
-export type Answer = Result<readonly SweepRow[], readonly InputError[]>;
+export type BatchResult = Result<readonly SweepRow[], readonly InputError[]>;
 
 /** Executes runs on local threads or on remote machines. The rows do not depend on the executor. */
 export interface Executor {
@@ -10,7 +10,7 @@ export interface Executor {
   readonly width: number;
   /** Resolves when the executor disconnects. */
   readonly gone?: Promise<undefined>;
-  run(task: SweepTask): Promise<Answer>;
+  run(task: SweepTask): Promise<BatchResult>;
   /** Stops all work, including tasks in progress. */
   close(): Promise<void>;
 }

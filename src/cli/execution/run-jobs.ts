@@ -1,7 +1,7 @@
 import type { InputError } from "../../base/index.ts";
 import type { SweepJob, SweepRow, SweepSource } from "../../experiments/index.ts";
 import { Batches, type Batch } from "./batches.ts";
-import type { Answer, Executor } from "./executor.ts";
+import type { BatchResult, Executor } from "./executor.ts";
 
 /** A sequence of `count` jobs. `between` returns those with `from` ≤ index < `until`. */
 export interface Jobs {
@@ -24,25 +24,25 @@ export async function runJobs(
 ): Promise<readonly InputError[] | undefined> {
   const batches = new Batches<SweepRow>(count);
   /** Batches in flight, keyed by the index of their first job. */
-  const underWay = new Map<number, Promise<{ readonly batch: Batch; readonly answer: Answer }>>();
+  const inFlight = new Map<number, Promise<{ readonly batch: Batch; readonly answer: BatchResult }>>();
   const start = (batch: Batch): void => {
     const answer = executor.run({ source, jobs: between(batch.from, batch.until) });
-    underWay.set(
+    inFlight.set(
       batch.from,
       answer.then((rows) => ({ batch, answer: rows })),
     );
   };
   while (!batches.isDone) {
     // Queue a second batch per worker, so that no worker is idle between batches.
-    while (underWay.size < executor.width * 2) {
+    while (inFlight.size < executor.width * 2) {
       const batch = batches.take(executor.width);
       if (batch === undefined) break;
       start(batch);
     }
-    const next = await Promise.race(stop === undefined ? underWay.values() : [stop, ...underWay.values()]);
+    const next = await Promise.race(stop === undefined ? inFlight.values() : [stop, ...inFlight.values()]);
     if (next === undefined) return undefined;
     const { batch, answer } = next;
-    underWay.delete(batch.from);
+    inFlight.delete(batch.from);
     if (!answer.ok) return answer.error;
     onRows(batches.finish(batch, answer.value));
   }

@@ -1,6 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import { Tinypool } from "tinypool";
-import type { Ending } from "../cancellation.ts";
+import type { Cancellation } from "../cancellation.ts";
 import { closePool } from "./threads.ts";
 
 /** A search whose next jobs depend on earlier results. */
@@ -21,29 +21,29 @@ export async function searchOnThreads<Job, Result>(
   worker: URL,
   threads: number,
   onResult: () => void,
-  ending: Ending,
+  cancellation: Cancellation,
   graceMs = 0,
 ): Promise<void> {
   const pool = new Tinypool({ filename: worker.href, minThreads: threads, maxThreads: threads });
-  const stop = ending.reached.then(() => setTimeout(graceMs, undefined, { ref: false }));
-  const underWay = new Set<Promise<() => void>>();
+  const stop = cancellation.reached.then(() => setTimeout(graceMs, undefined, { ref: false }));
+  const inFlight = new Set<Promise<() => void>>();
   try {
     for (;;) {
-      while (underWay.size < threads * 2) {
+      while (inFlight.size < threads * 2) {
         const job = search.next();
         if (job === undefined) break;
-        const running = pool.run({ ...job, stopFlag: ending.stopFlag }) as Promise<Result>;
-        const answer: Promise<() => void> = running.then((result) => () => {
-          underWay.delete(answer);
+        const running = pool.run({ ...job, stopFlag: cancellation.stopFlag }) as Promise<Result>;
+        const completion: Promise<() => void> = running.then((result) => () => {
+          inFlight.delete(completion);
           search.take(result);
         });
-        underWay.add(answer);
+        inFlight.add(completion);
       }
-      const take = underWay.size === 0 ? undefined : await Promise.race([stop, ...underWay]);
+      const take = inFlight.size === 0 ? undefined : await Promise.race([stop, ...inFlight]);
       if (take === undefined) return;
       take();
       onResult();
-      if (ending.why !== undefined) return;
+      if (cancellation.why !== undefined) return;
     }
   } finally {
     await closePool(pool);

@@ -1,9 +1,9 @@
 import { setFlagsFromString } from "node:v8";
 import { Tinypool } from "tinypool";
-import type { Answer, Executor } from "./executor.ts";
+import type { BatchResult, Executor } from "./executor.ts";
 
 /** Wall-clock time after which a thread returns the rows that it has so far, in milliseconds. */
-const ANSWER_AFTER_MS = 200;
+const BATCH_TIME_LIMIT_MS = 200;
 
 /** Starts a pool of worker threads eagerly. `worker` is the build output of `workers/sweep.node.ts`. */
 export function startThreads(width: number, worker = new URL("./sweep.js", import.meta.url)): Executor {
@@ -13,7 +13,7 @@ export function startThreads(width: number, worker = new URL("./sweep.js", impor
   const pool = new Tinypool({ filename: worker.href, minThreads: width, maxThreads: width });
   return {
     width,
-    run: (task) => pool.run({ ...task, forMs: ANSWER_AFTER_MS }) as Promise<Answer>,
+    run: (task) => pool.run({ ...task, forMs: BATCH_TIME_LIMIT_MS }) as Promise<BatchResult>,
     close: () => closePool(pool),
   };
 }

@@ -6,7 +6,7 @@ import { readInput } from "../files.ts";
 import { readHistoryInput } from "./history-input.ts";
 
 /** Maximum directory depth to search for history files. */
-const DEPTH = 2;
+const MAX_DEPTH = 2;
 
 /** Reads a history from a file, or from the history files in a directory. */
 export function readHistoryFiles(
@@ -22,7 +22,7 @@ export function readHistoryFiles(
 /** Returns the files that make up the history in a directory, or undefined if `path` is not a directory. */
 export function historyPathsIn(path: string): string[] | undefined {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return undefined;
-  const names = historyFilesOf(pathsIn(path, DEPTH).map((name) => name.replaceAll(sep, "/")));
+  const names = historyFilesOf(pathsIn(path, MAX_DEPTH).map((name) => name.replaceAll(sep, "/")));
   return names.map((name) => join(path, name));
 }
 

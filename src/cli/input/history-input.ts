@@ -9,25 +9,25 @@ import { fileProblem } from "../io-error.ts";
  * Largest file that is read whole, in bytes. Larger files are read in chunks, because a history of a million operations
  * would otherwise exhaust memory.
  */
-const SMALL_FILE = 16 * 1024 * 1024;
+const SMALL_FILE_BYTES = 16 * 1024 * 1024;
 /**
  * Chunk size in bytes. Strings of this size are garbage collected soon after use, whereas much larger ones survive
  * until the heap is nearly full.
  */
-const PIECE = 96 * 1024;
+const CHUNK_BYTES = 96 * 1024;
 
 /** Number of bytes of a stream to read before checking whether it can be a history. */
-const HEAD = 1024 * 1024;
+const HEAD_BYTES = 1024 * 1024;
 
 /** Maximum number of chunks to buffer for one line. */
-const MOST_PARTS = 64;
+const MAX_CHUNKS_PER_LINE = 64;
 
 /** Reads a history file named on the command line. Large text files are read lazily in chunks. */
 export function readHistoryInput(file: string): Result<Uint8Array | TextChunks, readonly InputError[]> {
   try {
     const { size } = statSync(file);
-    if (size <= SMALL_FILE || !isText(file)) return readInput(file);
-    return ok({ length: size, pieces: () => piecesOf(file) });
+    if (size <= SMALL_FILE_BYTES || !isText(file)) return readInput(file);
+    return ok({ length: size, pieces: () => readTextChunks(file) });
   } catch (error) {
     return err([{ file, line: 0, column: 0, problem: fileProblem(error as NodeJS.ErrnoException) }]);
   }
@@ -38,10 +38,10 @@ export async function readHistoryStream(stream: Readable): Promise<Uint8Array[]>
   const parts: Uint8Array[] = [];
   let length = 0;
   for await (const part of stream) {
-    const isHead = length < HEAD;
+    const isHead = length < HEAD_BYTES;
     parts.push(part as Uint8Array);
     length += (part as Uint8Array).length;
-    if (isHead && length >= HEAD && cannotBeHistory(Buffer.concat(parts))) break;
+    if (isHead && length >= HEAD_BYTES && cannotBeHistory(Buffer.concat(parts))) break;
   }
   return parts;
 }
@@ -49,7 +49,7 @@ export async function readHistoryStream(stream: Readable): Promise<Uint8Array[]>
 /** Converts the chunks of a stream to the source of a history. */
 export function joinChunks(parts: readonly Uint8Array[]): Uint8Array | TextChunks {
   const length = parts.reduce((sum, part) => sum + part.length, 0);
-  return length <= SMALL_FILE ? Buffer.concat(parts) : { length, pieces: () => decode(parts) };
+  return length <= SMALL_FILE_BYTES ? Buffer.concat(parts) : { length, pieces: () => decode(parts) };
 }
 
 /** Returns whether the file begins with valid UTF-8 that contains no NUL. */
@@ -62,25 +62,25 @@ function isText(file: string): boolean {
   }
 }
 
-function piecesOf(file: string): Generator<string> {
-  return decode(wholeLines(readParts(file, PIECE)));
+function readTextChunks(file: string): Generator<string> {
+  return decode(wholeLines(readParts(file, CHUNK_BYTES)));
 }
 
 /**
  * Realigns chunks to line boundaries. Text that is decoded in one piece parses twice as fast as concatenated strings.
  */
 function* wholeLines(parts: Iterable<Uint8Array>): Generator<Uint8Array> {
-  let begun: Uint8Array[] = [];
+  let pending: Uint8Array[] = [];
   for (const part of parts) {
     // Flush after many chunks without a newline, because the input is not line-oriented.
-    const end = begun.length > MOST_PARTS ? part.length : part.lastIndexOf(0x0a) + 1;
+    const end = pending.length > MAX_CHUNKS_PER_LINE ? part.length : part.lastIndexOf(0x0a) + 1;
     if (end > 0) {
-      yield Buffer.concat([...begun, part.subarray(0, end)]);
-      begun = [];
+      yield Buffer.concat([...pending, part.subarray(0, end)]);
+      pending = [];
     }
-    begun.push(part.slice(end));
+    pending.push(part.slice(end));
   }
-  yield Buffer.concat(begun);
+  yield Buffer.concat(pending);
 }
 
 /** Decodes chunks as UTF-8. Invalid bytes become U+FFFD, which a history can contain only inside its values. */

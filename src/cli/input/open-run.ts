@@ -2,7 +2,7 @@ import type { Command } from "commander";
 import type { InputError, Result } from "../../base/index.ts";
 import type { Scenario } from "../../scenario/index.ts";
 import { scenarioArgument, timeLimitOption } from "../options/common.ts";
-import { readLimits, type LimitOptions, type Limits } from "../options/limits.ts";
+import { parseLimitFlags, type LimitOptions, type Limits } from "../options/limits.ts";
 import { openScenario } from "./open-scenario.ts";
 import type { SavedFingerprint } from "./saved-fingerprint.ts";
 import { settingsOption, type Settings } from "../options/settings.ts";
@@ -48,11 +48,11 @@ export function openRun(
   const opened = openScenario(name, flags.set, { reserved, overrides });
   if (!opened.ok) return opened;
   const { scenario, source, saved } = opened.value;
-  const limits = readLimits(flags, scenario);
+  const limits = parseLimitFlags(flags, scenario);
   if (!limits.ok) return limits;
-  const isOther =
+  const isModified =
     flags.set.length + overrides.length > 0 || flags.seed !== undefined || flags.until !== undefined;
   const record = resultRecordOf(source, flags, flags.seed ?? scenario.seed);
   const value = { scenario, limits: limits.value, record };
-  return { ok: true, value: saved === undefined || isOther ? value : { ...value, saved } };
+  return { ok: true, value: saved === undefined || isModified ? value : { ...value, saved } };
 }

@@ -18,12 +18,12 @@ import {
   type SavedRun,
 } from "../../session/index.ts";
 import { formatWarnings } from "../output/abridge.ts";
-import { readLessonBeside, readScenarioFile } from "../files.ts";
-import { tell } from "../output/print.ts";
+import { createLessonReader, readScenarioFile } from "../files.ts";
+import { printLine } from "../output/print.ts";
 import type { SavedFingerprint } from "./saved-fingerprint.ts";
 import type { Settings } from "../options/settings.ts";
 
-export interface Opened {
+export interface OpenedScenario {
   /** The scenario source before settings are applied, for the result record. */
   readonly source: Pick<SweepSource, "file" | "text">;
   readonly scenario: Scenario;
@@ -44,25 +44,25 @@ export function openScenario(
   name: string,
   settings: Settings,
   { overrides = [], ...later }: OpenOptions = {},
-): Result<Opened, readonly InputError[]> {
+): Result<OpenedScenario, readonly InputError[]> {
   const read = readScenarioFile(name);
   if (!read.ok) return read;
   const { bytes, file } = read.value;
   const saved = readSaved(bytes, file);
   // A command that opens the file again with overrides has already warned.
   if (saved?.ok === true && overrides.length === 0 && isTraceTruncated(new TextDecoder().decode(bytes)))
-    tell(
+    printLine(
       `Warning: ${file} is truncated. The run is recomputed from its header; export it again for a complete file.`,
       true,
     );
   const set = [...settings, ...overrides];
-  let opened: Result<Opened, readonly InputError[]>;
+  let opened: Result<OpenedScenario, readonly InputError[]>;
   if (saved === undefined) {
-    const scenario = parseScenario(bytes, file, { set, readLesson: readLessonBeside(file) });
+    const scenario = parseScenario(bytes, file, { set, readLesson: createLessonReader(file) });
     const text = decodeScenarioFile(bytes, file);
     if (!scenario.ok) return scenario;
     opened = text.ok ? ok({ scenario: scenario.value, source: { file, text: text.value } }) : text;
-  } else opened = saved.ok ? ofSaved(saved.value, set) : saved;
+  } else opened = saved.ok ? openSavedRun(saved.value, set) : saved;
   if (!opened.ok) return opened;
   const conflicts = checkSettings({ file, text: opened.value.scenario.text, set: settings }, later);
   return conflicts.length > 0 ? err(conflicts) : opened;
@@ -72,7 +72,7 @@ export function openScenario(
 export function checkSettings(source: SweepSource, later: LaterSettings): InputError[] {
   const conflicts = findSettingConflicts(source, later);
   if (conflicts.length === 0)
-    for (const line of formatWarnings(findIgnoredParts(source, later))) tell(line, true);
+    for (const line of formatWarnings(findIgnoredParts(source, later))) printLine(line, true);
   return conflicts;
 }
 
@@ -88,7 +88,7 @@ export function readScenarioText(
     const text = decodeScenarioFile(bytes, file);
     return text.ok ? { ok: true, value: { file, text: text.value } } : text;
   }
-  const opened = saved.ok ? ofSaved(saved.value, []) : saved;
+  const opened = saved.ok ? openSavedRun(saved.value, []) : saved;
   return opened.ok ? { ok: true, value: opened.value.scenario } : opened;
 }
 
@@ -98,14 +98,14 @@ function readSaved(bytes: Uint8Array, file: string): Result<SavedRun, readonly I
   return isRunFile(text.value) ? readRunFile(text.value, file) : readTraceFile(text.value, file);
 }
 
-function ofSaved(saved: SavedRun, settings: Settings): Result<Opened, readonly InputError[]> {
+function openSavedRun(saved: SavedRun, settings: Settings): Result<OpenedScenario, readonly InputError[]> {
   const shown = scenarioOf(saved);
   if (!shown.ok) return shown;
   const { scenario, notice } = shown.value;
   const { fingerprint, engine } = saved;
   const source = { file: scenario.file, text: standaloneText(scenario, scenario.seed) };
   const known = fingerprint === undefined ? { source } : { source, saved: { fingerprint, engine } };
-  if (notice !== undefined) tell(notice, true);
+  if (notice !== undefined) printLine(notice, true);
   if (settings.length === 0) return { ok: true, value: { scenario, ...known } };
   const set = parseScenario(scenario.text, scenario.file, { set: settings, original: scenario.original });
   if (!set.ok) return set;

@@ -1,5 +1,5 @@
 import { ENGINE, type Verdict } from "../../scenario/index.ts";
-import { tell } from "../output/print.ts";
+import { printLine } from "../output/print.ts";
 
 /** The fingerprint stored in a saved run, and the engine version that computed it. */
 export interface SavedFingerprint {
@@ -36,7 +36,7 @@ export function compareWithSaved(saved: SavedFingerprint, computed: string): Com
 }
 
 /** Prints a warning to stderr if the fingerprint differs from the saved one. */
-export function warnOfOther(saved: SavedFingerprint, computed: string): void {
+export function warnOnFingerprintMismatch(saved: SavedFingerprint, computed: string): void {
   const { verdict, text } = compareWithSaved(saved, computed);
-  if (verdict !== "valid") tell(`Warning: ${text}.`, true);
+  if (verdict !== "valid") printLine(`Warning: ${text}.`, true);
 }

@@ -7,7 +7,7 @@ import {
   type Factor,
   type SweepSource,
 } from "../../experiments/index.ts";
-import { readPositive } from "./limits.ts";
+import { parseDurationFlag } from "./limits.ts";
 
 /** Returns the `--vary` option for commands that sample values from a range. */
 export function factorsOption(): Option {
@@ -39,8 +39,8 @@ export function factorsFor(
 }
 
 /** Parses `--time-limit` as milliseconds. The value is undefined if the flag is absent. */
-export function readWallTime(timeLimit: string | undefined): Result<number | undefined, InputError> {
+export function parseTimeLimit(timeLimit: string | undefined): Result<number | undefined, InputError> {
   if (timeLimit === undefined) return ok(undefined);
-  const us = readPositive("--time-limit", timeLimit);
+  const us = parseDurationFlag("--time-limit", timeLimit);
   return us.ok ? ok(us.value / 1000) : us;
 }

@@ -22,20 +22,20 @@ export interface Limits {
 }
 
 /** Parses the limit flags and validates them against the scenario. */
-export function readLimits(
+export function parseLimitFlags(
   { seed, until, timeLimit }: LimitOptions,
   scenario: Scenario,
 ): Result<Limits, InputError[]> {
   const errors: InputError[] = [];
-  const wrongSeed = seed === undefined ? undefined : validateSeed(seed);
-  if (wrongSeed !== undefined) errors.push({ ...placeOf("--seed"), problem: wrongSeed });
-  const untilUs = until === undefined ? undefined : readPositive("--until", until);
-  const timeUs = timeLimit === undefined ? undefined : readPositive("--time-limit", timeLimit);
+  const seedError = seed === undefined ? undefined : validateSeed(seed);
+  if (seedError !== undefined) errors.push({ ...flagLocation("--seed"), problem: seedError });
+  const untilUs = until === undefined ? undefined : parseDurationFlag("--until", until);
+  const timeUs = timeLimit === undefined ? undefined : parseDurationFlag("--time-limit", timeLimit);
   for (const read of [untilUs, timeUs]) if (read?.ok === false) errors.push(read.error);
   if (untilUs?.ok === true && untilUs.value > scenario.untilUs) {
     const end = formatDuration(scenario.untilUs);
     errors.push({
-      ...placeOf("--until"),
+      ...flagLocation("--until"),
       problem: `the scenario ends at ${end}; to run longer, increase run.until (--set run.until=${until!})`,
       found: until!,
       accepted: [`a time up to ${end}`],
@@ -53,14 +53,14 @@ export function readLimits(
 }
 
 /** Parses a positive duration as microseconds. */
-export function readPositive(flag: string, text: string): Result<number, InputError> {
+export function parseDurationFlag(flag: string, text: string): Result<number, InputError> {
   const read = parseDuration(text);
-  if (!read.ok) return { ok: false, error: { ...placeOf(flag), ...read.error } };
+  if (!read.ok) return { ok: false, error: { ...flagLocation(flag), ...read.error } };
   if (read.value > 0) return read;
   const problem = "the duration must be greater than 0";
-  return { ok: false, error: { ...placeOf(flag), problem, found: text, accepted: ["5s", "150ms"] } };
+  return { ok: false, error: { ...flagLocation(flag), problem, found: text, accepted: ["5s", "150ms"] } };
 }
 
-function placeOf(file: string): { file: string; line: number; column: number } {
+function flagLocation(file: string): { file: string; line: number; column: number } {
   return { file, line: 0, column: 0 };
 }

@@ -5,24 +5,24 @@ import { InvalidArgumentError, Option } from "commander";
  * Parses a percentage such as `2%` as a fraction. Returns undefined if it is malformed or out of bounds. The bounds are
  * in percent.
  */
-function percent(text: string, least: number, most: number): number | undefined {
+function parsePercent(text: string, minPercent: number, max: number): number | undefined {
   const match = /^(\d+(?:\.\d+)?)\s*%$/.exec(text.trim());
   const value = match === null ? Number.NaN : Number(match[1]);
-  return value >= least && value <= most ? value / 100 : undefined;
+  return value >= minPercent && value <= max ? value / 100 : undefined;
 }
 
 /** Maximum number of worker threads. Each thread uses memory, and more threads than cores give no speedup. */
-const MOST_WORKERS = 256;
+const MAX_WORKERS = 256;
 
 export function parsePrecision(text: string): number {
-  const precision = percent(text, 0.01, 50);
+  const precision = parsePercent(text, 0.01, 50);
   if (precision !== undefined) return precision;
   throw new InvalidArgumentError("expected a precision from 0.01% to 50%, such as 2%");
 }
 
-export function parseShare(text: string): number {
-  const share = percent(text, 1, 99);
-  if (share !== undefined) return share;
+export function parseProbabilityFlag(text: string): number {
+  const probability = parsePercent(text, 1, 99);
+  if (probability !== undefined) return probability;
   throw new InvalidArgumentError("expected a probability from 1% to 99%, such as 95%");
 }
 
@@ -30,7 +30,7 @@ export function parseShare(text: string): number {
 export function confidenceOption(): Option {
   return new Option("--confidence <percent>", "Confidence level of the intervals (default: 95%)").argParser(
     (text) => {
-      const confidence = percent(text, 50, 99.99);
+      const confidence = parsePercent(text, 50, 99.99);
       if (confidence === undefined)
         throw new InvalidArgumentError("expected a confidence from 50% to 99.99%, such as 99%");
       return confidence;
@@ -40,14 +40,14 @@ export function confidenceOption(): Option {
 
 export function workersOption(): Option {
   return new Option("--workers <n>", "Number of worker threads")
-    .argParser(wholeNumber(MOST_WORKERS))
+    .argParser(integerParser(MAX_WORKERS))
     .default(availableParallelism());
 }
 
-export function wholeNumber(most: number, min = 1): (text: string) => number {
+export function integerParser(max: number, min = 1): (text: string) => number {
   return (text) => {
     const count = /^\d+$/.test(text) ? Number(text) : -1;
-    if (count >= min && count <= most) return count;
-    throw new InvalidArgumentError(`expected a whole number from ${min} to ${most}`);
+    if (count >= min && count <= max) return count;
+    throw new InvalidArgumentError(`expected a whole number from ${min} to ${max}`);
   };
 }

@@ -12,7 +12,7 @@ export function settingsOption(): Option {
 
 /** Splits a setting such as `network.loss=0.1` at the first `=`. */
 export function parseSetting(text: string): readonly [string, string] {
-  const [path, value] = divide(text);
+  const [path, value] = splitAssignment(text);
   if (path === "" || value === undefined)
     throw new InvalidArgumentError("expected path=value, such as network.loss=0.1");
   return [path, value];
@@ -30,7 +30,7 @@ const VARIED_FORMS = `expected a form such as ${VALUES_FORMS.map((form) => `name
 
 /** Splits a `--vary` argument into a path and its unparsed values. */
 export function parseVaried(text: string): readonly [path: string, values: string] {
-  const [path, values] = divide(text);
+  const [path, values] = splitAssignment(text);
   if (path === "" || values === undefined || values === "")
     throw new InvalidArgumentError(
       `${path === "" ? "no parameter is named" : "no values are given"}; ${VARIED_FORMS}`,
@@ -38,7 +38,7 @@ export function parseVaried(text: string): readonly [path: string, values: strin
   return [path, values];
 }
 
-function divide(text: string): readonly [string, string | undefined] {
+function splitAssignment(text: string): readonly [string, string | undefined] {
   const equals = text.indexOf("=");
   return equals < 0 ? [text, undefined] : [text.slice(0, equals).trim(), text.slice(equals + 1).trim()];
 }

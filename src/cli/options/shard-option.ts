@@ -2,7 +2,7 @@ import { InvalidArgumentError, Option } from "commander";
 import type { Shard } from "../../experiments/index.ts";
 
 /** Maximum number of shards. `merge` opens all shard files at the same time. */
-const MOST_SHARDS = 1_000;
+const MAX_SHARDS = 1_000;
 
 export function shardOption(): Option {
   return new Option(
@@ -15,7 +15,7 @@ export function shardOption(): Option {
 
 function parseShard(text: string): Shard {
   const [, number, of] = (/^(\d+)\/(\d+)$/.exec(text.trim()) ?? []).map(Number);
-  if (number !== undefined && of !== undefined && number >= 1 && number <= of && of <= MOST_SHARDS)
+  if (number !== undefined && of !== undefined && number >= 1 && number <= of && of <= MAX_SHARDS)
     return { number, of };
-  throw new InvalidArgumentError(`expected a shard from 1/1 to ${MOST_SHARDS}/${MOST_SHARDS}, such as 3/10`);
+  throw new InvalidArgumentError(`expected a shard from 1/1 to ${MAX_SHARDS}/${MAX_SHARDS}, such as 3/10`);
 }

@@ -32,7 +32,7 @@ export function varyOption(): Option {
 }
 
 /** Maximum number of sample points, analogous to the limit on combinations. */
-const MOST_POINTS = 100_000;
+const MAX_POINTS = 100_000;
 
 export function sampleOption(): Option {
   return new Option(
@@ -46,30 +46,30 @@ export function sampleOption(): Option {
 function parseSample(text: string): SamplePlan {
   const [, method = "sobol", count = ""] = /^(?:([a-z]+):)?(\d+)$/.exec(text.trim()) ?? [];
   const points = Number(count);
-  if ((SAMPLE_METHODS as readonly string[]).includes(method) && points >= 2 && points <= MOST_POINTS)
+  if ((SAMPLE_METHODS as readonly string[]).includes(method) && points >= 2 && points <= MAX_POINTS)
     return { method: method as SampleMethod, points };
   throw new InvalidArgumentError(
-    `expected a number of points from 2 to ${MOST_POINTS}, such as 64, latin:64 or random:64`,
+    `expected a number of points from 2 to ${MAX_POINTS}, such as 64, latin:64 or random:64`,
   );
 }
 
-export function readVaried(
+export function parseVaryFlags(
   source: SweepSource,
   { vary, sample }: VariedText,
 ): Result<Variations, readonly InputError[]> {
   if (sample === undefined)
-    return eachOf(vary, VALUES_FORMS, ([path, text]) => {
+    return parseEach(vary, VALUES_FORMS, ([path, text]) => {
       const values = parseValueList(text);
       return values.ok ? ok([path, values.value] as const) : values;
     });
-  if (vary.length === 0) return err([problemOf("--sample needs parameters that vary", FACTOR_FORMS)]);
-  const factors = eachOf<Factor>(vary, FACTOR_FORMS, ([path, text]) => parseFactorValues(path, text));
+  if (vary.length === 0) return err([varyError("--sample needs parameters that vary", FACTOR_FORMS)]);
+  const factors = parseEach<Factor>(vary, FACTOR_FORMS, ([path, text]) => parseFactorValues(path, text));
   if (!factors.ok) return factors;
   const settled = factorsFor(source, factors.value);
   return settled.ok ? ok(sampleVariations(settled.value, sample)) : settled;
 }
 
-function eachOf<T>(
+function parseEach<T>(
   vary: VariedText["vary"],
   forms: readonly string[],
   read: (one: VariedText["vary"][number]) => Result<T, string>,
@@ -77,13 +77,13 @@ function eachOf<T>(
   const all: T[] = [];
   for (const one of vary) {
     const value = read(one);
-    if (!value.ok) return err([problemOf(value.error, forms)]);
+    if (!value.ok) return err([varyError(value.error, forms)]);
     all.push(value.value);
   }
   return ok(all);
 }
 
-function problemOf(problem: string, forms: readonly string[]): InputError {
+function varyError(problem: string, forms: readonly string[]): InputError {
   return {
     file: "--vary",
     line: 0,

@@ -1,5 +1,5 @@
 import { groupBy } from "../../base/index.ts";
-import { thousands } from "./print.ts";
+import { formatThousands } from "./print.ts";
 
 const MAX_EXAMPLES = 3;
 const MAX_GROUPS = 20;
@@ -17,11 +17,11 @@ export function abridge<T>(
   const groups = [...groupBy(items, (item) => withoutNumbers(reasonOf(item))).values()];
   const lines = groups.slice(0, MAX_GROUPS).flatMap((group) => {
     if (group.length <= MAX_EXAMPLES + 1) return group.map((item) => format(item));
-    const count = `${thousands(group.length - MAX_EXAMPLES)} more for the same reason (${thousands(group.length)} in total)`;
+    const count = `${formatThousands(group.length - MAX_EXAMPLES)} more for the same reason (${formatThousands(group.length)} in total)`;
     return [...group.slice(0, MAX_EXAMPLES).map((item) => format(item)), `  … and ${count}`];
   });
   const omitted = groups.slice(MAX_GROUPS).flat().length;
-  return omitted === 0 ? lines : [...lines, `… and ${thousands(omitted)} more for other reasons`];
+  return omitted === 0 ? lines : [...lines, `… and ${formatThousands(omitted)} more for other reasons`];
 }
 
 /** Removes numbers and their units from a diagnostic. Digits in names, such as `s1` or `shard-2`, are kept. */

@@ -11,7 +11,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import type { InputError, Result } from "../../base/index.ts";
-import { OutsideError, unwritable } from "../io-error.ts";
+import { IoError, toWriteError } from "../io-error.ts";
 
 /**
  * Writes a file atomically.
@@ -20,7 +20,7 @@ import { OutsideError, unwritable } from "../io-error.ts";
  * on a signal or an error. An existing `NAME.partial` may belong to a running command, so `NAME.2.partial`,
  * `NAME.3.partial` and so on are tried instead.
  */
-export class Target {
+export class AtomicFile {
   /** The flag that named the file. Error messages quote it with the file name as given. */
   readonly #flag: string;
   readonly #name: string;
@@ -34,20 +34,20 @@ export class Target {
     process.on("exit", this.#remove);
   }
 
-  static open(flag: string, name: string): Result<Target, InputError> {
-    const target = new Target(flag, name);
+  static open(flag: string, name: string): Result<AtomicFile, InputError> {
+    const target = new AtomicFile(flag, name);
     try {
       target.#open();
       return { ok: true, value: target };
     } catch (error) {
       target.abandon();
-      return { ok: false, error: unwritable(flag, name, error as NodeJS.ErrnoException) };
+      return { ok: false, error: toWriteError(flag, name, error as NodeJS.ErrnoException) };
     }
   }
 
   /** Returns an error if the file cannot be written. Does not leave the file open. */
   static check(flag: string, name: string): InputError | undefined {
-    const target = Target.open(flag, name);
+    const target = AtomicFile.open(flag, name);
     if (!target.ok) return target.error;
     target.value.abandon();
     return undefined;
@@ -56,11 +56,11 @@ export class Target {
   /**
    * Writes a complete file.
    *
-   * @throws OutsideError if the file cannot be written.
+   * @throws IoError if the file cannot be written.
    */
   static save(flag: string, name: string, content: string): void {
-    const target = Target.open(flag, name);
-    if (!target.ok) throw new OutsideError(target.error);
+    const target = AtomicFile.open(flag, name);
+    if (!target.ok) throw new IoError(target.error);
     target.value.write(content);
     target.value.finish();
   }
@@ -130,7 +130,7 @@ export class Target {
     try {
       work();
     } catch (error) {
-      throw new OutsideError(unwritable(this.#flag, this.#name, error as NodeJS.ErrnoException));
+      throw new IoError(toWriteError(this.#flag, this.#name, error as NodeJS.ErrnoException));
     }
   }
 

@@ -1,7 +1,7 @@
 import { formatDuration } from "../../base/index.ts";
 import { createRun, type Advance, type Run } from "../../scenario/index.ts";
-import { ENDED_TEXT } from "../cancellation.ts";
-import { tell, thousands } from "./print.ts";
+import { STOP_REASON_TEXT } from "../cancellation.ts";
+import { printLine, formatThousands } from "./print.ts";
 
 /** Number of events that can be replayed, evaluated and exported in a fraction of a second. */
 export const PREFIX_EVENTS = 5_000;
@@ -47,8 +47,8 @@ export function replayPrefix({ scenario, seed, cluster }: Run, what: string, isS
   while (outcome === "running" && prefix.cluster.events < maxEvents && performance.now() < endMs)
     outcome = advanceSlice(prefix, maxEvents, endMs);
   const hint = isSimulated ? "" : `; --until ${formatDuration(cluster.nowUs)} reproduces all of them`;
-  tell(
-    `Stopped ${ENDED_TEXT.interrupted} after ${thousands(cluster.events)} events. ${what} covers only the first ${thousands(prefix.cluster.events)} events${hint}.`,
+  printLine(
+    `Stopped ${STOP_REASON_TEXT.interrupted} after ${formatThousands(cluster.events)} events. ${what} covers only the first ${formatThousands(prefix.cluster.events)} events${hint}.`,
     true,
   );
   return prefix;

@@ -10,7 +10,7 @@ import { historyPathsIn } from "../input/history-files.ts";
 const OUTPUT_OPTIONS = ["out", "report", "svg", "trace"];
 
 /** @throws CommanderError if an output file is an input of `command`. */
-export function refuseOverwrite(command: Command): void {
+export function rejectInputOverwrite(command: Command): void {
   for (const option of OUTPUT_OPTIONS) {
     const output = command.getOptionValue(option) as string | undefined;
     if (output === undefined) continue;

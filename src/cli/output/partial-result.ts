@@ -1,9 +1,9 @@
 /** Keeps the partial result of an interrupted command from replacing a complete one. `NAME.incomplete` marks a file as partial. */
 import { existsSync, readFileSync, rmSync, statSync } from "node:fs";
-import { Target } from "./atomic-file.ts";
+import { AtomicFile } from "./atomic-file.ts";
 
 /** Returns a message if `out` may hold a complete result, or undefined if a partial result may overwrite it. */
-export function refusePartial(out: string): string | undefined {
+export function checkPartialOverwrite(out: string): string | undefined {
   const existing = statSync(out, { throwIfNoEntry: false });
   if (existing?.isFile() !== true || existing.size === 0) return undefined;
   const marker = markerOf(out);
@@ -14,10 +14,10 @@ export function refusePartial(out: string): string | undefined {
 /**
  * Marks the current content of `out` as partial.
  *
- * @throws OutsideError if the marker cannot be written.
+ * @throws IoError if the marker cannot be written.
  */
 export function markPartial(out: string): void {
-  Target.save("--out", markerOf(out), stampOf(out));
+  AtomicFile.save("--out", markerOf(out), stampOf(out));
 }
 
 export function unmarkPartial(out: string): void {

@@ -3,7 +3,7 @@ import type { CheckResult, ClaimResult, Conclusion, Summary, Verdict } from "../
 import { EXIT, type ExitCode } from "../exit-code.ts";
 
 /** Prints a human-readable line to stdout, or to stderr if stdout carries JSON or CSV. */
-export function tell(text: string, machineReadable: boolean): void {
+export function printLine(text: string, machineReadable: boolean): void {
   (machineReadable ? process.stderr : process.stdout).write(`${text}\n`);
 }
 
@@ -30,8 +30,8 @@ export function verdictMark(verdict: Verdict): string {
 }
 
 /** Labels the condition of a claim whose description does not apply to the current settings. */
-export function formatCondition(condition: string, say: string): string {
-  return `${condition} (the condition of "${say}", which was written for other settings)`;
+export function formatCondition(condition: string, claimDescription: string): string {
+  return `${condition} (the condition of "${claimDescription}", which was written for other settings)`;
 }
 
 /** Formats a claim with its verdict and, unless it holds, its expression and the actual values. */
@@ -73,6 +73,6 @@ export function formatSummary(summary: Summary): string[] {
 }
 
 /** Formats a number with thousands separators, such as `12,345`, regardless of locale. */
-export function thousands(count: number): string {
+export function formatThousands(count: number): string {
   return groupDigits(Math.round(count));
 }

@@ -1,5 +1,5 @@
 import { toPercent } from "../../base/index.ts";
-import { thousands } from "./print.ts";
+import { formatThousands } from "./print.ts";
 
 /** Minimum interval between updates, in milliseconds. */
 const UPDATE_MS = 200;
@@ -19,18 +19,18 @@ export class Progress {
     if (!this.#isDue(nowMs)) return;
     const percent = all > 0 ? Math.min(100, toPercent(done / all, 0, Math.floor)) : 0;
     const leftS = done > 0 ? Math.ceil(((nowMs - this.#startMs) * (all / done - 1)) / 1_000) : 0;
-    this.#show(`${String(percent).padStart(3)}%  ${thousands(count)} ${what}  about ${leftS} s left`);
+    this.#show(`${String(percent).padStart(3)}%  ${formatThousands(count)} ${what}  about ${leftS} s left`);
   }
 
   /** Displays the elapsed time and the time limit, in seconds, for work of unknown duration. */
-  wait(what: string, mostS: number): void {
+  showElapsed(what: string, limitS: number): void {
     const nowMs = performance.now();
     if (!this.#isDue(nowMs)) return;
-    this.#show(`${what}  ${Math.floor((nowMs - this.#startMs) / 1_000)} s of at most ${Math.ceil(mostS)} s`);
+    this.#show(`${what}  ${Math.floor((nowMs - this.#startMs) / 1_000)} s of at most ${Math.ceil(limitS)} s`);
   }
 
   /** Displays a free-form status. */
-  say(text: string): void {
+  showStatus(text: string): void {
     if (this.#isDue(performance.now())) this.#show(text);
   }
 
@@ -64,17 +64,17 @@ export interface RunPosition {
  */
 export class RunProgress {
   readonly #progress = new Progress();
-  readonly #mostEvents: number;
+  readonly #maxEvents: number;
   #lastUs = -1;
 
   constructor(maxEvents: number) {
-    this.#mostEvents = maxEvents;
+    this.#maxEvents = maxEvents;
   }
 
   update({ nowUs, events, spec }: RunPosition): void {
-    const standsStill = nowUs === this.#lastUs;
+    const isStalled = nowUs === this.#lastUs;
     this.#lastUs = nowUs;
-    if (standsStill) this.#progress.update(events, this.#mostEvents, "events", events);
+    if (isStalled) this.#progress.update(events, this.#maxEvents, "events", events);
     else this.#progress.update(nowUs, spec.untilUs, "events", events);
   }
 

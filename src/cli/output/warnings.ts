@@ -14,7 +14,7 @@ import { metricWarningsOf, parseScenario, warningsOf, type WarningOptions } from
 import { formatWarnings, withoutNumbers } from "./abridge.ts";
 import { startUp } from "../cancellation.ts";
 import { readScenarioText } from "../input/open-scenario.ts";
-import { tell } from "./print.ts";
+import { printLine } from "./print.ts";
 import { parseVaried, type Settings } from "../options/settings.ts";
 
 /** Commands that inject faults of their own. */
@@ -69,14 +69,14 @@ export function addWarnings(command: Command): void {
     const warnings = await startUp(() => {
       const variants = variantsOf(varied).map((variant) => [...set, ...variant, ...measured]);
       const paths = varied.map((text) => parseVaried(text)[0]);
-      const price = minimize === undefined ? undefined : parseCost(minimize, paths);
-      const metrics = price?.ok && price.value.kind === "metric" ? [price.value.metric] : metric;
+      const cost = minimize === undefined ? undefined : parseCost(minimize, paths);
+      const metrics = cost?.ok && cost.value.kind === "metric" ? [cost.value.metric] : metric;
       return warningsOfVariants(file, variants, metrics, {
         addsFaults: FAULT_SEARCHES.includes(command.name()),
         isEndless: command.name() === "rare-event",
       });
     });
-    for (const line of formatWarnings(warnings)) tell(line, true);
+    for (const line of formatWarnings(warnings)) printLine(line, true);
   });
 }
 

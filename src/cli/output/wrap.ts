@@ -1,12 +1,12 @@
 /** Minimum line width, used for narrower terminals. */
-const LEAST_WIDTH = 40;
+const MIN_WIDTH = 40;
 
 /** Wraps long lines at spaces. Continuation lines are indented by two more columns. */
 export function wrap(text: string, width: number): string {
-  const most = Math.max(width, LEAST_WIDTH);
+  const maxWidth = Math.max(width, MIN_WIDTH);
   return text
     .split("\n")
-    .map((line) => (line.length <= most ? line : wrapLine(line, most)))
+    .map((line) => (line.length <= maxWidth ? line : wrapLine(line, maxWidth)))
     .join("\n");
 }
 

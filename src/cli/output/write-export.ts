@@ -1,11 +1,11 @@
 import { once } from "node:events";
 import { type Advance, type Run } from "../../scenario/index.ts";
 import { exportFactsOf, type ExportInput } from "../../session/index.ts";
-import { pollSignals, type Ending } from "../cancellation.ts";
+import { pollSignals, type Cancellation } from "../cancellation.ts";
 import { PREFIX_EVENTS, replayPrefix } from "./interrupted-run.ts";
-import { markPartial, refusePartial, unmarkPartial } from "./partial-result.ts";
-import { tell } from "./print.ts";
-import type { Target } from "./atomic-file.ts";
+import { markPartial, checkPartialOverwrite, unmarkPartial } from "./partial-result.ts";
+import { printLine } from "./print.ts";
+import type { AtomicFile } from "./atomic-file.ts";
 import type { ResultRecord } from "../../experiments/index.ts";
 import { writeSidecar } from "../results/result-record.ts";
 
@@ -23,17 +23,17 @@ export interface ExportedRun {
  * one.
  */
 export async function writeExport(
-  target: Target | undefined,
+  target: AtomicFile | undefined,
   partsOf: (facts: ExportInput) => Generator<string>,
   { run, outcome, record }: ExportedRun,
-  ending: Ending,
+  cancellation: Cancellation,
 ): Promise<void> {
   const file = target?.regularFile;
   const keepsEarlierFile = (): boolean => {
-    const refusal = file === undefined ? undefined : refusePartial(file);
+    const refusal = file === undefined ? undefined : checkPartialOverwrite(file);
     if (refusal === undefined) return false;
     target!.abandon();
-    tell(refusal, true);
+    printLine(refusal, true);
     return true;
   };
   let isPartial = outcome !== "done";
@@ -42,16 +42,18 @@ export async function writeExport(
   const write = async (text: string): Promise<void> => {
     hasStarted = true;
     if (target !== undefined) target.write(text);
-    else if (!process.stdout.write(text)) await Promise.race([once(process.stdout, "drain"), ending.reached]);
+    else if (!process.stdout.write(text))
+      await Promise.race([once(process.stdout, "drain"), cancellation.reached]);
   };
   const writeUntilSignal = async (parts: Generator<string>): Promise<boolean> => {
     // The first part includes the format's setup, which can be slow. Later parts are short steps.
-    let part = ending.why === undefined ? await ending.attempt(() => parts.next()) : undefined;
+    let part =
+      cancellation.why === undefined ? await cancellation.runInterruptibly(() => parts.next()) : undefined;
     while (part !== undefined) {
       if (part.done === true) return true;
       await write(part.value);
       await pollSignals();
-      part = ending.why === undefined ? parts.next() : undefined;
+      part = cancellation.why === undefined ? parts.next() : undefined;
     }
     return false;
   };
@@ -66,7 +68,7 @@ export async function writeExport(
     if (!hasStarted || target?.rewind() === true)
       for (const part of partsOf(exportFactsOf(replayPrefix(run, "The file", outcome === "done"), "running")))
         await write(part);
-    else tell("The output was cut off while it was being written, so it may not be a valid file.", true);
+    else printLine("The output was cut off while it was being written, so it may not be a valid file.", true);
   }
   target?.finish();
   if (file === undefined) return;

@@ -1,12 +1,12 @@
 import type { Redis, RedisOptions } from "ioredis";
 import manifest from "../../../package.json" with { type: "json" };
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
-import { ENDED_TEXT, StoppedAtStartup, type Ending } from "../cancellation.ts";
-import { tell } from "../output/print.ts";
-import { GONE_AFTER_MS, TOLD_AFTER_MS } from "./silence.ts";
+import { STOP_REASON_TEXT, StoppedAtStartup, type Cancellation } from "../cancellation.ts";
+import { printLine } from "../output/print.ts";
+import { REDIS_TIMEOUT_MS, REDIS_WARNING_DELAY_MS } from "./watchdog.ts";
 
 /** Maximum delay between reconnection attempts, in milliseconds. */
-const MOST_BETWEEN_ATTEMPTS_MS = 1_000;
+const MAX_RECONNECT_DELAY_MS = 1_000;
 
 /**
  * Time to wait for Redis to close its side of a connection before destroying the socket, in milliseconds. An open
@@ -15,13 +15,13 @@ const MOST_BETWEEN_ATTEMPTS_MS = 1_000;
 const DISCONNECT_TIMEOUT_MS = 50;
 
 /** Connection options that queue commands while Redis is unreachable and resend them after reconnecting. */
-export const patient = {
+export const RECONNECT_OPTIONS = {
   maxRetriesPerRequest: null,
-  retryStrategy: (attempt: number) => Math.min(100 * attempt, MOST_BETWEEN_ATTEMPTS_MS),
+  retryStrategy: (attempt: number) => Math.min(100 * attempt, MAX_RECONNECT_DELAY_MS),
 } satisfies RedisOptions;
 
 /** Returns the scheme and host of a URL, so that it can be displayed without its password. */
-export function placeOf(url: string): string {
+export function redactUrl(url: string): string {
   const { protocol, host } = new URL(url);
   return `${protocol}//${host}`;
 }
@@ -32,12 +32,16 @@ export function placeOf(url: string): string {
  *
  * @throws StoppedAtStartup as `awaitStartup` does.
  */
-export async function connect(url: string, name: string, ending: Ending): Promise<Result<Redis, InputError>> {
+export async function connect(
+  url: string,
+  name: string,
+  cancellation: Cancellation,
+): Promise<Result<Redis, InputError>> {
   const missing = await checkPeerDependencies();
   if (missing !== undefined) return err(missing);
   const { Redis } = await import("ioredis");
   const redis = new Redis(url, {
-    ...patient,
+    ...RECONNECT_OPTIONS,
     connectionName: name,
     lazyConnect: true,
     disconnectTimeout: DISCONNECT_TIMEOUT_MS,
@@ -51,7 +55,7 @@ export async function connect(url: string, name: string, ending: Ending): Promis
       redis.connect().then(() => redis.ping()),
       redis,
       url,
-      ending,
+      cancellation,
     );
     return ok(redis);
   } catch (error) {
@@ -59,7 +63,7 @@ export async function connect(url: string, name: string, ending: Ending): Promis
     redis.disconnect();
     const found = reason === "" ? (error as Error).message : reason;
     const accepted = ["the URL of a running Redis server; `redis-server` starts one"];
-    const problem = `cannot connect to Redis at ${placeOf(url)}`;
+    const problem = `cannot connect to Redis at ${redactUrl(url)}`;
     return err({ file: "--redis", line: 0, column: 0, problem, found, accepted });
   }
 }
@@ -88,32 +92,36 @@ export async function awaitStartup(
   request: Promise<unknown>,
   redis: Redis,
   url: string,
-  ending: Ending,
+  cancellation: Cancellation,
 ): Promise<void> {
-  const problem = `Redis at ${placeOf(url)} has not responded`;
-  const limit = `${GONE_AFTER_MS / 1_000} s`;
-  const warning = setTimeout(() => tell(`${problem}; waiting up to ${limit}.`, true), TOLD_AFTER_MS);
+  const problem = `Redis at ${redactUrl(url)} has not responded`;
+  const limit = `${REDIS_TIMEOUT_MS / 1_000} s`;
+  const warning = setTimeout(
+    () => printLine(`${problem}; waiting up to ${limit}.`, true),
+    REDIS_WARNING_DELAY_MS,
+  );
   let timer: NodeJS.Timeout | undefined;
   const timeout = new Promise<false>((resolve) => {
-    timer = setTimeout(() => resolve(false), GONE_AFTER_MS);
+    timer = setTimeout(() => resolve(false), REDIS_TIMEOUT_MS);
   });
   try {
-    if ((await ending.race(Promise.race([request.then(() => true), timeout]))) === true) return;
+    if ((await cancellation.race(Promise.race([request.then(() => true), timeout]))) === true) return;
   } finally {
     clearTimeout(warning);
     clearTimeout(timer);
   }
   redis.disconnect();
-  if (ending.why === undefined) throw new StoppedAtStartup("disconnected", `${problem} for ${limit}`);
-  throw new StoppedAtStartup(ending.why, `${ENDED_TEXT[ending.why]}; ${problem}`);
+  if (cancellation.why === undefined) throw new StoppedAtStartup("disconnected", `${problem} for ${limit}`);
+  throw new StoppedAtStartup(cancellation.why, `${STOP_REASON_TEXT[cancellation.why]}; ${problem}`);
 }
 
 /** Prints a message each time Redis becomes unreachable or reachable again. */
-export function tellLosses(redis: Redis, url: string): void {
-  let isAway = false;
+export function logConnectionChanges(redis: Redis, url: string): void {
+  let isUnreachable = false;
   const onChange = (now: boolean): void => {
-    if (now !== isAway) tell(`Redis at ${placeOf(url)} is ${now ? "unreachable" : "reachable again"}`, true);
-    isAway = now;
+    if (now !== isUnreachable)
+      printLine(`Redis at ${redactUrl(url)} is ${now ? "unreachable" : "reachable again"}`, true);
+    isUnreachable = now;
   };
   redis.on("close", () => onChange(true));
   redis.on("ready", () => onChange(false));

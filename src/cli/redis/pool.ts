@@ -5,39 +5,42 @@ import type { Redis } from "ioredis";
 import { ok, type InputError, type Result } from "../../base/index.ts";
 import type { SweepJob, SweepTask } from "../../experiments/index.ts";
 import { ENGINE } from "../../scenario/index.ts";
-import { GRACE_MS, type Ending } from "../cancellation.ts";
-import type { Answer, Executor } from "../execution/executor.ts";
-import { OutsideError } from "../io-error.ts";
-import { awaitStartup, connect, placeOf } from "./connect.ts";
-import { FirstAnswers } from "./first-answers.ts";
+import { GRACE_MS, type Cancellation } from "../cancellation.ts";
+import type { BatchResult, Executor } from "../execution/executor.ts";
+import { IoError } from "../io-error.ts";
+import { awaitStartup, connect, redactUrl } from "./connect.ts";
+import { ResultDigests } from "./result-digests.ts";
 import { presenceName } from "./presence.ts";
-import { Silence } from "./silence.ts";
-import { Staff } from "./workers.ts";
+import { RedisWatchdog } from "./watchdog.ts";
+import { WorkerMonitor } from "./workers.ts";
 
 /** Interval between polls for results, in milliseconds. */
-const LOOK_MS = 100;
+const POLL_INTERVAL_MS = 100;
 /** Number of result polls between checks of the workers. */
-const LOOKS_AT_ANSWERS = 10;
-const MOST_ANSWERS_AT_ONCE = 50;
+const POLLS_PER_WORKER_CHECK = 10;
+const MAX_RESULTS_PER_READ = 50;
 /** TTL of a sweep's result stream, in seconds. The sweep refreshes it while its process is alive. */
-const KEPT_S = 60;
+const STREAM_TTL_S = 60;
 
 interface OpenTask {
   readonly task: SweepTask;
-  readonly resolve: (answer: Answer) => void;
+  readonly resolve: (answer: BatchResult) => void;
   readonly reject: (error: Error) => void;
 }
 
 /** Returns an executor backed by all `lightcone worker` processes that are connected to the Redis server at `url`. */
-export async function connectPool(url: string, ending: Ending): Promise<Result<Executor, InputError>> {
-  const redis = await connect(url, presenceName("sweep"), ending);
+export async function connectPool(
+  url: string,
+  cancellation: Cancellation,
+): Promise<Result<Executor, InputError>> {
+  const redis = await connect(url, presenceName("sweep"), cancellation);
   if (!redis.ok) return redis;
   const { Queue } = await import("bullmq");
-  const staff = new Staff(redis.value, placeOf(url));
-  await awaitStartup(staff.look(), redis.value, url, ending);
+  const workers = new WorkerMonitor(redis.value, redactUrl(url));
+  await awaitStartup(workers.poll(), redis.value, url, cancellation);
   const queue = new Queue(ENGINE, { connection: redis.value, streams: { events: { maxLen: 100 } } });
   queue.on("error", () => undefined);
-  return ok(new Pool(redis.value, queue, staff, new Silence(placeOf(url))));
+  return ok(new Pool(redis.value, queue, workers, new RedisWatchdog(redactUrl(url))));
 }
 
 /**
@@ -49,42 +52,42 @@ export async function connectPool(url: string, ending: Ending): Promise<Result<E
 class Pool implements Executor {
   readonly #redis: Redis;
   readonly #queue: Queue;
-  readonly #staff: Staff;
-  readonly #silence: Silence;
+  readonly #workers: WorkerMonitor;
+  readonly #watchdog: RedisWatchdog;
   /** The key of the result stream. A task ID is this key followed by a sequence number. */
-  readonly #answers = `sweep-${randomUUID()}`;
+  readonly #streamKey = `sweep-${randomUUID()}`;
   readonly #open = new Map<string, OpenTask>();
-  readonly #first = new FirstAnswers();
+  readonly #digests = new ResultDigests();
   #tasks = 0;
   /** The ID of the last stream entry that was read. */
-  #last = "0";
+  #lastEntryId = "0";
   /** Whether Redis is known to have all open tasks. Reset on each reconnection. */
-  #isKnown = false;
+  #isRegistered = false;
   #isClosed = false;
   #problem: Error | undefined;
 
-  constructor(redis: Redis, queue: Queue, staff: Staff, silence: Silence) {
+  constructor(redis: Redis, queue: Queue, workers: WorkerMonitor, watchdog: RedisWatchdog) {
     this.#redis = redis;
     this.#queue = queue;
-    this.#staff = staff;
-    this.#silence = silence;
+    this.#workers = workers;
+    this.#watchdog = watchdog;
     redis.on("ready", () => {
-      this.#isKnown = false;
+      this.#isRegistered = false;
     });
     this.#collect().catch((error: unknown) => this.#fail(error as Error));
   }
 
   get width(): number {
-    return Math.max(1, this.#staff.count);
+    return Math.max(1, this.#workers.count);
   }
 
   get gone(): Promise<undefined> {
-    return this.#silence.gone;
+    return this.#watchdog.gone;
   }
 
-  run(task: SweepTask): Promise<Answer> {
+  run(task: SweepTask): Promise<BatchResult> {
     if (this.#problem !== undefined) return Promise.reject(this.#problem);
-    const name = `${this.#answers}-${++this.#tasks}`;
+    const name = `${this.#streamKey}-${++this.#tasks}`;
     return new Promise((resolve, reject) => {
       this.#open.set(name, { task, resolve, reject });
       this.#add([name]).catch(reject);
@@ -93,14 +96,14 @@ class Pool implements Executor {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    this.#silence.forget();
+    this.#watchdog.dispose();
     const names = Array.from(this.#open.keys());
-    const tidy = Promise.all([
-      this.#redis.del(this.#answers),
+    const cleanup = Promise.all([
+      this.#redis.del(this.#streamKey),
       // An active job cannot be removed. It removes itself on completion.
       ...names.map((name) => this.#queue.remove(name).catch(() => 0)),
     ]);
-    await Promise.race([tidy.catch(() => undefined), setTimeout(GRACE_MS, undefined, { ref: false })]);
+    await Promise.race([cleanup.catch(() => undefined), setTimeout(GRACE_MS, undefined, { ref: false })]);
     this.#redis.disconnect();
     // The error may have occurred while there was no open task to reject.
     if (this.#problem !== undefined) throw this.#problem;
@@ -111,7 +114,7 @@ class Pool implements Executor {
     await this.#queue.addBulk(
       names.map((name) => ({
         name: "runs",
-        data: { ...this.#open.get(name)!.task, answers: this.#answers },
+        data: { ...this.#open.get(name)!.task, answers: this.#streamKey },
         opts: { jobId: name, attempts: 3, removeOnComplete: true },
       })),
     );
@@ -119,48 +122,48 @@ class Pool implements Executor {
 
   async #collect(): Promise<void> {
     for (let look = 1; !this.#isClosed; look++) {
-      const isThere = await this.#redis.expire(this.#answers, KEPT_S);
-      this.#silence.heard();
-      if (isThere === 0 || !this.#isKnown) await this.#introduce();
-      if ((await this.#readAnswers()) === 0) await setTimeout(LOOK_MS);
-      if (look % LOOKS_AT_ANSWERS > 0 || this.#isClosed) continue;
-      await this.#staff.look();
-      await this.#findLost();
+      const streamExists = await this.#redis.expire(this.#streamKey, STREAM_TTL_S);
+      this.#watchdog.recordResponse();
+      if (streamExists === 0 || !this.#isRegistered) await this.#register();
+      if ((await this.#readResults()) === 0) await setTimeout(POLL_INTERVAL_MS);
+      if (look % POLLS_PER_WORKER_CHECK > 0 || this.#isClosed) continue;
+      await this.#workers.poll();
+      await this.#checkFailedTasks();
     }
   }
 
   /** Creates the result stream and enqueues all open tasks. Called at startup and whenever Redis may have lost data. */
-  async #introduce(): Promise<void> {
-    this.#isKnown = true;
-    await this.#redis.xadd(this.#answers, "*", "begin", "");
-    await this.#redis.expire(this.#answers, KEPT_S);
+  async #register(): Promise<void> {
+    this.#isRegistered = true;
+    await this.#redis.xadd(this.#streamKey, "*", "begin", "");
+    await this.#redis.expire(this.#streamKey, STREAM_TTL_S);
     await this.#add(Array.from(this.#open.keys()));
   }
 
-  async #readAnswers(): Promise<number> {
+  async #readResults(): Promise<number> {
     const found = await this.#redis.xread(
       "COUNT",
-      MOST_ANSWERS_AT_ONCE,
+      MAX_RESULTS_PER_READ,
       "STREAMS",
-      this.#answers,
-      this.#last,
+      this.#streamKey,
+      this.#lastEntryId,
     );
     const entries = found?.[0]?.[1] ?? [];
     for (const [id, [, name, , text]] of entries) {
-      this.#last = id;
-      if (text !== undefined) this.#take(name!, JSON.parse(text) as Answer);
+      this.#lastEntryId = id;
+      if (text !== undefined) this.#take(name!, JSON.parse(text) as BatchResult);
     }
-    if (entries.length > 0) await this.#redis.xdel(this.#answers, ...entries.map(([id]) => id));
+    if (entries.length > 0) await this.#redis.xdel(this.#streamKey, ...entries.map(([id]) => id));
     return entries.length;
   }
 
-  #take(name: string, answer: Answer): void {
-    const found = this.#first.compare(name, answer);
+  #take(name: string, result: BatchResult): void {
+    const found = this.#digests.compare(name, result);
     if (found === "different") {
-      const runs = answer.ok && answer.value[0] !== undefined ? runsFrom(answer.value[0]) : "runs";
-      this.#fail(problemOf(`two workers returned different results for the ${runs} (${name})`));
+      const runs = result.ok && result.value[0] !== undefined ? runsFrom(result.value[0]) : "runs";
+      this.#fail(redisError(`two workers returned different results for the ${runs} (${name})`));
     }
-    this.#open.get(name)?.resolve(answer);
+    this.#open.get(name)?.resolve(result);
     this.#open.delete(name);
   }
 
@@ -168,13 +171,13 @@ class Pool implements Executor {
    * Fails the sweep if BullMQ has marked one of its tasks as failed, because workers repeatedly died or could not start
    * it.
    */
-  async #findLost(): Promise<void> {
+  async #checkFailedTasks(): Promise<void> {
     for (const job of await this.#queue.getFailed()) {
       const open = this.#open.get(job.id ?? "");
       const [first] = open?.task.jobs ?? [];
       if (first === undefined) continue;
       const reason = job.failedReason ?? "no reason given";
-      this.#fail(problemOf(`the ${runsFrom(first)} failed on every worker: ${reason}`));
+      this.#fail(redisError(`the ${runsFrom(first)} failed on every worker: ${reason}`));
     }
   }
 
@@ -189,6 +192,6 @@ function runsFrom({ set, seed }: Pick<SweepJob, "set" | "seed">): string {
   return `runs starting at ${[...set.map((pair) => pair.join("=")), `seed=${seed}`].join(" ")}`;
 }
 
-function problemOf(problem: string): OutsideError {
-  return new OutsideError({ file: "--redis", line: 0, column: 0, problem });
+function redisError(problem: string): IoError {
+  return new IoError({ file: "--redis", line: 0, column: 0, problem });
 }

@@ -7,9 +7,9 @@ export interface KnownRows {
 }
 
 /** Returns the next rows up to the given limit, or fewer at the end. */
-export function takeRows(known: KnownRows | undefined, most: number): SweepRow[] {
+export function takeRows(known: KnownRows | undefined, limit: number): SweepRow[] {
   const rows: SweepRow[] = [];
-  while (rows.length < most) {
+  while (rows.length < limit) {
     const row = known?.next();
     if (row === undefined) break;
     rows.push(row);

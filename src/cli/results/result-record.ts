@@ -3,7 +3,7 @@ import { statSync } from "node:fs";
 import type { Command } from "commander";
 import type { Invocation, ResultRecord } from "../../experiments/index.ts";
 import { ENGINE } from "../../scenario/index.ts";
-import { Target } from "../output/atomic-file.ts";
+import { AtomicFile } from "../output/atomic-file.ts";
 
 /** The commands whose results have a record. */
 export const RECORDED_COMMANDS = [
@@ -80,12 +80,12 @@ export function sidecarOf(file: string): string | undefined {
 /**
  * Writes the sidecar of a finished file if it needs one.
  *
- * @throws OutsideError if the sidecar cannot be written.
+ * @throws IoError if the sidecar cannot be written.
  */
 export function writeSidecar(file: string, record: ResultRecord): void {
   const sidecar = sidecarOf(file);
   if (sidecar === undefined || statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return;
-  Target.save("--out", sidecar, `${JSON.stringify(record, undefined, 2)}\n`);
+  AtomicFile.save("--out", sidecar, `${JSON.stringify(record, undefined, 2)}\n`);
 }
 
 /** Adds the engine version to a scenario that a search found. The scenario already has its seed. */

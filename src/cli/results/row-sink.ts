@@ -8,17 +8,17 @@ import {
   type SweepColumns,
   type SweepRow,
 } from "../../experiments/index.ts";
-import type { Target } from "../output/atomic-file.ts";
+import type { AtomicFile } from "../output/atomic-file.ts";
 
 /** Streams the rows of a sweep as CSV or as one JSON object. Writes to stdout if there is no target file. */
 export class RowSink {
   readonly #columns: SweepColumns;
   readonly #record: ResultRecord;
   readonly #json: boolean;
-  readonly #target: Target | undefined;
+  readonly #target: AtomicFile | undefined;
   #isFirst = true;
 
-  constructor(columns: SweepColumns, record: ResultRecord, json: boolean, target?: Target) {
+  constructor(columns: SweepColumns, record: ResultRecord, json: boolean, target?: AtomicFile) {
     this.#columns = columns;
     this.#record = record;
     this.#json = json;
@@ -29,13 +29,13 @@ export class RowSink {
     const lines = this.#json
       ? rows.map((row) => JSON.stringify(rowObject(this.#columns, row)))
       : csvRows(this.#columns, rows).map((line) => `${line}\n`);
-    const text = lines.map((line) => this.#before() + line).join("");
+    const text = lines.map((line) => this.#prefix() + line).join("");
     if (text !== "") this.#put(text);
   }
 
   /** Completes the output after the last row. */
   close(): void {
-    if (this.#isFirst) this.#put(this.#before());
+    if (this.#isFirst) this.#put(this.#prefix());
     if (this.#json) this.#put("]}\n");
     this.#target?.finish();
   }
@@ -47,7 +47,7 @@ export class RowSink {
     return true;
   }
 
-  #before(): string {
+  #prefix(): string {
     const isFirst = this.#isFirst;
     this.#isFirst = false;
     if (!isFirst) return this.#json ? "," : "";

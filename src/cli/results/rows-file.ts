@@ -12,8 +12,8 @@ import {
 } from "node:fs";
 import { pluralize, err, ok, type InputError, type Result } from "../../base/index.ts";
 import { formatRun, type SweepJob, type SweepRow } from "../../experiments/index.ts";
-import { fileProblem, OutsideError } from "../io-error.ts";
-import type { RowsHead } from "./rows-head.ts";
+import { fileProblem, IoError } from "../io-error.ts";
+import type { RowsHeader } from "./rows-header.ts";
 import { wholeLines, type Line } from "./whole-lines.ts";
 
 /*
@@ -26,16 +26,16 @@ import { wholeLines, type Line } from "./whole-lines.ts";
  *
  * If the file is truncated at any byte, the complete rows before that point remain readable.
  */
-const BEGINNING = '{"lightcone":"rows",';
+const HEADER_PREFIX = '{"lightcone":"rows",';
 const END = "]}";
 
 /** Thrown for a row that is malformed, missing or out of order. */
-export class DamagedRowsError extends OutsideError {}
+export class DamagedRowsError extends IoError {}
 
 /** Reads the rows of a shard, or of an interrupted sweep. */
 export class RowsReader {
   readonly file: string;
-  readonly head: RowsHead;
+  readonly head: RowsHeader;
   /** The size of the file when it was opened. */
   readonly bytes: number;
   readonly #lines: Generator<Line, undefined>;
@@ -54,33 +54,33 @@ export class RowsReader {
     this.file = file;
     this.bytes = bytes;
     this.#minRows = minRows;
-    this.head = JSON.parse(first.text + END) as RowsHead;
+    this.head = JSON.parse(first.text + END) as RowsHeader;
     this.#lines = lines;
     this.#wholeBytes = first.endByte;
   }
 
   /** @param minRows - Number of rows that the file is known to have had. Finding fewer is an error. */
   static open(file: string, minRows = 0): Result<RowsReader, InputError> {
-    const place = { file, line: 0, column: 0 };
+    const location = { file, line: 0, column: 0 };
     try {
       const stats = statSync(file);
       if (stats.isFIFO() || stats.isCharacterDevice())
         return err({
-          ...place,
+          ...location,
           problem: "a shard is read more than once, so it cannot be a pipe or device",
           accepted: ["a regular file"],
         });
       const lines = wholeLines(file);
       const first = lines.next().value;
-      if (first?.text.startsWith(BEGINNING) === true)
+      if (first?.text.startsWith(HEADER_PREFIX) === true)
         return ok(new RowsReader(file, first, lines, stats.size, minRows));
       const accepted = ["a file that `lightcone sweep --shard 1/4 --out part-1.json` wrote"];
-      const problem = isCutInHeader(file)
+      const problem = isHeaderTruncated(file)
         ? "the file ends before its header line is complete, so it may be truncated"
         : "this file is not a shard of a sweep";
-      return err({ ...place, problem, accepted });
+      return err({ ...location, problem, accepted });
     } catch (error) {
-      return err({ ...place, problem: fileProblem(error as NodeJS.ErrnoException) });
+      return err({ ...location, problem: fileProblem(error as NodeJS.ErrnoException) });
     }
   }
 
@@ -184,10 +184,12 @@ export function isWrittenToEnd(file: string): boolean {
 }
 
 /** Returns whether the file is empty or truncated within its header line. */
-export function isCutInHeader(file: string): boolean {
+export function isHeaderTruncated(file: string): boolean {
   if (!statSync(file).isFile()) return false;
   const [first] = wholeLines(file);
-  return first === undefined && BEGINNING.startsWith(readFileSync(file, "utf8").slice(0, BEGINNING.length));
+  return (
+    first === undefined && HEADER_PREFIX.startsWith(readFileSync(file, "utf8").slice(0, HEADER_PREFIX.length))
+  );
 }
 
 /** Appends rows to a file. Throws if another process has modified, replaced or removed the file. */
@@ -198,7 +200,7 @@ export class RowsWriter {
   #bytes: number;
 
   /** @param after - A reader of the same file. Writing continues after the file's last complete row. */
-  constructor(file: string, head: RowsHead, after?: RowsReader) {
+  constructor(file: string, head: RowsHeader, after?: RowsReader) {
     this.#file = file;
     if (after !== undefined) {
       while (after.next() !== undefined);
@@ -206,7 +208,7 @@ export class RowsWriter {
       // Only the closing line or an incomplete row is removed.
       if (after.wholeBytes < after.bytes) truncateSync(file, after.wholeBytes);
     } else if (existsSync(file)) {
-      if (!isWrittenToEnd(file)) throw sharedFile(file);
+      if (!isWrittenToEnd(file)) throw concurrentWriteError(file);
       rmSync(file);
     }
     this.#out = openSync(file, after === undefined ? "ax" : "a");
@@ -244,13 +246,14 @@ export class RowsWriter {
    * a file that has been replaced.
    */
   #expectSize(bytes: number): void {
-    if (statSync(this.#file, { throwIfNoEntry: false })?.size !== bytes) throw sharedFile(this.#file);
+    if (statSync(this.#file, { throwIfNoEntry: false })?.size !== bytes)
+      throw concurrentWriteError(this.#file);
   }
 }
 
-function sharedFile(file: string): OutsideError {
+function concurrentWriteError(file: string): IoError {
   const problem = "another sweep is writing to this file";
-  return new OutsideError({
+  return new IoError({
     file: "--out",
     line: 0,
     column: 0,

@@ -2,17 +2,17 @@ import { pluralize, err, ok, type InputError, type Result } from "../../base/ind
 import { formatRun, ShardRuns } from "../../experiments/index.ts";
 import { ENGINE } from "../../scenario/index.ts";
 import type { KnownRows } from "./known-rows.ts";
-import { OutsideError } from "../io-error.ts";
-import { thousands } from "../output/print.ts";
+import { IoError } from "../io-error.ts";
+import { formatThousands } from "../output/print.ts";
 import { DamagedRowsError, RowsReader } from "./rows-file.ts";
-import { differencesOf, type RowsHead } from "./rows-head.ts";
+import { differencesOf, type RowsHeader } from "./rows-header.ts";
 
 /** Maximum number of missing shards to list in an error. */
-const MOST_NAMED = 10;
+const MAX_LISTED_SHARDS = 10;
 
 /** The files of all shards of a sweep. */
 export class ShardFiles {
-  readonly head: RowsHead;
+  readonly head: RowsHeader;
   /** One exhausted reader per shard. */
   readonly #checked: readonly RowsReader[];
 
@@ -39,7 +39,7 @@ export class ShardFiles {
     const wrong = findMissing(groups);
     for (const group of groups)
       try {
-        wrong.push(...findWrongRow(group));
+        wrong.push(...validateShardRows(group));
       } catch (error) {
         if (!(error instanceof DamagedRowsError)) throw error;
         wrong.push(error.problem);
@@ -55,7 +55,7 @@ export class ShardFiles {
   rows(): KnownRows {
     const readers = this.#checked.map(({ file, rows }) => {
       const reader = RowsReader.open(file, rows);
-      if (!reader.ok) throw new OutsideError(reader.error);
+      if (!reader.ok) throw new IoError(reader.error);
       return reader.value;
     });
     let run = 0;
@@ -68,19 +68,19 @@ function findForeign(readers: readonly RowsReader[]): InputError[] {
   const { engine } = first!.head;
   if (engine !== ENGINE)
     return [
-      problemOf(first!, `written by ${engine}; this is ${ENGINE}, which may compute different results`),
+      shardError(first!, `written by ${engine}; this is ${ENGINE}, which may compute different results`),
     ];
   return readers.flatMap((reader) => {
     const differences = differencesOf(reader.head, first!.head);
     const problem = `this shard is not from the same sweep as ${first!.file}: ${differences.join(", ")}`;
-    return differences.length === 0 ? [] : [problemOf(reader, problem)];
+    return differences.length === 0 ? [] : [shardError(reader, problem)];
   });
 }
 
 function findMissing(groups: readonly (readonly RowsReader[])[]): InputError[] {
   const missing = groups.flatMap((readers, index) => (readers.length === 0 ? [index + 1] : []));
   if (missing.length === 0) return [];
-  const named = missing.slice(0, MOST_NAMED).map((number) => `${number}/${groups.length}`);
+  const named = missing.slice(0, MAX_LISTED_SHARDS).map((number) => `${number}/${groups.length}`);
   const more = missing.length > named.length ? [`${missing.length - named.length} more`] : [];
   const problem = `${pluralize(missing.length, "shard")} of the sweep ${missing.length === 1 ? "is" : "are"} missing`;
   return [
@@ -89,7 +89,7 @@ function findMissing(groups: readonly (readonly RowsReader[])[]): InputError[] {
 }
 
 /** Validates the rows of one shard. If the shard was given in several files, their rows must be identical. */
-function findWrongRow(readers: readonly RowsReader[]): InputError[] {
+function validateShardRows(readers: readonly RowsReader[]): InputError[] {
   const [first, ...others] = readers;
   if (first === undefined) return [];
   const { shard, question } = first.head;
@@ -103,7 +103,7 @@ function findWrongRow(readers: readonly RowsReader[]): InputError[] {
       );
       if (other !== undefined)
         return [
-          problemOf(
+          shardError(
             other,
             `this and ${first.file} have different results for the run with ${formatRun(job)}`,
           ),
@@ -113,15 +113,15 @@ function findWrongRow(readers: readonly RowsReader[]): InputError[] {
   return readers
     .filter(({ isComplete, rows }) => !isComplete || rows !== all)
     .map((reader) =>
-      problemOf(
+      shardError(
         reader,
         reader.rows === all
           ? `this shard is incomplete: it has its ${pluralize(all, "run")}, but the closing line "]}" is missing`
-          : `this shard is incomplete: it has ${thousands(reader.rows)} of ${pluralize(all, "run")}`,
+          : `this shard is incomplete: it has ${formatThousands(reader.rows)} of ${pluralize(all, "run")}`,
       ),
     );
 }
 
-function problemOf({ file }: RowsReader, problem: string): InputError {
+function shardError({ file }: RowsReader, problem: string): InputError {
   return { file, line: 0, column: 0, problem };
 }

@@ -17,18 +17,18 @@ export function* wholeLines(file: string): Generator<Line, undefined> {
   try {
     const chunk = Buffer.alloc(CHUNK_BYTES);
     /** The chunks read so far of a line that spans several chunks. */
-    let begun: Buffer[] = [];
+    let pending: Buffer[] = [];
     let endByte = 0;
     for (let size = readSync(input, chunk); size > 0; size = readSync(input, chunk)) {
       let from = 0;
       for (let end = chunk.indexOf(10); end >= 0 && end < size; end = chunk.indexOf(10, from)) {
-        const bytes = Buffer.concat([...begun, chunk.subarray(from, end)]);
-        begun = [];
+        const bytes = Buffer.concat([...pending, chunk.subarray(from, end)]);
+        pending = [];
         from = end + 1;
         endByte += bytes.length + 1;
         yield { text: bytes.toString("utf8"), endByte };
       }
-      begun.push(Buffer.from(chunk.subarray(from, size)));
+      pending.push(Buffer.from(chunk.subarray(from, size)));
     }
   } finally {
     closeSync(input);

@@ -9,16 +9,16 @@ import {
 import { pollSignals } from "../cancellation.ts";
 import { takeRows, type KnownRows } from "./known-rows.ts";
 import { RowSink } from "./row-sink.ts";
-import { OutsideError } from "../io-error.ts";
-import { Target } from "../output/atomic-file.ts";
+import { IoError } from "../io-error.ts";
+import { AtomicFile } from "../output/atomic-file.ts";
 import { writeSidecar } from "./result-record.ts";
 
-const ENDINGS = [".csv", ".json", ".parquet"];
+const EXTENSIONS = [".csv", ".json", ".parquet"];
 
 /** Returns an error if the file extension does not select a table format. */
 export function checkTableName(out: string): InputError | undefined {
-  if (ENDINGS.some((ending) => out.endsWith(ending))) return undefined;
-  const accepted = [`a name that ends in ${ENDINGS.join(", ")}`];
+  if (EXTENSIONS.some((extension) => out.endsWith(extension))) return undefined;
+  const accepted = [`a name that ends in ${EXTENSIONS.join(", ")}`];
   const problem = "the output must be a CSV, JSON or Parquet file";
   return { file: "--out", line: 0, column: 0, problem, found: out, accepted };
 }
@@ -36,8 +36,8 @@ export async function writeTable(
   rows: KnownRows | undefined,
   shouldStop: (batchSize: number) => boolean,
 ): Promise<boolean> {
-  const target = Target.open("--out", out);
-  if (!target.ok) throw new OutsideError(target.error);
+  const target = AtomicFile.open("--out", out);
+  if (!target.ok) throw new IoError(target.error);
   let isStopped = false;
   async function* batches(): AsyncGenerator<readonly SweepRow[]> {
     for (let next = takeRows(rows, ROWS_PER_BATCH); next.length > 0; next = takeRows(rows, ROWS_PER_BATCH)) {

@@ -1,6 +1,6 @@
 /** Entry point of the worker thread that `withTaskThread` starts. */
 import { isMainThread, type MessagePort } from "node:worker_threads";
-import { piped } from "../files.ts";
+import { pipedInputs } from "../files.ts";
 
 /** A task takes its input and a function that publishes partial results. All values must be cloneable. */
 const TASKS = {
@@ -17,13 +17,13 @@ export interface TaskJob {
   readonly name: keyof Tasks;
   readonly input: unknown;
   /** The contents of the pipes that the main thread has read. */
-  readonly pipes: typeof piped;
+  readonly pipes: typeof pipedInputs;
   /** Receives the partial results. */
   readonly port: MessagePort;
 }
 
 export default async function runTask({ name, input, pipes, port }: TaskJob): Promise<unknown> {
-  for (const [file, bytes] of pipes) piped.set(file, bytes);
+  for (const [file, bytes] of pipes) pipedInputs.set(file, bytes);
   const { default: task } = await TASKS[name]();
   const result = task(input as never, (update: unknown) => port.postMessage(update, []));
   // Flush stderr, because it is asynchronous in a worker thread and the thread may be terminated as soon as it returns.

@@ -1,6 +1,6 @@
 import { ok, type InputError, type Result } from "../../base/index.ts";
 import { shrinkFailure, type Failure } from "../../experiments/index.ts";
-import { openScenario, type Opened } from "../input/open-scenario.ts";
+import { openScenario, type OpenedScenario } from "../input/open-scenario.ts";
 import type { Settings } from "../options/settings.ts";
 import { loadInheritedPlugins } from "../../../workers/plugins.node.ts";
 
@@ -8,7 +8,7 @@ await loadInheritedPlugins();
 
 export interface Shrunk {
   readonly title: string;
-  readonly source: Opened["source"];
+  readonly source: OpenedScenario["source"];
   readonly seed: string;
   readonly failure: Failure;
 }

@@ -1,8 +1,8 @@
 import { setTimeout } from "node:timers/promises";
 import { MessageChannel, receiveMessageOnPort } from "node:worker_threads";
 import { Tinypool } from "tinypool";
-import { withEnding, type Ending } from "../cancellation.ts";
-import { piped } from "../files.ts";
+import { withCancellation, type Cancellation } from "../cancellation.ts";
+import { pipedInputs } from "../files.ts";
 import { closePool } from "../execution/threads.ts";
 import type { TaskJob, Tasks } from "./entry.ts";
 
@@ -22,21 +22,21 @@ export type RunTask = <Name extends keyof Tasks>(
  * stop a task at any point. For objects that cannot be cloned, such as a run, use `Cancellation.runInterruptibly`
  * instead.
  */
-export function withTaskThread<T>(work: (runTask: RunTask, ending: Ending) => Promise<T>): Promise<T> {
-  return withEnding(async (ending) => {
+export function withTaskThread<T>(work: (runTask: RunTask, ending: Cancellation) => Promise<T>): Promise<T> {
+  return withCancellation(async (cancellation) => {
     const filename = new URL("./tasks.js", import.meta.url).href;
     const pool = new Tinypool({ filename, minThreads: 1, maxThreads: 1 });
     const runTask: RunTask = async (name, input, onUpdate, graceMs = 0) => {
-      if (ending.why !== undefined) return undefined;
+      if (cancellation.why !== undefined) return undefined;
       const { port1: updates, port2: port } = new MessageChannel();
       const deliver = (update: unknown): void => onUpdate?.(update as never);
       updates.on("message", deliver);
       try {
-        const job: TaskJob = { name, input, pipes: piped, port };
+        const job: TaskJob = { name, input, pipes: pipedInputs, port };
         const result = pool.run(job, { transferList: [port] }) as Promise<never>;
         return await Promise.race([
           result,
-          ending.reached.then(() => setTimeout(graceMs, undefined, { ref: false })),
+          cancellation.reached.then(() => setTimeout(graceMs, undefined, { ref: false })),
         ]);
       } finally {
         for (let next; (next = receiveMessageOnPort(updates));) deliver(next.message);
@@ -44,7 +44,7 @@ export function withTaskThread<T>(work: (runTask: RunTask, ending: Ending) => Pr
       }
     };
     try {
-      return await work(runTask, ending);
+      return await work(runTask, cancellation);
     } finally {
       await closePool(pool);
     }

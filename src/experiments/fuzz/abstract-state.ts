@@ -15,7 +15,7 @@ export function abstractState({ nodes, network }: Cluster): string {
   const seen = replicas.map(({ status, state, program }) => {
     if (status === "down" || state === undefined) return { status, role: "", term: 0, length: 0, last: 0 };
     const { role, term } = program.roleOf?.(state) ?? { role: "", term: 0 };
-    const log = program.commands?.(state) ?? [];
+    const log = program.log?.(state) ?? [];
     const { session, id } = log.at(-1) ?? { session: 0, id: 0 };
     return { status, role, term, length: log.length, last: session * MAX_SESSION_REQUESTS + id };
   });

@@ -52,10 +52,10 @@ export function runCampaign(
   { index, seed, trials, subject: whole }: CampaignJob,
   runner: TrialRunner,
 ): CampaignResult {
-  const luck = new FuzzRandom(seed, `campaign ${index}`);
-  const subject = luck.chance(0.5) ? { ...whole, ...whole.smaller } : whole;
-  const campaign = drawCampaign(subject, kindsFor(subject.replicas.length), luck);
-  const isReactive = subject.replicas.length > 1 && luck.chance(REACTIVE_FRACTION);
+  const random = new FuzzRandom(seed, `campaign ${index}`);
+  const subject = random.chance(0.5) ? { ...whole, ...whole.smaller } : whole;
+  const campaign = drawCampaign(subject, kindsFor(subject.replicas.length), random);
+  const isReactive = subject.replicas.length > 1 && random.chance(REACTIVE_FRACTION);
   const branchPoints = new BranchPoints(campaign.activeUs);
   const states = new Set<string>();
   const finds = new Map<string, FuzzFinding>();
@@ -65,8 +65,8 @@ export function runCampaign(
   let trial = 0;
   while (trial < trials && finds.size === 0) {
     trial++;
-    const context = { subject, campaign, trial, luck, runner };
-    const rare = !isReactive && trial > trials * FROM_START_FRACTION ? branchPoints.pick(luck) : undefined;
+    const context = { subject, campaign, trial, random, runner };
+    const rare = !isReactive && trial > trials * FROM_START_FRACTION ? branchPoints.pick(random) : undefined;
     const { data, run } = isReactive
       ? runReactiveTrial(context, states)
       : runPlannedTrial(context, branchPoints, rare);
@@ -92,7 +92,7 @@ interface TrialContext {
   readonly subject: FuzzTarget;
   readonly campaign: Campaign;
   readonly trial: number;
-  readonly luck: FuzzRandom;
+  readonly random: FuzzRandom;
   readonly runner: TrialRunner;
 }
 
@@ -103,14 +103,14 @@ interface Attempt {
 
 /** Runs a trial whose faults are generated in advance, either from the start or from a branch point. */
 function runPlannedTrial(
-  { subject, campaign, trial, luck, runner }: TrialContext,
+  { subject, campaign, trial, random, runner }: TrialContext,
   branchPoints: BranchPoints,
   rare?: BranchPoint,
 ): Attempt {
   const data =
     rare === undefined
-      ? drawTrial(subject, campaign, trial, luck)
-      : branchTrial(rare.data, rare.atUs, subject, campaign, luck);
+      ? drawTrial(subject, campaign, trial, random)
+      : branchTrial(rare.data, rare.atUs, subject, campaign, random);
   const run = runner.run(data, {
     isTraced: trial === 1,
     onLook: (cluster) => branchPoints.observe(cluster, data),
@@ -121,11 +121,16 @@ function runPlannedTrial(
 
 /** Runs a trial that injects faults in reaction to state changes. */
 export function runReactiveTrial(
-  { subject, campaign, trial, luck, runner }: TrialContext,
+  { subject, campaign, trial, random, runner }: TrialContext,
   states: Set<string>,
 ): Attempt {
-  const data = drawTrial(subject, { ...campaign, trouble: { ...campaign.trouble, kinds: [] } }, trial, luck);
-  const nemesis = new ReactiveNemesis(subject, campaign, states, luck);
+  const data = drawTrial(
+    subject,
+    { ...campaign, trouble: { ...campaign.trouble, kinds: [] } },
+    trial,
+    random,
+  );
+  const nemesis = new ReactiveNemesis(subject, campaign, states, random);
   const run = runner.run(data, {
     isTraced: trial === 1,
     onLook: (cluster) => nemesis.observe(cluster),

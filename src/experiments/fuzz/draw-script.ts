@@ -12,7 +12,7 @@ export interface Traffic {
 }
 
 /** Generates the action of a scripted operation. `fresh` is a number that no other operation in the script uses. */
-type DrawOperation = (workload: FuzzWorkload, key: string, fresh: number, luck: FuzzRandom) => RawScenario;
+type DrawOperation = (workload: FuzzWorkload, key: string, fresh: number, random: FuzzRandom) => RawScenario;
 
 const register: DrawOperation = ({ mix = { read: 50, write: 40, cas: 10 } }, key, fresh, rng) => {
   const weights: Record<string, number> = {

@@ -41,7 +41,7 @@ export class GhostStates {
 
   constructor(spec: ClusterSpec, locals: LocalSteps) {
     this.#locals = locals;
-    this.#nameOf = (id) => spec.nodes[id]?.name ?? "nobody";
+    this.#nameOf = (id) => spec.nodes[id]?.name ?? "none";
     this.watches = monitorsOf(spec);
   }
 

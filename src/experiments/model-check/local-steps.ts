@@ -64,7 +64,7 @@ export class LocalSteps {
   entriesOf(local: number): number {
     const { state, isUp } = this.images[local]!;
     const { program } = this.#specs[this.nodeOf[local]!]!;
-    return isUp ? (program.commands?.(state)?.length ?? 0) : 0;
+    return isUp ? (program.log?.(state)?.length ?? 0) : 0;
   }
 
   /** Starts a node and returns its first step. */
@@ -151,13 +151,13 @@ export class LocalSteps {
     this.#trials++;
     const node = this.nodeOf[local]!;
     const context = this.#contexts[node]!;
-    const original = context.luck;
+    const original = context.randomValue;
     for (const randomValue of [0, 0.99]) {
-      context.luck = randomValue;
+      context.randomValue = randomValue;
       const other = this.#run(local, event);
       if (other.local !== next || valueKey(other.sent) !== valueKey(sent)) this.lucky.add(node);
     }
-    context.luck = original;
+    context.randomValue = original;
   }
 
   /**

@@ -13,8 +13,8 @@ export function permuteImage(
 ): NodeImage {
   const image = locals.images[local]!;
   const { program } = specs[locals.nodeOf[local]!]!;
-  if (!image.isUp || program.renamed === undefined) return image;
-  return { ...image, state: program.renamed(image.state, to) };
+  if (!image.isUp || program.permute === undefined) return image;
+  return { ...image, state: program.permute(image.state, to) };
 }
 
 /**

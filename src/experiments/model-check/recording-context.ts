@@ -27,10 +27,10 @@ export class RecordingContext implements Context {
   readonly replicas: readonly NodeId[];
   readonly peers: readonly NodeId[];
   readonly traced = false;
-  readonly keepsPast = true;
+  readonly recordsHistory = true;
   readonly disk: Disk;
   /** The value that `random` returns, in [0, 1). */
-  luck = 0.5;
+  randomValue = 0.5;
   /** Number of random draws that handlers have made. */
   draws = 0;
   sent: Sent[] = [];
@@ -108,12 +108,12 @@ export class RecordingContext implements Context {
 
   random(): number {
     this.draws++;
-    return this.luck;
+    return this.randomValue;
   }
 
-  drawUs(): number {
+  sampleUs(): number {
     this.draws++;
-    return 1 + Math.floor(1_000 * this.luck);
+    return 1 + Math.floor(1_000 * this.randomValue);
   }
 
   localTime(): number {
@@ -136,7 +136,7 @@ export class RecordingContext implements Context {
     return 0;
   }
 
-  note(): void {}
+  annotate(): void {}
   noteDiscard(): void {}
   record(): void {}
 
@@ -151,7 +151,7 @@ export class RecordingContext implements Context {
       write: (cell, value) => issueWrite(currentDisk(), { do: "write", cell, value }),
       append: (file, value) => issueWrite(currentDisk(), { do: "append", file, value }),
       truncate: (file, length) => issueWrite(currentDisk(), { do: "truncate", file, length }),
-      fold(file, count, result) {
+      compact(file, count, result) {
         const values = currentDisk().files[file];
         if (values !== undefined && values.length >= count) foldList(values, count, result);
       },

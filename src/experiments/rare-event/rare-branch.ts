@@ -233,15 +233,15 @@ function systemBranches({ name = "cluster", program, settings, replicas }: Syste
     ];
   });
   const calls = programs[settings.program]!.calls(settings.options).flatMap(
-    ({ system, share = 1, only, weights }) => {
+    ({ system, probability = 1, only, weights }) => {
       const offered = requests * fractions[only ?? "all"];
       const callees =
         weights === undefined
           ? []
           : systemsOf(scenario.document).find((one) => one.name === system)!.replicas;
       return [
-        ...(share < 1
-          ? [{ description: `the call from ${owner} to "${system}"`, expected: offered * share }]
+        ...(probability < 1
+          ? [{ description: `the call from ${owner} to "${system}"`, expected: offered * probability }]
           : []),
         ...choiceBranches(
           callees.map((node) => [`a request from ${owner} to ${node}`, weights![node] ?? 1]),

@@ -44,7 +44,7 @@ export const abd: Program<AbdState, AnyMessage, AbdOptions> = {
   describeCell,
   contents: ({ copies }) => new Map(Array.from(copies, ([key, { value }]) => [key, value])),
   notes: [],
-  refuses: ["cas"],
+  unsupportedOperations: ["cas"],
   invariants,
   untriggeredOptions: ({ observed }, neverFired) => ({
     retransmitInterval: neverFired(RESEND),

@@ -18,7 +18,7 @@ function changedCopies({ copies }: AbdState, seen: Seen[number]): Iterable<reado
 
 const monotonicTags: Invariant<AbdState, Seen> = {
   name: "monotonic-tags",
-  says: "The tag of a node's copy never decreases while the node is up.",
+  description: "The tag of a node's copy never decreases while the node is up.",
   source: "Attiya, Bar-Noy & Dolev 1995, §3; Lynch & Shvartsman 1997, Lemma 5.1",
   ghost: (nodes) => Array.from({ length: nodes }, () => new PersistentMap()),
   check(ghost, state, node, names) {
@@ -43,7 +43,7 @@ interface Values {
 
 const uniqueTags: Invariant<AbdState, Values> = {
   name: "unique-tags",
-  says: "All nodes that hold the same tag for a key hold the same value.",
+  description: "All nodes that hold the same tag for a key hold the same value.",
   source: "Lynch & Shvartsman 1997, §5: tags are unique",
   ghost: (nodes) => ({ byTag: new PersistentMap(), seen: monotonicTags.ghost(nodes, nodes) }),
   check({ byTag, seen }, state, node, names) {

@@ -68,9 +68,9 @@ export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
   contents: ({ store }) => new Map(Array.from(store, ([key, { value }]) => [key, value])),
   appliedLogs: ({ visible }) => visible.map((length) => ({ length })),
   notes: ["version", "discard", "held", "session-waits"],
-  moments: ["held", "session-waits"],
+  keyEvents: ["held", "session-waits"],
   tokens: () => "kept",
-  refuses: ["cas"],
+  unsupportedOperations: ["cas"],
   invariants: [causalOrder, logMatching],
   assumptions: [
     "Every replica holds every key.",

@@ -109,7 +109,7 @@ function wait(state: CausalState, client: NodeId, request: ClientRequest, ctx: C
   state.waiting.push({ client, request, timer });
   ctx.setTimer("patience", state.options.dependencyTimeout, timer);
   const { origin, number } = firstMissing(state, seenBy(request))!;
-  ctx.note(
+  ctx.annotate(
     "session-waits",
     `blocks ${ctx.nameOf(client)}, which has already seen write ${number} of ${ctx.nameOf(ctx.replicas[origin]!)}`,
   );

@@ -89,7 +89,7 @@ export function noteHeld(state: CausalState, write: Write, ctx: Context): void {
   const missing = awaitedBy(state, write);
   if (missing === undefined) return;
   const { origin, number } = missing;
-  ctx.note(
+  ctx.annotate(
     "held",
     `holds ${describeWrite(write)} back: write ${number} of ${ctx.nameOf(ctx.replicas[origin]!)} is missing`,
   );

@@ -43,18 +43,18 @@ export const chain: Program<ChainState, AnyMessage, ChainOptions> = {
   describeCell,
   appliedLogs: (state) => (state.kind === "master" ? undefined : [appliedLog(state.log, state.applied)]),
   contents: (state) => (state.kind === "master" ? undefined : state.machine.store),
-  commands: (state) => (state.kind === "master" ? undefined : commandsOf(state.log)),
-  committedCommands: (state) => (state.kind === "master" ? 0 : state.acknowledged),
+  log: (state) => (state.kind === "master" ? undefined : commandsOf(state.log)),
+  committedCount: (state) => (state.kind === "master" ? 0 : state.acknowledged),
   roleOf: (state) =>
     state.kind === "master"
       ? { role: "master", term: state.configuration.number }
       : { role: roleIn(state.configuration, state.self), term: state.configuration.number },
-  termWord: "chain",
+  termLabel: "chain",
   sizeBytes,
   roles: ["master", "head", "middle", "tail", "spare"],
   notes: ["role", "failover", "commit"],
-  moments: ["failover"],
-  fewestReplicas: 2,
+  keyEvents: ["failover"],
+  minReplicas: 2,
   tokens: ({ reads }) => (reads === "any" ? "ignored" : "needless"),
   invariants,
   untriggeredOptions: (state, neverFired) => ({

@@ -28,7 +28,7 @@ export function startMaster(options: ChainOptions, ctx: Context, durable?: Durab
   const stored = durable?.cells[CELL] as Configuration | undefined;
   const configuration = stored ?? firstConfiguration(ctx);
   const current = stored === undefined ? configuration.members.slice() : [];
-  ctx.note("role", "master", configuration.number);
+  ctx.annotate("role", "master", configuration.number);
   for (const member of configuration.members) resetFailureTimer(options, member, ctx);
   return { kind: "master", options, self: ctx.self, configuration, published: configuration, current };
 }
@@ -58,8 +58,8 @@ export function onFailureTimeout(state: MasterState, node: NodeId, ctx: Context)
 /** Switches to a new configuration, which is published once it is durable. */
 function reconfigure(state: MasterState, configuration: Configuration, reason: string, ctx: Context): void {
   state.configuration = configuration;
-  ctx.note("role", "master", configuration.number);
-  ctx.note("failover", `chain ${configuration.number}: ${reason}`, configuration.number);
+  ctx.annotate("role", "master", configuration.number);
+  ctx.annotate("failover", `chain ${configuration.number}: ${reason}`, configuration.number);
   ctx.disk.write(CELL, configuration);
   ctx.disk.sync(configuration.number);
 }

@@ -97,5 +97,5 @@ export function writeMember(state: ServerState, ctx: Context): void {
 }
 
 export function noteRole(state: ServerState, ctx: Context): void {
-  ctx.note("role", roleIn(state.configuration, state.self), state.configuration.number);
+  ctx.annotate("role", roleIn(state.configuration, state.self), state.configuration.number);
 }

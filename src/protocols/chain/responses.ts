@@ -13,7 +13,7 @@ import type { ServerState } from "./state.ts";
 export function respondToClients(state: ServerState, ctx: Context): void {
   if (!canServeAsTail(state) && !respondsEarly(state)) return;
   if (ctx.traced && state.acknowledged < state.applied)
-    ctx.note("commit", `acknowledges ${state.applied}`, state.applied);
+    ctx.annotate("commit", `acknowledges ${state.applied}`, state.applied);
   while (state.acknowledged < state.applied) {
     state.acknowledged++;
     const { command, client } = entryAt(state.log, state.acknowledged)!;

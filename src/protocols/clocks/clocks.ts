@@ -61,7 +61,7 @@ export const clocks: Program<ClocksState, Tell, ClocksOptions> = {
     sendProbability: replicas === 1 && "the system has only one node",
   }),
   notes: ["backwards", "stamp", "ordered", "concurrent"],
-  moments: ["backwards"],
+  keyEvents: ["backwards"],
   invariants: [clockCondition, hybridBound],
   assumptions: [
     "Every message also carries its causal history, for observation only; no clock reads it.",
@@ -73,7 +73,7 @@ export const clocks: Program<ClocksState, Tell, ClocksOptions> = {
 function start(options: ClocksOptions, ctx: Context): ClocksState {
   const physicalUs = ctx.localTime();
   const stamp = CLOCKS[options.clock].start({ node: ctx.index, physicalUs });
-  ctx.setTimer("act", ctx.drawUs(options.interval));
+  ctx.setTimer("act", ctx.sampleUs(options.interval));
   return {
     options,
     replicas: ctx.replicas,
@@ -104,7 +104,7 @@ function onAct(state: ClocksState, ctx: Context): void {
     const sizeBytes = clock.sizeBytes(stamp);
     ctx.send<Tell>(peer, { kind: "Tell", stamp, past, text: clock.text(stamp), sizeBytes });
   }
-  ctx.setTimer("act", ctx.drawUs(options.interval));
+  ctx.setTimer("act", ctx.sampleUs(options.interval));
 }
 
 function onTell(state: ClocksState, from: NodeId, message: Tell, ctx: Context): void {
@@ -117,7 +117,7 @@ function onTell(state: ClocksState, from: NodeId, message: Tell, ctx: Context): 
   state.from = from;
   if (clock.compare(message.stamp, stamp) === "before") return;
   state.backwards++;
-  ctx.note(
+  ctx.annotate(
     "backwards",
     `receives at ${clock.text(stamp)} what ${ctx.nameOf(from)} sent at ${clock.text(message.stamp)}`,
   );
@@ -139,7 +139,7 @@ function recordEvent(
   state.greatestUs = Math.max(state.greatestUs, physicalUs);
   if (ctx.traced) {
     const text = CLOCKS[state.options.clock].text(stamp);
-    ctx.note("stamp", `event ${state.events} is stamped ${text}`);
+    ctx.annotate("stamp", `event ${state.events} is stamped ${text}`);
   }
 }
 
@@ -155,6 +155,9 @@ function compareWithLast(state: ClocksState, clock: Clock, from: NodeId, sent: T
   else state.unordered++;
   const pair = `event ${state.events} (${clock.text(state.stamp)}) and event ${entryOf(sent.past, ctx.replicas.indexOf(from))} of ${ctx.nameOf(from)} (${clock.text(sent.stamp)})`;
   if (isOrdered)
-    ctx.note("ordered", `${pair} are concurrent, but their timestamps order the first ${order} the second`);
-  else ctx.note("concurrent", `${pair} are concurrent, and their timestamps show it`);
+    ctx.annotate(
+      "ordered",
+      `${pair} are concurrent, but their timestamps order the first ${order} the second`,
+    );
+  else ctx.annotate("concurrent", `${pair} are concurrent, and their timestamps show it`);
 }

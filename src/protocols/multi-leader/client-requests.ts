@@ -52,7 +52,7 @@ function update(state: MultiLeaderState, from: NodeId, request: ClientRequest, c
   execute(state, request, prepared, ctx);
   if (stamp !== undefined && typeOf(state).stampOf?.(contentOf(state, key)) !== stamp) {
     if (state.options.replication === "state") noteLoser(state, key, prepared.effect, ctx);
-    ctx.note("conflict", `drops ${describeOperation(request)}, older than the stored value`);
+    ctx.annotate("conflict", `drops ${describeOperation(request)}, older than the stored value`);
   }
   answer(state, from, request, prepared.answer ?? request.value, ctx);
 }

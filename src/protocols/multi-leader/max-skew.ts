@@ -24,7 +24,7 @@ export function onClockReport(state: MultiLeaderState, from: NodeId, { clock }: 
   state.leads?.set(from, { theirsUs: clock.localUs - ctx.localTime(), oursUs: clock.leadUs });
   const isAhead = isTooFarAhead(state, ctx);
   if (isAhead !== wasAhead)
-    ctx.note(
+    ctx.annotate(
       "clock-limit",
       isAhead ? "its clock is too far ahead: stops accepting writes" : "accepts writes again",
     );

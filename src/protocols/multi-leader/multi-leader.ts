@@ -47,11 +47,11 @@ export const multiLeader: Program<MultiLeaderState, AnyMessage, MultiLeaderOptio
   appliedLogs: ({ options, byOperation }) =>
     options.replication === "operation" ? byOperation.logs : undefined,
   notes: ["version", "discard", "conflict", "held", "clock-limit"],
-  moments: ["conflict", "held", "clock-limit"],
+  keyEvents: ["conflict", "held", "clock-limit"],
   sizeBytes,
   tokens: () => "ignored",
-  refuses: ["cas"],
-  answers: ({ crdt }) => WORKLOADS[crdt],
+  unsupportedOperations: ["cas"],
+  workloads: ({ crdt }) => WORKLOADS[crdt],
   assumptions: [
     "Replicas keep every update and every tombstone forever.",
     "A client's sessions never expire.",

@@ -40,7 +40,7 @@ export function onUpdates(state: MultiLeaderState, { updates }: Updates, ctx: Co
   while (deliverOne(state, ctx));
   for (const update of fresh) {
     if (waiting.includes(update))
-      ctx.note(
+      ctx.annotate(
         "held",
         `holds ${ctx.nameOf(update.origin)}'s update ${update.count} back: an earlier one is missing`,
       );

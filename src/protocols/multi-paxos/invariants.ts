@@ -13,7 +13,8 @@ interface Logs {
 
 const agreement: Invariant<PaxosState, Logs> = {
   name: "agreement",
-  says: "Only a single command is chosen for a slot: all nodes that learn a command for it learn the same one.",
+  description:
+    "Only a single command is chosen for a slot: all nodes that learn a command for it learn the same one.",
   source: "Lamport, Paxos Made Simple, §2.1",
   ghost: (nodes) => ({ first: createAppendList(), seen: new Array<number>(nodes).fill(0) }),
   check({ first, seen }, { log }, node, names) {
@@ -34,7 +35,7 @@ const agreement: Invariant<PaxosState, Logs> = {
 /** Tracks the highest promise that each node has sent, across crashes. A promise must be durable before it is sent. */
 const promiseDurability: Invariant<PaxosState, { readonly spoken: Ballot[] }> = {
   name: "promise-durability",
-  says: "An acceptor never forgets a promise that a proposer has received.",
+  description: "An acceptor never forgets a promise that a proposer has received.",
   source: "Lamport, Paxos Made Simple, §2.2, P1a",
   ghost: (nodes) => ({ spoken: new Array<Ballot>(nodes).fill(NO_BALLOT) }),
   check({ spoken }, state, node, names) {
@@ -58,7 +59,7 @@ interface Votes {
 
 const chosenValueStability: Invariant<PaxosState, Votes> = {
   name: "chosen-value-stability",
-  says: "If a command is chosen, every vote with a higher ballot is for the same command.",
+  description: "If a command is chosen, every vote with a higher ballot is for the same command.",
   source: "Lamport, Paxos Made Simple, §2.2, P2a",
   ghost: (nodes, replicas) => ({
     chosen: new PersistentMap(),

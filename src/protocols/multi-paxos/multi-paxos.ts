@@ -47,13 +47,13 @@ export const multiPaxos: Program<PaxosState, AnyMessage, PaxosOptions> = {
   describeMessage,
   sizeBytes,
   roleOf,
-  termWord: "ballot",
+  termLabel: "ballot",
   needsMajority: () => true,
   usesConsensus: true,
   contents: ({ machine }) => machine.store,
   appliedLogs: ({ log }) => [{ length: log.length }],
   // A command may be chosen and acknowledged before this node learns of it.
-  owes: ({ accepted, ahead }) =>
+  pendingWrites: ({ accepted, ahead }) =>
     [...Array.from(accepted.values(), ({ command }) => command), ...ahead.values()].filter(
       (command) => command !== null,
     ),

@@ -29,7 +29,7 @@ export function prepare(state: PaxosState, ctx: Context): void {
   state.proposals.clear();
   state.chosenUpTo = state.log.length;
   noteRole(state, ctx);
-  ctx.note("prepare", `prepares ballot ${state.round}`, state.round);
+  ctx.annotate("prepare", `prepares ballot ${state.round}`, state.round);
   writePromise(state, state.ballot, ctx);
   sendWhenDurable(state, ctx.self, toPromise(state, state.ballot, state.log.length + 1), ctx);
   ctx.cancelTimer(RETRY);
@@ -85,7 +85,7 @@ export function onPromise(state: PaxosState, from: NodeId, message: Promise, ctx
 function lead(state: PaxosState, ctx: Context): void {
   state.phase = "leading";
   state.leader = ctx.self;
-  ctx.note("elected", `completes phase 1 with ballot ${state.round}`, state.ballot.round);
+  ctx.annotate("elected", `completes phase 1 with ballot ${state.round}`, state.ballot.round);
   noteRole(state, ctx);
   const first = state.chosenUpTo + 1;
   state.nextSlot = first;
@@ -131,7 +131,7 @@ export function onAcceptReply(state: PaxosState, from: NodeId, reply: AcceptRepl
   proposal.acceptedBy.push(from);
   if (!isMajority(proposal.acceptedBy, ctx)) return;
   state.proposals.delete(reply.slot);
-  if (ctx.traced) ctx.note("commit", `chooses slot ${reply.slot}`, reply.slot);
+  if (ctx.traced) ctx.annotate("commit", `chooses slot ${reply.slot}`, reply.slot);
   const commands = [proposal.command];
   for (const peer of ctx.peers) ctx.send(peer, { kind: "Chosen", slot: reply.slot, commands });
   learn(state, reply.slot, commands, ctx);
@@ -166,7 +166,7 @@ export function stepDown(state: PaxosState, to: NodeId, ctx: Context): void {
     return;
   }
   state.pending = requests.filter((request) => hasWaitingClient(state, request));
-  if (state.pending.length > 0) ctx.setTimer(RETRY, ctx.drawUs(state.options.backoff));
+  if (state.pending.length > 0) ctx.setTimer(RETRY, ctx.sampleUs(state.options.backoff));
 }
 
 /** Removes no-ops and duplicates. Successive ballots may have proposed the same request in several slots. */
@@ -220,7 +220,7 @@ export function onHeartbeat(
 
 export function noteRole(state: PaxosState, ctx: Context): void {
   const { role, term } = roleOf(state);
-  ctx.note("role", role, term);
+  ctx.annotate("role", role, term);
 }
 
 function isMajority(nodes: readonly NodeId[], ctx: Context): boolean {

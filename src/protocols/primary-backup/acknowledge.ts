@@ -16,7 +16,7 @@ export function acknowledge(state: PrimaryBackupState, ctx: Context): void {
   if (state.log.durable > 0) state.observed.hasLogEntry = true;
   const index = Math.min(state.log.durable, backedUpTo(state, ctx));
   if (index <= state.acknowledged || epochAt(state.log, index) !== state.epoch) return;
-  if (ctx.traced) ctx.note("commit", `acknowledges ${index}`, index);
+  if (ctx.traced) ctx.annotate("commit", `acknowledges ${index}`, index);
   applyUpTo(state, index, ctx);
 }
 
@@ -68,7 +68,7 @@ function skipSilent(state: PrimaryBackupState, ctx: Context): void {
     if (isSilent === progress.isSkipped) continue;
     progress.isSkipped = isSilent;
     state.observed.hasSkipped = true;
-    ctx.note("skip", `${isSilent ? "does not wait for" : "waits again for"} ${ctx.nameOf(peer)}`, peer);
+    ctx.annotate("skip", `${isSilent ? "does not wait for" : "waits again for"} ${ctx.nameOf(peer)}`, peer);
   }
 }
 

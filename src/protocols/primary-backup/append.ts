@@ -11,7 +11,7 @@ import { armFailover } from "./timers.ts";
 /** Handles the primary's log entries on a backup. */
 export function onAppend(state: PrimaryBackupState, from: NodeId, message: Append, ctx: Context): void {
   if (message.epoch < state.epoch && !acceptsEarlierEpoch(state)) {
-    ctx.note("fenced", `rejects ${ctx.nameOf(from)} of epoch ${message.epoch}`, message.epoch);
+    ctx.annotate("fenced", `rejects ${ctx.nameOf(from)} of epoch ${message.epoch}`, message.epoch);
     // The sender may since have become primary of this epoch. Reply with round 0, so that a round from its earlier
     // epoch confirms nothing.
     reply(state, from, { ...message, round: 0 }, { epoch: state.epoch, success: false, index: 0 }, ctx);
@@ -52,7 +52,7 @@ function rollBack(state: PrimaryBackupState, index: number, ctx: Context): void 
   const count = lastIndex(state.log) - index + 1;
   const lost = Math.max(0, state.acknowledged - index + 1);
   const text = `drops ${count === 1 ? "1 entry" : `${count} entries`} from ${index} on`;
-  ctx.note("truncate", lost > 0 ? `${text}, ${lost} of them acknowledged` : text, lost);
+  ctx.annotate("truncate", lost > 0 ? `${text}, ${lost} of them acknowledged` : text, lost);
   if (lost === 0) return;
   state.acknowledged = index - 1;
   state.machine = replay(state.log, index - 1);

@@ -12,7 +12,7 @@ export function describe(state: PrimaryBackupState, names: NodeNames): NodeDescr
   const { epoch, log, acknowledged, machine } = state;
   const rows: Row[] = [
     ["epoch", String(epoch)],
-    ["primary", state.primary === NO_NODE ? "nobody" : names(state.primary)],
+    ["primary", state.primary === NO_NODE ? "none" : names(state.primary)],
     logRow(log),
     ["acknowledged", `up to ${acknowledged}`],
     ...primaryRows(state, names),

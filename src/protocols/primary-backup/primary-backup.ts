@@ -51,30 +51,30 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
     acknowledge(state, ctx);
     serveConfirmedReads(state, ctx);
   },
-  onAsk(state, _request, _about, ctx) {
+  onCommand(state, _request, _about, ctx) {
     if (state.role === "primary") return `${ctx.nameOf(ctx.self)} is already the primary`;
     state.promotion = "first";
     startTakeover(state, ctx);
     flush(state.log, ctx);
     return undefined;
   },
-  requests: [PROMOTE],
-  takeoverRequest: PROMOTE,
+  commands: [PROMOTE],
+  takeoverCommand: PROMOTE,
   countdowns: skipCountdowns,
   describe,
   describeMessage,
   describeCell,
   contents: ({ machine }) => machine.store,
   appliedLogs: ({ log, acknowledged }) => [appliedLog(log, acknowledged)],
-  commands: ({ log }) => commandsOf(log),
-  committedCommands: ({ acknowledged }) => acknowledged,
+  log: ({ log }) => commandsOf(log),
+  committedCount: ({ acknowledged }) => acknowledged,
   roleOf,
-  termWord: "epoch",
+  termLabel: "epoch",
   needsMajority: ({ mode, fencing }) => mode === "semi-sync" || fencing,
   sizeBytes,
   roles: ["backup", "candidate", "primary"],
   notes: ["role", "elected", "failover", "step-down", "fenced", "refused", "truncate", "skip", "commit"],
-  moments: ["fenced", "truncate", "step-down", "skip"],
+  keyEvents: ["fenced", "truncate", "step-down", "skip"],
   tokens: () => "kept",
   invariants,
   assumptions: [

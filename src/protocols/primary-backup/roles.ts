@@ -17,7 +17,7 @@ export function roleOf({ role, epoch, asking }: PrimaryBackupState): Role {
 
 export function noteRole(state: PrimaryBackupState, ctx: Context): void {
   const { role, term } = roleOf(state);
-  ctx.note("role", role, term);
+  ctx.annotate("role", role, term);
 }
 
 /** Moves to a new epoch and drops any messages from earlier epochs that are waiting for the disk. */
@@ -37,8 +37,8 @@ export function becomePrimary(state: PrimaryBackupState, ctx: Context): void {
   state.firstIndex = lastIndex(state.log) + 1;
   append(state.log, { epoch: state.epoch, command: null, client: NO_NODE }, ctx);
   lead(state, ctx);
-  ctx.note("failover", `${ctx.nameOf(state.self)} takes over in epoch ${state.epoch}`, state.epoch);
-  ctx.note("elected", `takes over in epoch ${state.epoch}`, state.epoch);
+  ctx.annotate("failover", `${ctx.nameOf(state.self)} takes over in epoch ${state.epoch}`, state.epoch);
+  ctx.annotate("elected", `takes over in epoch ${state.epoch}`, state.epoch);
 }
 
 /** Takes on the primary role. The primary of the first epoch calls this directly, because it has no earlier entries. */
@@ -66,7 +66,7 @@ export function becomeBackup(state: PrimaryBackupState, primary: NodeId, ctx: Co
   const hasChanged = state.role !== "backup";
   if (state.role === "primary") {
     const next = ownerOf(state.epoch, state.replicas);
-    ctx.note("step-down", `steps down for epoch ${state.epoch} of ${ctx.nameOf(next)}`, state.epoch);
+    ctx.annotate("step-down", `steps down for epoch ${state.epoch} of ${ctx.nameOf(next)}`, state.epoch);
     ctx.cancelTimer("heartbeat");
     if (state.options.fencing) state.awaitsSuccessor = true;
     state.progress = [];

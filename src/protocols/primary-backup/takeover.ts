@@ -78,7 +78,7 @@ export function onTakeoverReply(
     becomeBackup(state, NO_NODE, ctx);
   }
   if (!isCollectingPromises(state)) return;
-  if (!granted) ctx.note("refused", `${ctx.nameOf(from)} has entries that this log lacks`, state.asking);
+  if (!granted) ctx.annotate("refused", `${ctx.nameOf(from)} has entries that this log lacks`, state.asking);
   else if (epoch === state.asking && !state.promises.includes(from)) {
     state.promises.push(from);
     if (state.promises.length === majorityOf(state) - 1) adoptEpoch(state, epoch, ctx);

@@ -70,7 +70,7 @@ function sendLeaves(
 ): void {
   const bytes = entries.reduce((sum, [, copy]) => sum + copyBytes(copy), 0);
   const keys = entries.length === 1 ? "1 key" : `${entries.length} keys`;
-  ctx.note(
+  ctx.annotate(
     "anti-entropy",
     `${leaves.length} of ${LEAVES} ranges differ from ${ctx.nameOf(to)}: sends ${keys}, ${bytes} bytes`,
     entries.length,

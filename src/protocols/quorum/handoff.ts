@@ -36,6 +36,6 @@ export function onHandoffReply(
     dropped++;
   }
   if (dropped > 0)
-    ctx.note("handoff", `hands off ${pluralize(dropped, "key")} to ${ctx.nameOf(owner)}`, dropped);
+    ctx.annotate("handoff", `hands off ${pluralize(dropped, "key")} to ${ctx.nameOf(owner)}`, dropped);
   syncWrites(state, ctx);
 }

@@ -11,7 +11,8 @@ interface Held {
 /** Holds only between restarts, because a restart loses versions that were not yet durable. */
 const monotonicVersions: Invariant<QuorumState, Held> = {
   name: "monotonic-versions",
-  says: "A replica never replaces its copy of a key with one that does not supersede it, except when it purges a tombstone.",
+  description:
+    "A replica never replaces its copy of a key with one that does not supersede it, except when it purges a tombstone.",
   source: "DeCandia et al. 2007, §4.4",
   ghost: (nodes) => ({ byNode: Array.from({ length: nodes }, () => new PersistentMap<string, Copy>()) }),
   check({ byNode }, { changedKey, copies }, node) {

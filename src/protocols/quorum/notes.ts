@@ -4,7 +4,11 @@ import type { Copy } from "./copies.ts";
 /** Annotates a write that created siblings because its client had not seen all of the coordinator's versions. */
 export function noteSiblings(key: string, { versions }: Copy, ctx: Context): void {
   if (versions.length === 1) return;
-  ctx.note("conflict", `${key}: a write creates a sibling, keeps ${formatValues(versions)}`, versions.length);
+  ctx.annotate(
+    "conflict",
+    `${key}: a write creates a sibling, keeps ${formatValues(versions)}`,
+    versions.length,
+  );
 }
 
 /** Annotates the merge of two concurrent writes on this replica. */
@@ -17,7 +21,7 @@ export function noteConflict(
 ): void {
   if (held === undefined || merged === arrived) return;
   const lost = merged.versions.length === 1 ? ", the last write wins" : "";
-  ctx.note(
+  ctx.annotate(
     "conflict",
     `${key}: concurrent writes, keeps ${formatValues(merged.versions)}${lost}`,
     merged.versions.length,

@@ -101,7 +101,7 @@ function repair(state: QuorumState, { key, merged, replies, homes }: PendingRead
   if (merged === undefined) return;
   for (const { node, copy } of replies) {
     if ((copy !== null && subsumes(copy, merged)) || !homes.includes(node)) continue;
-    ctx.note("read-repair", `${key}: ${ctx.nameOf(node)} was stale`, node);
+    ctx.annotate("read-repair", `${key}: ${ctx.nameOf(node)} was stale`, node);
     if (node === state.self) storeCopy(state, key, merged, ctx, true);
     else ctx.send<Repair>(node, { kind: "Repair", key, copy: merged });
   }

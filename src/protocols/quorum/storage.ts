@@ -80,7 +80,7 @@ export function storeHint(state: QuorumState, owner: NodeId, key: string, copy: 
   observe(state, copy);
   if (merged === held) return;
   stored.set(key, merged);
-  ctx.note("hint", `stores a hint of ${key} for ${ctx.nameOf(owner)}`, owner);
+  ctx.annotate("hint", `stores a hint of ${key} for ${ctx.nameOf(owner)}`, owner);
   writeCell(state, hintCell(owner, key, ctx), merged, ctx);
 }
 

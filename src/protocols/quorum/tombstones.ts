@@ -20,5 +20,5 @@ export function onTombstoneTimer(state: QuorumState, timer: number, ctx: Context
   const held = state.copies.get(key);
   if (held === undefined || !isDeleted(held) || newestOf(held).time !== time) return;
   dropCopy(state, key, ctx);
-  ctx.note("forget", `${key}: purges the tombstone`);
+  ctx.annotate("forget", `${key}: purges the tombstone`);
 }

@@ -44,7 +44,7 @@ function recordLeaderContact(state: RaftState, from: NodeId, term: number, ctx: 
   if (state.leaderId !== from || state.heardTerm !== term) {
     state.leaderId = from;
     state.heardTerm = term;
-    ctx.note("leader-heard", `learns that ${ctx.nameOf(from)} leads term ${term}`, term);
+    ctx.annotate("leader-heard", `learns that ${ctx.nameOf(from)} leads term ${term}`, term);
   }
   state.heardLeaderUs = ctx.intervalStart();
   resetElectionTimer(state, ctx);

@@ -23,7 +23,7 @@ export function advanceCommitIndex(state: RaftState, ctx: Context): boolean {
   if (index <= state.commitIndex) return false;
   const isCurrent = termAt(state.log, index) === state.currentTerm;
   if (!isCurrent && !triggersBug(state, "commit-old-term")) return false;
-  if (ctx.traced) ctx.note("commit", `commits ${index}`, index);
+  if (ctx.traced) ctx.annotate("commit", `commits ${index}`, index);
   commitUpTo(state, index, ctx);
   return true;
 }

@@ -79,7 +79,7 @@ function logCells({ log, commitIndex }: RaftState): LogCell[] {
 }
 
 function nameOf(node: number, names: NodeNames): string {
-  return node === NO_NODE ? "nobody" : names(node);
+  return node === NO_NODE ? "none" : names(node);
 }
 
 function formatEntryCount(count: number): string {

@@ -50,7 +50,7 @@ export function onRequestVote(state: RaftState, from: NodeId, message: RequestVo
     if (state.votedFor !== from) {
       state.votedFor = from;
       writeVote(state, ctx);
-      if (ctx.traced) ctx.note("vote", `votes for ${ctx.nameOf(from)}`, state.currentTerm);
+      if (ctx.traced) ctx.annotate("vote", `votes for ${ctx.nameOf(from)}`, state.currentTerm);
     }
   }
   syncWrites(state, ctx, granted ? state.options.voteSync : undefined);
@@ -87,6 +87,6 @@ export function onRequestVoteReply(
 function countVote(state: RaftState, voter: NodeId, ctx: Context): void {
   if (!state.votes.includes(voter)) state.votes.push(voter);
   if (state.votes.length < majorityOf(ctx)) return;
-  ctx.note("elected", `elected in term ${state.currentTerm}`, state.currentTerm);
+  ctx.annotate("elected", `elected in term ${state.currentTerm}`, state.currentTerm);
   becomeLeader(state, ctx);
 }

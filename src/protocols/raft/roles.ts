@@ -6,7 +6,7 @@ import { resetElectionTimer } from "./timers.ts";
 
 /** Records the role and term, which determine the color of the node's lane in the diagram. */
 export function noteRole(state: RaftState, ctx: Context): void {
-  ctx.note("role", state.role, state.currentTerm);
+  ctx.annotate("role", state.role, state.currentTerm);
 }
 
 export function setRole(state: RaftState, role: RaftRole, leaderId: NodeId, ctx: Context): void {

@@ -18,7 +18,7 @@ export function startTransfer(state: RaftState, to: NodeId | undefined, ctx: Con
     return "the target is not a follower of this leader";
   state.transferTo = target;
   state.reading.isLeaseBarred = true;
-  ctx.note("transfer", `transfers leadership to ${ctx.nameOf(target)}`, target);
+  ctx.annotate("transfer", `transfers leadership to ${ctx.nameOf(target)}`, target);
   setTimer(state, "transfer", state.options.electionTimeoutUs[0], ctx);
   sendEntriesTo(state, target, ctx);
   finishTransfer(state, ctx);

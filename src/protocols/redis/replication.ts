@@ -84,7 +84,11 @@ export function onCommands(state: RedisState, from: NodeId, message: Commands, c
 function discardData(state: RedisState, ctx: Context): void {
   const { length } = state.log;
   if (length > 0)
-    ctx.note("discards", `discards its ${length} writes for those of ${ctx.nameOf(state.primary)}`, length);
+    ctx.annotate(
+      "discards",
+      `discards its ${length} writes for those of ${ctx.nameOf(state.primary)}`,
+      length,
+    );
   state.log = createAppendList();
   state.data = createKeyValue();
   state.before = { history: 0, offset: 0 };
@@ -112,7 +116,7 @@ export function onReplicaOf(state: RedisState, { primary, epoch }: ReplicaOf, ct
   if (isPrimary(state)) {
     state.before = { history: state.history, offset: state.log.length };
     state.history = randomReplicationId(ctx);
-    ctx.note("elected", `is promoted to primary, configuration ${epoch}`, epoch);
+    ctx.annotate("elected", `is promoted to primary, configuration ${epoch}`, epoch);
   } else {
     sendSync(state, ctx);
   }
@@ -120,5 +124,5 @@ export function onReplicaOf(state: RedisState, { primary, epoch }: ReplicaOf, ct
 }
 
 export function noteRole(state: RedisState, ctx: Context): void {
-  ctx.note("role", isPrimary(state) ? "primary" : "replica", state.epoch);
+  ctx.annotate("role", isPrimary(state) ? "primary" : "replica", state.epoch);
 }

@@ -40,7 +40,7 @@ export interface LogMatchingGhost<E> {
  * same preceding term. By induction, the logs are then identical up to that index. Each entry is checked once per log.
  */
 export function createLogMatching<S, E>(
-  text: Pick<Invariant, "name" | "says" | "source">,
+  text: Pick<Invariant, "name" | "description" | "source">,
   reader: LogReader<S, E>,
 ): Invariant<S, LogMatchingGhost<E>> {
   return {

@@ -98,7 +98,7 @@ export function commandsOf({ entries }: DurableLog): readonly (ClientRequest | n
 /** Compacts the first `count` entries into their resulting state, in memory and on disk. */
 export function compactLog(log: DurableLog, count: number, result: unknown, ctx: Context): void {
   foldList(log.entries, count, result);
-  ctx.disk.fold(FILE, count, result);
+  ctx.disk.compact(FILE, count, result);
 }
 
 export function append(log: DurableLog, entry: Entry, ctx: Context): void {

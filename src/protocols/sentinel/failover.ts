@@ -37,7 +37,7 @@ export function manageFailover(state: SentinelState, ctx: Context): void {
     state.failover = { step: "ask", epoch: state.epoch, startedUs: nowUs, replica: NO_NODE };
     state.waitsUntilUs = nowUs + 2 * state.options.failoverTimeoutUs;
     const primary = ctx.nameOf(state.primary);
-    ctx.note("odown", `${quorumOf(state)} sentinels agree that ${primary} is down`, state.epoch);
+    ctx.annotate("odown", `${quorumOf(state)} sentinels agree that ${primary} is down`, state.epoch);
     querySentinels(state, true, ctx);
   }
   if (state.failover !== undefined) advanceFailover(state, state.failover, nowUs, ctx);
@@ -80,7 +80,7 @@ function vote(state: SentinelState, candidate: NodeId, epoch: number, ctx: Conte
   if (state.vote.epoch >= epoch || epoch < state.epoch) return;
   state.vote = { node: candidate, epoch };
   state.observed.hasFailover = true;
-  ctx.note("voted", `votes for ${ctx.nameOf(candidate)}`, epoch);
+  ctx.annotate("voted", `votes for ${ctx.nameOf(candidate)}`, epoch);
   if (candidate === state.self) return;
   const desyncUs = Math.floor(ctx.random() * DESYNC_US);
   state.waitsUntilUs = ctx.localTime() + desyncUs + 2 * state.options.failoverTimeoutUs;
@@ -136,7 +136,7 @@ function bestReplica({ watched, primary }: SentinelState): NodeId {
 
 function abortFailover(state: SentinelState, ctx: Context): void {
   state.failover = undefined;
-  ctx.note("aborted", "aborts the failover");
+  ctx.annotate("aborted", "aborts the failover");
 }
 
 /**
@@ -162,7 +162,11 @@ export function onHello(state: SentinelState, hello: Hello, ctx: Context): void 
   state.epoch = Math.max(state.epoch, hello.epoch);
   if (hello.configuration <= state.configuration) return;
   adopt(state, hello.primary, hello.configuration, ctx);
-  ctx.note("leader-heard", `learns that ${ctx.nameOf(hello.primary)} is the primary`, hello.configuration);
+  ctx.annotate(
+    "leader-heard",
+    `learns that ${ctx.nameOf(hello.primary)} is the primary`,
+    hello.configuration,
+  );
 }
 
 export function adopt(state: SentinelState, primary: NodeId, configuration: number, ctx: Context): void {
@@ -178,7 +182,7 @@ export function adopt(state: SentinelState, primary: NodeId, configuration: numb
     one.reportedUs = -1;
   }
   for (const client of state.subscribers) notifyClient(state, client, ctx);
-  ctx.note("named", `names ${ctx.nameOf(primary)} as the primary`, configuration);
+  ctx.annotate("named", `names ${ctx.nameOf(primary)} as the primary`, configuration);
 }
 
 export function onSubscribe(state: SentinelState, client: NodeId, ctx: Context): void {

@@ -35,7 +35,7 @@ export const sentinel: Program<SentinelState, SentinelMessage, SentinelOptions> 
   describe,
   describeMessage,
   notes: ["sdown", "alive", "odown", "voted", "aborted", "named", "leader-heard", "demoted"],
-  moments: ["odown", "named", "demoted"],
+  keyEvents: ["odown", "named", "demoted"],
   untriggeredOptions: ({ observed: { hasPrimaryDown, hasFailover, hasMisconfiguredReplica } }) => ({
     quorum: hasPrimaryDown !== true && "the primary was never considered down",
     failoverTimeout: hasFailover !== true && hasMisconfiguredReplica !== true && "no failover attempted",

@@ -49,7 +49,7 @@ function checkSubjectivelyDown(
 ): void {
   const isDown = instance.pendingSinceUs >= 0 && nowUs - instance.pendingSinceUs > options.downAfterUs;
   if (isDown !== instance.isDown)
-    ctx.note(
+    ctx.annotate(
       isDown ? "sdown" : "alive",
       `marks ${ctx.nameOf(instance.node)} as ${isDown ? "down" : "alive"}`,
     );
@@ -92,7 +92,7 @@ export function onReport(state: SentinelState, from: NodeId, report: InfoReply, 
   const waitUs = isPrimary ? DEMOTION_DELAY_US : state.options.failoverTimeoutUs;
   if (nowUs - instance.roleSinceUs <= waitUs || isPrimaryDown(state)) return;
   if (isPrimary)
-    ctx.note("demoted", `makes ${ctx.nameOf(from)} a replica: it still claimed to be the primary`);
+    ctx.annotate("demoted", `makes ${ctx.nameOf(from)} a replica: it still claimed to be the primary`);
   ctx.send<ReplicaOf>(from, {
     kind: "ReplicaOf",
     primary: state.primary,

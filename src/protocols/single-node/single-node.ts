@@ -119,10 +119,10 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
   describe,
   describeMessage: describeClientMessage,
   contents: ({ self, server, machine }) => (self === server ? machine.store : undefined),
-  commands: ({ self, server, log }) => (self === server ? commandsOf(log) : undefined),
-  committedCommands: ({ applied }) => applied,
+  log: ({ self, server, log }) => (self === server ? commandsOf(log) : undefined),
+  committedCount: ({ applied }) => applied,
   deduplicatesOnlyWrites: ({ idempotency }) => (idempotency === undefined ? undefined : "idempotency"),
-  owes: ({ publisher, log }) => (publisher === undefined ? [] : unpublished(publisher, log)),
+  pendingWrites: ({ publisher, log }) => (publisher === undefined ? [] : unpublished(publisher, log)),
   undelivered: ({ publisher, log }) => ({
     count: publisher === undefined ? 0 : unpublished(publisher, log).length,
     sinceUs: publisher?.firstSentUs ?? Infinity,
@@ -130,13 +130,13 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
   measures: {
     unpublished: {
       kind: "gauge",
-      says: "unpublished changes, unless their polling round is on time",
+      description: "unpublished changes, unless their polling round is on time",
       role: "backlog",
     },
-    timely: { kind: "counter", says: "successful responses received in time", canChange: hasOutbox },
+    timely: { kind: "counter", description: "successful responses received in time", canChange: hasOutbox },
     late: {
       kind: "counter",
-      says: "successful responses received after the request was abandoned",
+      description: "successful responses received after the request was abandoned",
       canChange: hasOutbox,
     },
   },
@@ -196,7 +196,7 @@ function start(log: DurableLog, options: SingleNodeOptions, ctx: Context, disk?:
       ? {}
       : { replaying: planReplay(log, options, ctx) }),
   };
-  ctx.note("role", roleOf(state), 0);
+  ctx.annotate("role", roleOf(state), 0);
   if (state.publisher !== undefined) publishNext(state.publisher, log, state.applied, ctx);
   return state;
 }
@@ -271,7 +271,8 @@ function isDuplicate(
 /** Executes the durable commands and responds to their clients. A duplicate request is executed only once. */
 function applyDurable(state: SingleNodeState, ctx: Context): void {
   const { log, machine } = state;
-  if (ctx.traced && state.applied < log.durable) ctx.note("commit", `commits ${log.durable}`, log.durable);
+  if (ctx.traced && state.applied < log.durable)
+    ctx.annotate("commit", `commits ${log.durable}`, log.durable);
   for (; state.applied < log.durable; state.applied++) {
     const { command, client } = entryAt(log, state.applied + 1)!;
     const result = executeOnce(machine, command!);
@@ -282,7 +283,7 @@ function applyDurable(state: SingleNodeState, ctx: Context): void {
     publishNext(publisher, log, state.applied, ctx);
   const folded = log.entries.fold?.count ?? 0;
   // A publisher still needs the unpublished entries.
-  const isFoldable = !ctx.keepsPast && publisher === undefined;
+  const isFoldable = !ctx.recordsHistory && publisher === undefined;
   if (isFoldable && state.applied >= folded + COMPACT_EVERY)
     compactLog(log, state.applied, clone(machine), ctx);
 }

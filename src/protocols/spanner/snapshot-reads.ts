@@ -20,7 +20,8 @@ export function onRead(
   shard.promised = Math.max(shard.promised, timestamp);
   const read = { from, number, timestamp, keys };
   if (isBlocked(state, read)) {
-    if (ctx.traced) ctx.note("blocked-read", `a read of ${keys.join(" ")} waits for a prepared transaction`);
+    if (ctx.traced)
+      ctx.annotate("blocked-read", `a read of ${keys.join(" ")} waits for a prepared transaction`);
     shard.blocked.push(read);
   } else serve(state, read, ctx);
 }

@@ -13,7 +13,7 @@ import type { CoordinatedTransaction, SpannerState } from "./state.ts";
 import { committedOutcomeOf, timeAt, awaitCommitTimestamp } from "./two-phase-commit.ts";
 
 export function start(options: SpannerOptions, ctx: Context): SpannerState {
-  ctx.note("role", "shard", 0);
+  ctx.annotate("role", "shard", 0);
   return {
     options,
     observed: {},

@@ -80,7 +80,7 @@ export function awaitCommitTimestamp(
     return;
   }
   const waitUs = timestamp - now.earliest + 1;
-  if (ctx.traced) ctx.note("commit-wait", `waits ${waitUs / 1000} ms for its timestamp to pass`, waitUs);
+  if (ctx.traced) ctx.annotate("commit-wait", `waits ${waitUs / 1000} ms for its timestamp to pass`, waitUs);
   ctx.setTimer("commit-wait", waitUs, number);
 }
 
@@ -94,7 +94,7 @@ function finish(state: SpannerState, transaction: CoordinatedTransaction, ctx: C
   recordOutcome(state.ended, ending);
   respond(ending, client, ctx);
   state.commits++;
-  if (ctx.traced) ctx.note("commit", `commits at ${timestamp}`, timestamp);
+  if (ctx.traced) ctx.annotate("commit", `commits at ${timestamp}`, timestamp);
   transaction.phase = "finishing";
   transaction.missing = touched;
   sendCommit(state, transaction, ctx);
@@ -136,7 +136,7 @@ export function abort(
   transaction.phase = "aborting";
   state.aborts++;
   ctx.cancelTimer("give-up", number);
-  ctx.note("abort", `aborts: ${why}`);
+  ctx.annotate("abort", `aborts: ${why}`);
   for (const shard of touched) sendMessage(state, shard, { kind: "Abort", id }, ctx);
   const { session } = request;
   append(state.log, { do: "abort", session, request: request.id }, { what: "aborted", id }, ctx);

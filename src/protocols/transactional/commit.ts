@@ -44,7 +44,7 @@ export function abort(
 ): readonly Grant[] {
   const { number, request } = transaction;
   ctx.cancelTimer("step", number);
-  ctx.note("abort", `aborts T${number}: ${why}`, number);
+  ctx.annotate("abort", `aborts T${number}: ${why}`, number);
   state.aborts++;
   transaction.status = "aborting";
   write(state, transaction, { session: request.session, id: request.id, writes: [] }, ctx);
@@ -78,7 +78,7 @@ function install(state: TransactionalState, { number, writes, snapshot }: Transa
   const oldest = oldestSnapshot(state);
   for (const [key, value] of writes) addVersion(state.versions, key, { timestamp, value }, oldest);
   state.newest = { timestamp, snapshot, keys: Array.from(writes.keys()) };
-  if (ctx.traced) ctx.note("commit", `commits T${number} as ${timestamp}`, timestamp);
+  if (ctx.traced) ctx.annotate("commit", `commits T${number} as ${timestamp}`, timestamp);
 }
 
 function oldestSnapshot({ active, clock }: TransactionalState): number {

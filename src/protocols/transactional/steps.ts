@@ -12,7 +12,7 @@ export function scheduleStep(state: TransactionalState, transaction: Transaction
     resume(state, commit(state, transaction, ctx), ctx);
     return;
   }
-  ctx.setTimer("step", ctx.drawUs(state.options.operationTime), transaction.number);
+  ctx.setTimer("step", ctx.sampleUs(state.options.operationTime), transaction.number);
 }
 
 /**

@@ -51,9 +51,9 @@ export const transactional: Program<TransactionalState, AnyMessage, Transactiona
   roleOf: ({ isPrimary }) => ({ role: isPrimary ? "primary" : "spare", term: 0 }),
   roles: ["primary", "spare"],
   notes: ["role", "commit", "abort"],
-  moments: ["abort"],
-  refuses: ["cas"],
-  answers: () => ["key-value", "write-then-read", "transactions"],
+  keyEvents: ["abort"],
+  unsupportedOperations: ["cas"],
+  workloads: () => ["key-value", "write-then-read", "transactions"],
   invariants: [firstCommitterWins, commitDurability] as readonly Invariant[],
   assumptions: [
     "The first replica holds all data; nothing is replicated, and the others only forward requests to it.",
@@ -121,6 +121,6 @@ function start(
     newest: undefined,
   };
   replay(state, records);
-  ctx.note("role", isPrimary ? "primary" : "spare", 0);
+  ctx.annotate("role", isPrimary ? "primary" : "spare", 0);
   return state;
 }

@@ -9,7 +9,7 @@ interface Ghost {
 
 export const consistency: Invariant<TwoPhaseState, Ghost> = {
   name: "consistency",
-  says: "No two resource managers decide differently: if one commits, no other aborts.",
+  description: "No two resource managers decide differently: if one commits, no other aborts.",
   source: "Gray & Lamport 2006, §2, TCConsistent",
   ghost: () => ({ committed: false, aborted: false }),
   check(ghost, { isCoordinator, phase }, node, names) {

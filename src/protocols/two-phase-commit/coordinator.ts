@@ -42,7 +42,7 @@ export function abort(state: TwoPhaseState, ctx: Context): void {
 
 export function announce(state: TwoPhaseState, outcome: Outcome, ctx: Context): void {
   state.phase = outcome;
-  ctx.note("decision", outcome);
+  ctx.annotate("decision", outcome);
   for (const manager of managersOf(ctx)) ctx.send(manager, messageOf(outcome));
 }
 

@@ -29,7 +29,7 @@ function enter(state: TwoPhaseState, phase: Phase, ctx: Context): void {
   const isNew = state.phase !== phase;
   state.phase = phase;
   if (!isNew) return;
-  ctx.note("role", phase);
+  ctx.annotate("role", phase);
   ctx.disk.write(PHASE_CELL, phase);
   ctx.disk.sync(0);
 }

@@ -24,7 +24,7 @@ export const twoPhase: Program<TwoPhaseState, TwoPhaseMessage, TwoPhaseOptions> 
   readsWallClock: () => false,
   timers: ["work", "patience", "decide", "timeout"],
   workTimers: ["work", "decide"],
-  fewestReplicas: 2,
+  minReplicas: 2,
   init: start,
   onRestart: restart,
   onMessage(state, from, { kind }, ctx) {
@@ -42,17 +42,17 @@ export const twoPhase: Program<TwoPhaseState, TwoPhaseMessage, TwoPhaseOptions> 
     if (!state.isCoordinator) onDurable(state, ctx);
     else if (state.phase === "prepared") announce(state, "committed", ctx);
   },
-  renamed: (state, to) => ({ ...state, prepared: state.prepared.map(to).sort((a, b) => a - b) }),
+  permute: (state, to) => ({ ...state, prepared: state.prepared.map(to).sort((a, b) => a - b) }),
   roles: ["coordinator", "working", "prepared", "committed", "aborted"],
   roleOf: ({ isCoordinator, phase }) => ({ role: isCoordinator ? "coordinator" : phase, term: 0 }),
   notes: ["role", "decision"],
-  moments: ["decision"],
+  keyEvents: ["decision"],
   describe: ({ isCoordinator, phase, prepared }, names) => ({
     role: isCoordinator ? "coordinator" : phase,
     rows: isCoordinator
       ? [
           ["decision", phase === "committed" || phase === "aborted" ? phase : "none yet"],
-          ["prepared", prepared.map(names).join(", ") || "nobody"],
+          ["prepared", prepared.map(names).join(", ") || "none"],
         ]
       : [["phase", phase]],
   }),
@@ -77,7 +77,7 @@ function start(options: TwoPhaseOptions, ctx: Context): TwoPhaseState {
   if (isCoordinator) {
     ctx.setTimer("timeout", options.coordinatorTimeout);
   } else {
-    ctx.setTimer("work", ctx.drawUs(options.prepareTime));
+    ctx.setTimer("work", ctx.sampleUs(options.prepareTime));
     ctx.setTimer("patience", options.participantTimeout);
   }
   return createState(options, isCoordinator, "working", ctx);
@@ -99,6 +99,6 @@ function createState(
   phase: Phase,
   ctx: Context,
 ): TwoPhaseState {
-  ctx.note("role", isCoordinator ? "coordinator" : phase);
+  ctx.annotate("role", isCoordinator ? "coordinator" : phase);
   return { options, isCoordinator, phase, prepared: [] };
 }

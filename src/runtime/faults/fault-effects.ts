@@ -361,7 +361,9 @@ function acceptedSettings(
   { program }: Node,
   settings: Readonly<Record<string, unknown>>,
 ): Record<string, unknown> {
-  return Object.fromEntries(Object.entries(settings).filter(([name]) => program.changes?.includes(name)));
+  return Object.fromEntries(
+    Object.entries(settings).filter(([name]) => program.reconfigurable?.includes(name)),
+  );
 }
 
 function hasSettings({ spec, changed }: Node, settings: Readonly<Record<string, unknown>>): boolean {

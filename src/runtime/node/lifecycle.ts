@@ -90,7 +90,7 @@ export function restart(cluster: Cluster, node: Node): void {
   cluster.monitors.onRestart(node.id);
   const context = cluster.contexts[node.id]!;
   node.state = node.program.onRestart(readDurable(node.disk), context, node.spec.options, node.accounting);
-  if (node.changed !== undefined) node.program.onChange!(node.state, node.changed, context);
+  if (node.changed !== undefined) node.program.onReconfigure!(node.state, node.changed, context);
   settleUnapplied(cluster, node, "restart");
   cluster.checkInvariants(node);
 }
@@ -138,7 +138,7 @@ export function execute(node: Node, command: Command): void {
   const { program, state, status, context } = node;
   if (status === "down") return;
   if (status === "paused") node.deferred = [...node.deferred, command];
-  else if (command.kind === "reconfigure") program.onChange!(state, command.to, context);
+  else if (command.kind === "reconfigure") program.onReconfigure!(state, command.to, context);
   else program.onLoad!(state, command.load, context);
 }
 
@@ -152,8 +152,8 @@ export function sendAdminCommand(
   const { name, status, program } = node;
   markUsed(cluster, node, "paused");
   if (status !== "up") return `${name} is ${status}`;
-  if (program.requests?.includes(request) !== true) return `${name} does not support this command`;
-  const reason = program.onAsk!(node.state, request, target, cluster.contexts[node.id]!);
+  if (program.commands?.includes(request) !== true) return `${name} does not support this command`;
+  const reason = program.onCommand!(node.state, request, target, cluster.contexts[node.id]!);
   cluster.checkInvariants(node);
   return reason;
 }

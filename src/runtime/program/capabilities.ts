@@ -4,17 +4,17 @@ export interface Capabilities<O = unknown> {
   readonly roles?: readonly string[];
   /** Every kind of note that the program writes. A claim about any other kind is rejected. */
   readonly notes?: readonly string[];
-  /** Every admin command that `onAsk` handles. Default: none. */
-  readonly requests?: readonly string[];
+  /** Every admin command that `onCommand` handles. Default: none. */
+  readonly commands?: readonly string[];
   /** The admin command that makes a node try to become the leader. The other nodes may reject the attempt. */
-  readonly takeoverRequest?: string;
+  readonly takeoverCommand?: string;
   /**
    * For each admin command that stays in force, the command that reverts it. A crash of the node also reverts it. Other
    * commands act once.
    */
-  readonly undoRequests?: Readonly<Record<string, string>>;
+  readonly undoCommands?: Readonly<Record<string, string>>;
   /**
-   * The number of nodes that a command's `target` can name. With `many`, `onAsk` is called once for each. Default:
+   * The number of nodes that a command's `target` can name. With `many`, `onCommand` is called once for each. Default:
    * none.
    */
   readonly commandTargets?: "one" | "many";
@@ -28,7 +28,7 @@ export interface Capabilities<O = unknown> {
    */
   hasOtherBottleneck?(options: O): boolean;
   /** Client operations to which it always responds with `unsupported`. Default: none. */
-  readonly refuses?: readonly string[];
+  readonly unsupportedOperations?: readonly string[];
   /**
    * Returns the number of data partitions. Each key belongs to one, so some are idle if there are fewer keys than
    * partitions. Default: 1.
@@ -40,7 +40,7 @@ export interface Capabilities<O = unknown> {
    */
   readonly sharedOptions?: readonly string[];
   /** The minimum number of replicas that the program needs to make progress. Default: 1. */
-  readonly fewestReplicas?: number;
+  readonly minReplicas?: number;
   /**
    * Returns how the program treats session tokens (see `ClientRequest`):
    *
@@ -56,13 +56,13 @@ export interface Capabilities<O = unknown> {
   readonly cancels?: boolean;
   /** True if it never calls `localTime` and its timers run on the monotonic clock: clock offset, drift and steps do not affect it. */
   readonly ignoresWallClock?: true;
-  /** The names of the settings that can be reconfigured while it runs (see `Program.onChange`). */
-  readonly changes?: readonly string[];
+  /** The names of the settings that can be reconfigured while it runs (see `Program.onReconfigure`). */
+  readonly reconfigurable?: readonly string[];
   /**
    * Set if its clients read and write the data of the system that it calls. Their history is checked against that
    * store's consistency model.
    */
-  readonly showsData?: true;
+  readonly isProxy?: true;
   /** Returns the name of the option, if it is set, that deduplicates writes but not compare-and-sets. A warning is printed if one can arrive. */
   deduplicatesOnlyWrites?(options: O): string | undefined;
   /** True if it keeps the write with the latest timestamp, and records the others in `discard` notes. Default: false. */
@@ -80,13 +80,13 @@ export interface Capabilities<O = unknown> {
   /** Lists the options that would have no effect in a scenario. A warning is printed for those that the scenario sets. */
   ineffectiveOptions?(options: O, usage: Usage): Ineffective;
   /** Set if it responds before it calls another system, so the call graph may have a cycle through it. */
-  readonly answersFirst?: true;
+  readonly isAsync?: true;
   /** The number of consumer groups that each get every message. Its measures are sums over them. Default: 1. */
   consumerGroups?(options: O): number;
   /** Whether it acknowledges writes before it passes them on, although its reads may wait for a call. */
   defersWrites?(options: O): boolean;
   /** Returns the workload kinds that it supports. Default: those that read and write keys. */
-  answers?(options: O): readonly string[];
+  workloads?(options: O): readonly string[];
 }
 
 /** The metadata that a request carries in addition to its operation. */

@@ -25,7 +25,7 @@ export class NodeContext implements Context {
   readonly #cluster: Cluster;
   readonly #node: Node;
   readonly traced: boolean;
-  readonly keepsPast: boolean;
+  readonly recordsHistory: boolean;
   readonly replicas: readonly NodeId[];
   readonly index: number;
   readonly disk: Disk;
@@ -42,7 +42,7 @@ export class NodeContext implements Context {
     this.index = groups.indexOf(node.id);
     this.#groups = groups;
     this.traced = cluster.kernel.trace.level !== "off";
-    this.keepsPast = cluster.observer === undefined;
+    this.recordsHistory = cluster.observer === undefined;
     this.disk = new NodeDisk(cluster, node);
   }
 
@@ -99,7 +99,7 @@ export class NodeContext implements Context {
     return this.#node.stream();
   }
 
-  drawUs(distribution: Distribution): number {
+  sampleUs(distribution: Distribution): number {
     return sampleUs(distribution, this.#node.stream);
   }
 
@@ -121,7 +121,7 @@ export class NodeContext implements Context {
     return readWorkClock(this.#node.workClock, this.#cluster.nowUs);
   }
 
-  note(kind: string, text: string, value = 0): void {
+  annotate(kind: string, text: string, value = 0): void {
     const { name, notes } = this.#node.program;
     if (notes?.includes(kind) === false)
       throw new BugError(`${name} writes a note "${kind}", which it does not declare`);
@@ -159,7 +159,7 @@ class NodeDisk implements Disk {
     issueWrite(this.#node.disk, { do: "append", file, value });
   }
 
-  fold(file: string, count: number, result: unknown): void {
+  compact(file: string, count: number, result: unknown): void {
     const values = this.#node.disk.files[file];
     if (values !== undefined && values.length >= count) foldList(values, count, result);
   }

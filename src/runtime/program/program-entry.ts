@@ -26,7 +26,7 @@ export interface SystemCall {
   /** The only kind of request that leads to this call. Default: all requests that the program accepts. */
   readonly only?: "reads" | "writes" | undefined;
   /** The fraction of those requests that make the call. Default: 1. */
-  readonly share?: number | undefined;
+  readonly probability?: number | undefined;
   /** Whether a failed call is retried without limit. */
   readonly retriesForever?: boolean;
   /** The relative weight of each of the callee's nodes, by name, if they differ. Default for a node: 1. */

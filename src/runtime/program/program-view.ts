@@ -77,9 +77,9 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
   /** The start times of the calls that hold some of the node's capacity while it waits for their responses, µs. */
   outstanding?(state: S): readonly number[];
   /** The protocol's name for a term, such as `ballot` or `epoch`, for display. Default: `term`. */
-  readonly termWord?: string;
+  readonly termLabel?: string;
   /** The kinds of notes that count as key events, in addition to role changes and commits. Default: none. */
-  readonly moments?: readonly string[];
+  readonly keyEvents?: readonly string[];
   /** The simplifications of this model, one sentence each. The web app lists them under Assumptions. */
   readonly assumptions?: readonly string[];
 }
@@ -93,7 +93,7 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
  */
 export interface Measure {
   readonly kind: "counter" | "gauge";
-  readonly says: string;
+  readonly description: string;
   /**
    * How the recovery analysis interprets the measure, if at all.
    *

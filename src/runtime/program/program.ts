@@ -84,17 +84,17 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
    */
   saveAccounting?(state: S, durable: Durable, ctx: Context): unknown;
   /**
-   * Executes an admin command from an `admin` fault. The command is one of `requests`. If it has no effect, returns the
+   * Executes an admin command from an `admin` fault. The command is one of `commands`. If it has no effect, returns the
    * reason.
    */
-  onAsk?(state: S, request: string, about: NodeId | undefined, ctx: Context): string | undefined;
+  onCommand?(state: S, request: string, about: NodeId | undefined, ctx: Context): string | undefined;
   /** Makes this client issue an operation from an `operation` fault. Its workload supports such operations. */
   onOperation?(state: S, operation: Operation, ctx: Context): void;
   /**
-   * Applies new settings from a `reconfigure` fault. They are among those that `changes` lists, and are validated like
+   * Applies new settings from a `reconfigure` fault. They are among those that `reconfigurable` lists, and are validated like
    * options.
    */
-  onChange?(state: S, to: Readonly<Record<string, unknown>>, ctx: Context): void;
+  onReconfigure?(state: S, to: Readonly<Record<string, unknown>>, ctx: Context): void;
   /**
    * Called when a `reseed` fault changes the seed of all random streams. The program should resample its pending
    * memoryless (exponential) delays, or the old seed would keep determining events for a while.
@@ -122,20 +122,20 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
    * Returns this node's log: the client commands from which its state is or will be derived. It is used to count
    * acknowledged updates that a later leader discarded. Returns undefined for a node without a log.
    */
-  commands?(state: S): readonly (ClientRequest | null)[] | undefined;
-  /** True if it executes all of its `commands`. Default: a session table skips those that are not newer than their session's latest. */
+  log?(state: S): readonly (ClientRequest | null)[] | undefined;
+  /** True if it executes every command in its `log`. Default: a session table skips those that are not newer than their session's latest. */
   readonly ignoresSessions?: true;
-  /** The number of `commands` that this process knows to be committed: their result may be sent to clients. Default: all. */
-  committedCommands?(state: S): number;
+  /** The number of commands in `log` that this process knows to be committed: their result may be sent to clients. Default: all. */
+  committedCount?(state: S): number;
   /**
    * Returns the requests that this node holds and has yet to forward to another system: queued messages, unflushed writes, requests
    * in service. Delivery checks treat them as pending, not lost. Default: none.
    */
-  owes?(state: S, nowUs: number): readonly PendingUpdate[];
+  pendingWrites?(state: S, nowUs: number): readonly PendingUpdate[];
   /**
    * Returns false for a key that is stored by other nodes and not by this one. By default, every node stores every key.
    */
-  keeps?(state: S, key: string): boolean;
+  ownsKey?(state: S, key: string): boolean;
   /**
    * Normalizes the state in place to an equivalent one, by resetting counters that do not affect behavior, such as sync
    * or round numbers. Without this, the model checker would never see a state twice.
@@ -146,7 +146,7 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
    * reduction: replicas that start identically are interchangeable, so the model checker visits fewer states. Implement
    * it only if the program's messages and its invariants' ghost state contain no node IDs.
    */
-  renamed?(state: S, to: (id: NodeId) => NodeId): S;
+  permute?(state: S, to: (id: NodeId) => NodeId): S;
   /**
    * Returns the node's role (such as `leader` or `follower`) and term. It must be cheap, because the `leader` selector
    * and the timeline's lane colors use it.
@@ -236,7 +236,7 @@ export interface Context {
    * Whether the run records its history. If not, a program may compact data that it retains only for display. It must
    * never affect behavior.
    */
-  readonly keepsPast: boolean;
+  readonly recordsHistory: boolean;
 
   // The type parameter allows a message literal in the call. With a plain `Message`, its fields would be rejected as
   // excess properties.
@@ -254,7 +254,7 @@ export interface Context {
   /** Returns a uniform random number in [0, 1) from this node's stream. */
   random(): number;
   /** Samples a delay in whole microseconds from this node's stream. */
-  drawUs(distribution: Distribution): number;
+  sampleUs(distribution: Distribution): number;
   /**
    * Returns this node's wall clock in microseconds, including offset, drift and steps. Protocols that depend on clocks
    * must use this one.
@@ -274,7 +274,7 @@ export interface Context {
   workTime(): number;
   readonly disk: Disk;
   /** Annotates the current event for display, metrics and key events. Examples of `kind` are `role` and `commit`. */
-  note(kind: string, text: string, value?: number): void;
+  annotate(kind: string, text: string, value?: number): void;
   /** Records a `discard` note: of two writes to a key, this node keeps one and drops the other because it is older. */
   noteDiscard(key: string, dropped: WrittenValue, kept: WrittenValue): void;
   /** The `operationId` of the next invocation that is recorded; clients only. */
@@ -293,7 +293,7 @@ export interface Disk {
    * Compacts a file by replacing its first `count` values with `result` (see `foldList`), if that many are durable. The
    * content is equivalent for a reader that handles compacted files.
    */
-  fold(file: string, count: number, result: unknown): void;
+  compact(file: string, count: number, result: unknown): void;
   /** Truncates a file to its first `length` values. */
   truncate(file: string, length: number): void;
   /**
@@ -445,7 +445,7 @@ export interface Invariant<S = unknown, G = unknown, O = unknown> {
   /** A name such as `election-safety`. A scenario refers to it as `raft/election-safety`. */
   readonly name: string;
   /** The property, in one sentence. */
-  readonly says: string;
+  readonly description: string;
   /** The paper and section that state the property. */
   readonly source: string;
   /** True if it tests the simulator's own bookkeeping rather than the simulated system. Reports omit it unless it fails. */
@@ -460,5 +460,5 @@ export interface Invariant<S = unknown, G = unknown, O = unknown> {
    * Returns the reason why the program does not guarantee the property with these options, or undefined if it does. By
    * default, the property applies with all options.
    */
-  doesNotApply?(options: O, replicas: number): string | undefined;
+  inapplicableReason?(options: O, replicas: number): string | undefined;
 }

@@ -119,11 +119,7 @@ export class Samples {
       if (program.measures === undefined) return NONE;
       const indexes: number[] = [];
       Object.entries(program.measures).forEach(([name, { role, canChange }], index) => {
-        if (
-          !isMeasured &&
-          !program.answersFirst &&
-          (role === undefined || canChange?.(spec.options) === false)
-        )
+        if (!isMeasured && !program.isAsync && (role === undefined || canChange?.(spec.options) === false))
           return;
         indexes.push(index);
         if (name === "queue-length") waitingColumns.set(node, columns.length);

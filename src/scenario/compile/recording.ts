@@ -37,7 +37,7 @@ export function countingOnly(
     )
     .map((request) => partOfRequest(request, nodes));
   const counted = calls.flatMap(({ name, args }) => (name === "count" ? [args[0]!] : []));
-  const keyEventKinds = nodes.flatMap(({ program }) => program.moments ?? []);
+  const keyEventKinds = nodes.flatMap(({ program }) => program.keyEvents ?? []);
   return {
     notes: new Set([...REQUIRED_NOTES, ...keyEventKinds, ...counted]),
     observer: new RunMetrics(hasSeries ? nodes.length : 0, parts, groupNames(nodes)),

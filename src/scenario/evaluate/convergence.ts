@@ -62,7 +62,8 @@ export function checkConvergence(
  */
 function hasAsyncWriter({ nodes }: Cluster, among?: ReadonlySet<NodeId>): boolean {
   return nodes.some(
-    (node) => node.program.owes !== undefined && (among?.has(node.id) === false || callsOf(node).length > 0),
+    (node) =>
+      node.program.pendingWrites !== undefined && (among?.has(node.id) === false || callsOf(node).length > 0),
   );
 }
 

@@ -32,7 +32,7 @@ export function copiesOf(cluster: Cluster, among?: ReadonlySet<NodeId>): Copy[] 
       if (contents === undefined) return [];
       const prefix = nameOf("", among === undefined ? id : replicas[0]!.id);
       const keeps = (key: string): boolean =>
-        key.startsWith(prefix) && (program.keeps?.(state, key.slice(prefix.length)) ?? true);
+        key.startsWith(prefix) && (program.ownsKey?.(state, key.slice(prefix.length)) ?? true);
       return [{ id, name, contents: withPrefix(contents, prefix), keeps }];
     });
 }

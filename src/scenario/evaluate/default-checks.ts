@@ -13,12 +13,12 @@ export function groupsWithDefaultChecks(
   const called = systems.filter((system) => callersOf(system, groups).length > 0);
   const behindQueues = new Set(
     called
-      .filter(({ program }) => program.answersFirst === true)
+      .filter(({ program }) => program.isAsync === true)
       .flatMap((system) => systemsBehind(system, systems)),
   );
   return called
     .filter((system) => {
-      const shown = system.program.showsData === true ? systemsBehind(system, systems) : [system];
+      const shown = system.program.isProxy === true ? systemsBehind(system, systems) : [system];
       const data = shown.filter(isStore);
       return data.length > 0 && !data.some((one) => behindQueues.has(one));
     })

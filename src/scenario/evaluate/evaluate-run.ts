@@ -242,7 +242,7 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
     done &&
     counted === undefined &&
     (isCounting || hasDeliveryCheck) &&
-    cluster.nodes.some(({ program }) => program.owes !== undefined)
+    cluster.nodes.some(({ program }) => program.pendingWrites !== undefined)
       ? deliveriesOf(cluster, view.notes, view.operations)
       : [];
   const inFlight = requests.started - requests.succeeded - requests.failed;

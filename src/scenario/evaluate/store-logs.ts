@@ -36,7 +36,7 @@ export function receiptsFromLog(
   if (log === undefined || hasRival) return undefined;
   const committedLength = members
     .filter(({ state }) => state !== undefined)
-    .reduce((max, { program, state }) => Math.max(max, program.committedCommands?.(state) ?? Infinity), 0);
+    .reduce((max, { program, state }) => Math.max(max, program.committedCount?.(state) ?? Infinity), 0);
   return groupBy(
     executedEntries(log, members[0]!.program).map((entry) => ({
       ...entry,
@@ -62,7 +62,7 @@ export function receiptsFromTimestamps(members: readonly Node[], notes: readonly
  * started.
  */
 export function logOf({ program, state }: Node): Log | undefined {
-  return state === undefined ? program.commands && [] : program.commands?.(state);
+  return state === undefined ? program.log && [] : program.log?.(state);
 }
 
 /**
@@ -120,7 +120,7 @@ function findFinalLog(
       leader?.supersedesStopped !== true ||
       diverged.some(({ node }) => mayRestart(node, restarted))
     : alive.some(
-        ({ node: { program, state }, common }) => (program.committedCommands?.(state) ?? Infinity) > common,
+        ({ node: { program, state }, common }) => (program.committedCount?.(state) ?? Infinity) > common,
       );
   return { log, hasRival };
 }

@@ -243,7 +243,7 @@ export function findTransient(
   // A growing backlog explains a queue's slow deliveries, and the follow-up has shown that it does not affect the
   // metric.
   const suspects = run.cluster.nodes.filter(
-    ({ program }) => unmeasured === undefined || program.answersFirst !== true,
+    ({ program }) => unmeasured === undefined || program.isAsync !== true,
   );
   return (
     measured ??
@@ -425,7 +425,7 @@ function countMessages(system: string, timeUs: number, { cluster, untilUs }: Run
   );
   // Samples do not include writes that are waiting for the next flush of a write-behind cache or an outbox.
   const holdsWrites = ({ program, spec }: Node): boolean =>
-    !program.answersFirst && (program.defersWrites?.(spec.options) ?? program.undelivered !== undefined);
+    !program.isAsync && (program.defersWrites?.(spec.options) ?? program.undelivered !== undefined);
   if (cluster.nodes.some((node) => feeding.has(node.spec.group) && holdsWrites(node)))
     counts.queued = Infinity;
   const producers = cluster.nodes.filter(({ isReplica, spec }) => !isReplica && feeding.has(spec.calls));
@@ -438,7 +438,7 @@ function countMessages(system: string, timeUs: number, { cluster, untilUs }: Run
     const valueOf = (): number =>
       isEnd ? measureAt(node, name, untilUs) : valueAt(taken, samples - 1)!.before[column]!;
     // A queue's backlog excludes messages whose `deliveryDelay` has not elapsed.
-    const isWaiting = node.program.answersFirst ? name === "queue-length" : role === "backlog";
+    const isWaiting = node.program.isAsync ? name === "queue-length" : role === "backlog";
     if (feeding.has(node.spec.group) && (isWaiting || role === "in-flight")) counts.queued += valueOf();
     if ((node.spec.group ?? node.name) !== system || fate === "refused") return;
     if (role === "dropped") counts.total += valueOf();

@@ -109,7 +109,7 @@ export function findMissingDeliveries(
   for (const node of new Set(consumers.values())) {
     const consumer = cluster.nodes[node]!;
     if (consumer.state === undefined) continue;
-    for (const request of consumer.program.owes?.(consumer.state, cluster.nowUs) ?? [])
+    for (const request of consumer.program.pendingWrites?.(consumer.state, cluster.nowUs) ?? [])
       onFound(node, request);
   }
   return new Set(consumers.keys());

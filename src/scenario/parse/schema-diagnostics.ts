@@ -114,7 +114,7 @@ export function unknownKey(path: Path, data: unknown): Diagnostic {
   );
   if (changed !== undefined) {
     const settings = accepted.filter((setting) =>
-      changed.every((name) => programs[name as string]?.program.changes?.includes(setting)),
+      changed.every((name) => programs[name as string]?.program.reconfigurable?.includes(setting)),
     );
     if (key === "replicas" || key === "nodes")
       return {

@@ -12,7 +12,7 @@ export function describeChecks(): readonly (readonly [name: string, says: string
   );
   const invariants = Object.entries(programs).flatMap(([name, { program }]) =>
     (program.invariants ?? []).map(
-      (invariant) => [`${name}/${invariant.name}`, `${invariant.says} (${invariant.source})`] as const,
+      (invariant) => [`${name}/${invariant.name}`, `${invariant.description} (${invariant.source})`] as const,
     ),
   );
   const deliveries = Object.entries(DELIVERY_CHECKS).map(([name, { says }]) => [name, says] as const);

@@ -40,7 +40,8 @@ export function canReach(from: string, to: string, { nodes }: Nodes): boolean {
 
 /** Returns the replicas of a system and of all systems that receive every write to it. */
 export function reachedByEveryWrite(group: string | undefined, { nodes }: Nodes): ReadonlySet<Node> {
-  const isMandatory = ({ only, share = 1 }: SystemCall): boolean => only !== "reads" && share === 1;
+  const isMandatory = ({ only, probability = 1 }: SystemCall): boolean =>
+    only !== "reads" && probability === 1;
   return new Set(
     [membersOf(group, nodes), ...downstreamSystems(group, nodes, () => false, isMandatory)].flat(),
   );

@@ -13,7 +13,7 @@ export function validateModelCheck({ modelCheck }: Sections, { systems }: Nodes)
         .map((role) => unknownAt(["modelCheck", key, index], "role", role, known)),
     ),
   );
-  if (modelCheck.symmetry && !systems.some(({ program }) => program.renamed !== undefined)) {
+  if (modelCheck.symmetry && !systems.some(({ program }) => program.permute !== undefined)) {
     const problem = "symmetry requires a program with interchangeable nodes";
     roles.push({ path: ["modelCheck", "symmetry"], problem, accepted: ["false"] });
   }

@@ -28,10 +28,10 @@ export function checkProgram({ faults = [], nemesis }: Sections, nodes: Nodes): 
   ];
 }
 
-function checkReplicas({ program: { name, fewestReplicas = 1 }, replicas, nodesAt }: System): Diagnostic[] {
-  if (replicas.length >= fewestReplicas) return [];
-  const problem = `the program "${name}" needs at least ${fewestReplicas} nodes`;
-  const accepted = [`${fewestReplicas} or more`];
+function checkReplicas({ program: { name, minReplicas = 1 }, replicas, nodesAt }: System): Diagnostic[] {
+  if (replicas.length >= minReplicas) return [];
+  const problem = `the program "${name}" needs at least ${minReplicas} nodes`;
+  const accepted = [`${minReplicas} or more`];
   return [{ path: nodesAt, problem, found: String(replicas.length), accepted }];
 }
 
@@ -56,7 +56,7 @@ function checkCommand(
   const targetPrograms = admin
     .flatMap((word) => systemsSelectedBy(word, nodes))
     .map(({ program }) => program);
-  const known = [...new Set(targetPrograms.flatMap(({ requests = [] }) => requests))];
+  const known = [...new Set(targetPrograms.flatMap(({ commands = [] }) => commands))];
   if (known.length === 0)
     return [
       { path, problem: `the program "${targetPrograms[0]!.name}" has no admin commands`, found: request },

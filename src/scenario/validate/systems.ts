@@ -64,7 +64,7 @@ function checkCalls({ systems, groups, areClientsKnown }: Nodes): Diagnostic[] {
   const problems = [
     ...groups.flatMap((group) => checkCall(group, systems, names)),
     ...calls.flatMap((call) => checkProgramsCall(call, systems)),
-    ...findCycle(calls.filter(({ caller }) => programs[caller]!.program.answersFirst !== true)),
+    ...findCycle(calls.filter(({ caller }) => programs[caller]!.program.isAsync !== true)),
   ];
   if (!areClientsKnown || problems.length > 0) return problems;
   problems.push(...systems.flatMap((system) => checkKinds(system, callersOf(system, groups))));
@@ -157,7 +157,7 @@ function checkCall(
     !systems.some((one) => one.name === discovery && providesDiscovery(one.program))
   )
     return [invalidDiscovery(discovery, [...path, "discovery"], systems)];
-  const supportedKinds = program.answers?.(settings.options) ?? KEY_VALUE;
+  const supportedKinds = program.workloads?.(settings.options) ?? KEY_VALUE;
   if (!programServesClients(program) || supportedKinds.includes(kind)) return [];
   const problem = `the program "${program.name}" of "${calls}" does not support the workload "${kind}"`;
   return [{ path: [...path, "kind"], problem, found: kind, accepted: supportedKinds, names: supportedKinds }];

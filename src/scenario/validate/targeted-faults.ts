@@ -84,7 +84,7 @@ function checkReconfigure(
     const known =
       groups.length > 0
         ? ["policy"]
-        : systemsSelectedBy(word, nodes).flatMap(({ program }) => program.changes ?? []);
+        : systemsSelectedBy(word, nodes).flatMap(({ program }) => program.reconfigurable ?? []);
     if (known.length === 0)
       return [
         {
@@ -113,7 +113,7 @@ function checkCommandTargets(
 ): Diagnostic[] {
   const program = admin
     .flatMap((word) => systemsSelectedBy(word, nodes))
-    .find((system) => system.program.requests?.includes(command) === true)?.program;
+    .find((system) => system.program.commands?.includes(command) === true)?.program;
   if (target === undefined || program === undefined || program.commandTargets === "many") return [];
   const errorPath = [...path, "target"];
   if (program.commandTargets === undefined)

@@ -51,8 +51,8 @@ export function eventuallyReached(entrySystem: System, f: string, systems: reado
   for (const system of reached) {
     if (unsupportedBy(system).operations.includes(f)) continue;
     const { program, options } = system.settings;
-    for (const { system: to, only = kind, share } of programs[program]!.calls(options))
-      if (only === kind && share !== 0) reached.add(systems.find(({ name }) => name === to)!);
+    for (const { system: to, only = kind, probability } of programs[program]!.calls(options))
+      if (only === kind && probability !== 0) reached.add(systems.find(({ name }) => name === to)!);
   }
   return Array.from(reached);
 }
@@ -66,5 +66,5 @@ export function unsupportedBy({ program, settings }: System): {
     program.name === "cache" && (settings.options as ForwardingOptions).writePolicy === "write-behind";
   return isWriteBehind
     ? { operations: ["cas"], setting: "writePolicy: write-behind" }
-    : { operations: program.refuses ?? [] };
+    : { operations: program.unsupportedOperations ?? [] };
 }

@@ -123,7 +123,7 @@ function listedSpares(system: System, topology: Topology): string[] {
   const warning = (caller: string | undefined, effect: string, advice: string): string =>
     `\`${formatPath([...system.path, "initiallyDown"])}\`: "${caller ?? "workload"}" ${effect} the replicas of "${system.name ?? "cluster"}" that are not running. ${advice}`;
   return topology.edges.flatMap(({ from, to }) => {
-    if (to !== system || (isSystem(from) && from.program.answersFirst === true)) return [];
+    if (to !== system || (isSystem(from) && from.program.isAsync === true)) return [];
     const isStatic = "has a static member list, so it can send requests to";
     const useBalancer = "To avoid this, call them through a balancer with `healthCheck`.";
     if (!isSystem(from)) {
@@ -150,7 +150,7 @@ function listedSpares(system: System, topology: Topology): string[] {
 function repeatedCas(system: System, topology: Topology): string[] {
   const { program, options } = system.settings;
   const stores = programs[program]!.calls(options)
-    .filter(({ at, only, share }) => at[0] === "calls" && only !== "reads" && share !== 0)
+    .filter(({ at, only, probability }) => at[0] === "calls" && only !== "reads" && probability !== 0)
     .map((call) => topology.systemNamed(call.system))
     .filter((callee) => !isService(callee) && !unsupportedBy(callee).operations.includes("cas"));
   const store = stores.find((callee, index) => stores.indexOf(callee) < index);
@@ -224,7 +224,7 @@ function synchronizedClients(group: ClientGroup, topology: Topology, minLatency:
   const reached = new Set([callee]);
   for (const system of reached)
     for (const { from, to } of topology.edges)
-      if (from === system && system.program.answersFirst !== true) reached.add(to);
+      if (from === system && system.program.isAsync !== true) reached.add(to);
   const exceeded = Array.from(reached)
     .flatMap((system) => burstLimits(system, topology))
     .find(({ requests }) => requests < count);
@@ -250,11 +250,11 @@ function burstLimits(system: System, topology: Topology): { path: Path; requests
   const burstOf = (rate: CallPolicy["rateLimit"]) =>
     rate?.algorithm === "token-bucket" ? rate.burst : rate?.calls;
   const limits: (readonly [Path, unknown])[] = [
-    [[...system.optionsAt, "maxInFlight"], system.program.answersFirst === true ? undefined : maxInFlight],
+    [[...system.optionsAt, "maxInFlight"], system.program.isAsync === true ? undefined : maxInFlight],
     [[...system.optionsAt, "queueSize"], queueSize === undefined ? undefined : concurrency + queueSize],
     [[...system.optionsAt, "rateLimit"], burstOf(rateLimit)],
     ...topology.edges
-      .filter(({ from }) => from === system && system.program.answersFirst !== true)
+      .filter(({ from }) => from === system && system.program.isAsync !== true)
       .flatMap(({ policy, policyAt }): (readonly [Path, unknown])[] => [
         [
           [...policyAt, "bulkhead"],

@@ -65,7 +65,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
     else
       ctx.setTimer(
         "work",
-        ctx.drawUs(serviceTime),
+        ctx.sampleUs(serviceTime),
         slabInsert<Task>(state.tasks, { kind: "request", asker }),
       );
   },
@@ -77,19 +77,19 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
   onDisconnect(state, peer, _reason, ctx) {
     for (const ended of onDownstreamDisconnect(state.downstream, peer, ctx)) onCallResult(state, ended, ctx);
   },
-  requests: ["purge"],
-  onAsk(state) {
+  commands: ["purge"],
+  onCommand(state) {
     if (state.entries.size === 0) return "the cache is empty";
     purge(state);
     return undefined;
   },
-  changes: ["serviceTime"],
-  onChange(state, to) {
+  reconfigurable: ["serviceTime"],
+  onReconfigure(state, to) {
     state.options = { ...state.options, ...to };
   },
-  showsData: true,
+  isProxy: true,
   notes: ["buffered", "discard"],
-  owes: ({ unwritten, tasks, downstream }) => [
+  pendingWrites: ({ unwritten, tasks, downstream }) => [
     ...callsInProgress(downstream),
     ...Array.from(unwritten, ([key, { value, operationId }]) => ({ f: "write", key, value, operationId })),
     ...tasks.at.flatMap((task) => (task !== undefined && "asker" in task ? task.asker.request : [])),

@@ -3,8 +3,8 @@ import { callerOf, type CacheState, type CrashLosses } from "./state.ts";
 
 type Measured = Omit<Measure, "of"> & { of(state: CacheState, nowUs: number): number };
 
-const counter = (says: string, of: Measured["of"]): Measured => ({ kind: "counter", says, of });
-const gauge = (says: string, of: Measured["of"]): Measured => ({ kind: "gauge", says, of });
+const counter = (description: string, of: Measured["of"]): Measured => ({ kind: "counter", description, of });
+const gauge = (description: string, of: Measured["of"]): Measured => ({ kind: "gauge", description, of });
 
 /** The counters and gauges of a cache. */
 export const cacheMeasures = {

@@ -86,7 +86,7 @@ function writeBehind(state: CacheState, pending: PendingRequest, ctx: Context): 
   }
   invalidateFetches(state, key);
   if (state.unwritten.size === 0) scheduleFlush(state, ctx);
-  ctx.note("buffered", "buffers the write", operationId);
+  ctx.annotate("buffered", "buffers the write", operationId);
   const before = state.unwritten.get(key);
   if (before !== undefined) ctx.noteDiscard(key, before, request);
   state.unwritten.set(key, { ...before, value, operationId, version: state.writes });

@@ -52,24 +52,24 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     onDisconnect(state, peer, reason, ctx);
     if (state.waiting > 0) admit(state, ctx);
   },
-  requests: ["drain", "ready"],
-  undoRequests: { drain: "ready" },
+  commands: ["drain", "ready"],
+  undoCommands: { drain: "ready" },
   commandTargets: "many",
-  onAsk(state, request, about, ctx) {
+  onCommand(state, request, about, ctx) {
     const reason = drain(state, about, request === "drain", ctx);
     if (state.waiting > 0) admit(state, ctx);
     return reason;
   },
   cancels: true,
-  changes: ["rateLimit", "serviceTime"],
-  onChange(state, to) {
+  reconfigurable: ["rateLimit", "serviceTime"],
+  onReconfigure(state, to) {
     state.options = { ...state.options, ...to };
     if ("rateLimit" in to) state.limiter.clear();
   },
   describe,
   notes: ["health"],
-  moments: ["health"],
-  owes: ({ pending }) => pending.flatMap((one) => one?.request ?? []),
+  keyEvents: ["health"],
+  pendingWrites: ({ pending }) => pending.flatMap((one) => one?.request ?? []),
   outstanding: ({ pending, options }) =>
     options.connections === undefined
       ? []
@@ -91,19 +91,19 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     ejections: counter("backends ejected by an active or a passive health check"),
     "queue-length": {
       kind: "gauge",
-      says: "requests waiting for a backend connection",
+      description: "requests waiting for a backend connection",
       role: "backlog",
       whilePaused: "requests",
       of: ({ waitingLoad }: BalancerState) => waitingLoad,
     },
     "in flight": {
       kind: "gauge",
-      says: "requests in flight at nodes, or waiting to be retried at the same node",
+      description: "requests in flight at nodes, or waiting to be retried at the same node",
     },
-    healthy: { kind: "gauge", says: "backends in rotation" },
+    healthy: { kind: "gauge", description: "backends in rotation" },
     "burst in use": {
       kind: "gauge",
-      says: "requests admitted in excess of the sustained rate limit",
+      description: "requests admitted in excess of the sustained rate limit",
       role: "burst",
     },
   },
@@ -145,8 +145,8 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
   ineffectiveOptions: ineffectiveBalancerOptions,
 };
 
-function counter(says: string): Measure {
-  return { kind: "counter", says };
+function counter(description: string): Measure {
+  return { kind: "counter", description };
 }
 
 function describe(

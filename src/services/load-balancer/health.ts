@@ -35,7 +35,7 @@ export function onHealthCheckResult(
   if (server.isDown) state.ejections++;
   server.sinceUs = ctx.monotonicTime();
   updateRotation(servers);
-  ctx.note(
+  ctx.annotate(
     "health",
     `${ctx.nameOf(server.node)} ${server.isDown ? "is marked unhealthy" : "is back in rotation"}`,
   );
@@ -66,7 +66,7 @@ export function onFailure(state: BalancerState, index: number, failure: Failure,
   server.outUntilUs = nowUs + passiveHealthCheck.ejectionDuration;
   updateRotation(servers);
   ctx.setTimer("return", passiveHealthCheck.ejectionDuration, index);
-  ctx.note("health", `${ctx.nameOf(server.node)} is ejected`);
+  ctx.annotate("health", `${ctx.nameOf(server.node)} is ejected`);
 }
 
 /** Returns an ejected backend to rotation. */
@@ -76,7 +76,7 @@ export function onEjectionEnd({ servers, triggered }: BalancerState, index: numb
   server.outUntilUs = 0;
   server.sinceUs = ctx.monotonicTime();
   updateRotation(servers);
-  ctx.note("health", `${ctx.nameOf(server.node)} is back in rotation`);
+  ctx.annotate("health", `${ctx.nameOf(server.node)} is back in rotation`);
 }
 
 /** Stops or resumes sending new requests to a backend. If that has no effect, returns the reason. */
@@ -96,7 +96,7 @@ export function drain(
     server.sinceUs = ctx.monotonicTime();
   }
   updateRotation(servers);
-  ctx.note("health", `${ctx.nameOf(server.node)} ${isDraining ? "is draining" : "is back in rotation"}`);
+  ctx.annotate("health", `${ctx.nameOf(server.node)} ${isDraining ? "is draining" : "is back in rotation"}`);
   return undefined;
 }
 

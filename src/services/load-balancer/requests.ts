@@ -44,7 +44,7 @@ export function onRequest(state: BalancerState, client: NodeId, request: ClientR
   }
   const handle = addPending(state, client, request, ctx);
   if (serviceTime === undefined) forward(state, handle, ctx);
-  else ctx.setTimer("work", ctx.drawUs(serviceTime), handle);
+  else ctx.setTimer("work", ctx.sampleUs(serviceTime), handle);
 }
 
 /** Drops a request that its caller has canceled, and propagates the cancellation to the backend. */

@@ -50,7 +50,7 @@ export function suspect(state: QueueState, index: number, ctx: Context): void {
 export function onHeartbeatTimeout(state: QueueState, index: number, ctx: Context): void {
   const consumer = state.consumers[index]!;
   if (!consumer.isSilent && ctx.traced)
-    ctx.note("consumer", `gets no response from ${ctx.nameOf(consumer.node)}`);
+    ctx.annotate("consumer", `gets no response from ${ctx.nameOf(consumer.node)}`);
   consumer.isSilent = true;
   sendHeartbeat(state, index, ctx);
   ctx.setTimer("check", HEARTBEAT_INTERVAL_US, index);
@@ -125,7 +125,7 @@ export function clearSuspicion(state: QueueState, index: number, ctx: Context): 
   const consumer = state.consumers[index]!;
   ctx.cancelTimer("check", index);
   if (consumer.isSilent && ctx.traced)
-    ctx.note("consumer", `gets a response from ${ctx.nameOf(consumer.node)} again`);
+    ctx.annotate("consumer", `gets a response from ${ctx.nameOf(consumer.node)} again`);
   consumer.isDoubted = false;
   consumer.isSilent = false;
   resume(state, index);

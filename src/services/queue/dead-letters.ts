@@ -11,7 +11,7 @@ export function deadLetter(state: QueueState, handle: number, ctx: Context): voi
   const letter: StoredMessage = { f, key, value, operationId, tenant, priority };
   if (state.options.durable) ctx.disk.write(CELL_PREFIX + state.dead.length, letter);
   state.dead.push(letter);
-  if (ctx.traced) ctx.note("dead-letter", `dead-letters a message with key ${key}`);
+  if (ctx.traced) ctx.annotate("dead-letter", `dead-letters a message with key ${key}`);
   remove(state, handle, ctx);
 }
 

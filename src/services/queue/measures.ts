@@ -4,8 +4,8 @@ import type { QueueState } from "./state.ts";
 
 type Measured = Omit<Measure, "of"> & { of(state: QueueState, nowUs: number): number };
 
-const counter = (says: string, of: Measured["of"]): Measured => ({ kind: "counter", says, of });
-const gauge = (says: string, of: Measured["of"]): Measured => ({ kind: "gauge", says, of });
+const counter = (description: string, of: Measured["of"]): Measured => ({ kind: "counter", description, of });
+const gauge = (description: string, of: Measured["of"]): Measured => ({ kind: "gauge", description, of });
 
 /** The counters and gauges of a queue. */
 export const queueMeasures = {

@@ -90,16 +90,16 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
     onConsumerDisconnect(state, peer, ctx);
     dispatch(state, ctx);
   },
-  refuses: ["read"],
-  requests: ["redrive"],
-  onAsk(state, _request, _about, ctx) {
+  unsupportedOperations: ["read"],
+  commands: ["redrive"],
+  onCommand(state, _request, _about, ctx) {
     if (state.dead.length === 0) return "the dead-letter queue is empty";
     redrive(state, ctx);
     deliver(state, ctx);
     return undefined;
   },
-  answersFirst: true,
-  owes: pendingOperations,
+  isAsync: true,
+  pendingWrites: pendingOperations,
   atMostOnceDeliveries: (state) => atMostOnceDeliveries(state).map(({ node, id }) => ({ node, id })),
   undelivered(state, _nowUs, missing) {
     const dueUs = [
@@ -112,7 +112,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
   },
   describe,
   notes: ["consumer", "dead-letter"],
-  moments: ["consumer", "dead-letter"],
+  keyEvents: ["consumer", "dead-letter"],
   // A suspended consumer receives no messages, so its overdue deliveries hold no usable capacity.
   outstanding: ({ deliveries, consumers }) =>
     deliveries.at.flatMap((one) =>

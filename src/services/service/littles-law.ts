@@ -10,7 +10,8 @@ import type { ServiceState } from "./state.ts";
  */
 export const littlesLaw: Invariant<ServiceState> = {
   name: "littles-law",
-  says: "The mean number of requests in the system equals the arrival rate times the mean time in the system.",
+  description:
+    "The mean number of requests in the system equals the arrival rate times the mean time in the system.",
   source: "Little 1961, A proof for the queuing formula L = λW",
   isSelfCheck: true,
   ghost: () => null,

@@ -6,8 +6,8 @@ import { inFlightLimit, type ServiceState } from "./state.ts";
 
 type Measured = Omit<Measure, "of"> & { of(state: ServiceState, nowUs: number): number };
 
-const counter = (says: string, of: Measured["of"]): Measured => ({ kind: "counter", says, of });
-const gauge = (says: string, of: Measured["of"]): Measured => ({ kind: "gauge", says, of });
+const counter = (description: string, of: Measured["of"]): Measured => ({ kind: "counter", description, of });
+const gauge = (description: string, of: Measured["of"]): Measured => ({ kind: "gauge", description, of });
 
 /** The counters and gauges of a service. */
 export const serviceMeasures = {

@@ -174,7 +174,7 @@ export function serviceCalls({ calls, policy: common }: ServiceOptions): readonl
     at: ["calls", ...at],
     system: to,
     only,
-    share: probability,
+    probability,
     policy: policy ?? common,
     policyAt: policy === undefined ? ["policy"] : ["calls", ...at.slice(0, -1), "policy"],
   }));

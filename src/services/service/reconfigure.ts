@@ -33,7 +33,7 @@ export function reconfigureService(state: ServiceState, to: Partial<ServiceOptio
   if (to.queueTimeout !== undefined) {
     for (const handle of waitingHandles(state.queue, jobs)) {
       const job = jobs.at[handle]!;
-      job.queueTimeoutUs = ctx.drawUs(to.queueTimeout);
+      job.queueTimeoutUs = ctx.sampleUs(to.queueTimeout);
       ctx.setTimer("patience", remainingWaitUs(job, nowUs), handle);
     }
   }

@@ -107,7 +107,7 @@ export function onRequest(state: ServiceState, client: NodeId, request: ClientRe
 
 function limitWait(state: ServiceState, job: Job, nowUs: number, ctx: Context): void {
   const { queueTimeout, loadShedding } = state.options;
-  if (queueTimeout !== undefined) job.queueTimeoutUs = ctx.drawUs(queueTimeout);
+  if (queueTimeout !== undefined) job.queueTimeoutUs = ctx.sampleUs(queueTimeout);
   if (loadShedding?.algorithm !== "timeout") return;
   job.maxWaitUs = hasStandingQueue(state, loadShedding, nowUs)
     ? loadShedding.targetUs
@@ -266,7 +266,7 @@ function nextStep(state: ServiceState, handle: number, job: Job, nowUs: number, 
   if (step === undefined || job.results?.hasMismatch === true) {
     if (step !== undefined)
       for (const { to, only } of state.options.calls.slice(job.step).flat())
-        if (only !== "reads") ctx.note("skipped-call", to, job.request.operationId);
+        if (only !== "reads") ctx.annotate("skipped-call", to, job.request.operationId);
     finish(state, handle, job, resultOf(job), nowUs, ctx);
     return;
   }

@@ -84,11 +84,11 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
     for (const result of onDownstreamDisconnect(state.downstream, peer, ctx)) onCallEnded(state, result, ctx);
   },
 
-  owes: pendingCalls,
+  pendingWrites: pendingCalls,
   notes: ["skipped-call"],
   cancels: true,
-  changes: RECONFIGURABLE_OPTIONS,
-  onChange: reconfigureService,
+  reconfigurable: RECONFIGURABLE_OPTIONS,
+  onReconfigure: reconfigureService,
   onReseed: resampleServiceTimes,
   describe: describeService,
   cooldowns: ({ downstream, limiter, options, startedUs, coldStartUs }, nowUs, workUs) => [

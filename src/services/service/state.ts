@@ -123,7 +123,7 @@ const NO_COUNTS: Counts = {
 };
 
 export function createService(options: ServiceOptions, ctx: Context): ServiceState {
-  if (options.pauses !== undefined) ctx.setTimer("pause", ctx.drawUs(options.pauses.interval));
+  if (options.pauses !== undefined) ctx.setTimer("pause", ctx.sampleUs(options.pauses.interval));
   const calls = options.calls.flat();
   // Calls to one system share the state of the service's policy. A call with its own policy has its own state.
   const names = calls.map(({ to, policy, index }) => (policy === undefined ? to : index));

@@ -18,11 +18,11 @@ export function beginWork(state: ServiceState, handle: number, job: Job, ctx: Co
   if (state.isOff) {
     state.isOff = false;
     state.coldStarts++;
-    state.coldStartUs = ctx.drawUs(options.coldStart!);
+    state.coldStartUs = ctx.sampleUs(options.coldStart!);
     stallUntil(progress!, options, ctx.workTime() + state.coldStartUs, ctx);
     startProcess(state, progress!.stalledUntilUs, ctx);
   }
-  const workUs = ctx.drawUs(options.serviceTime);
+  const workUs = ctx.sampleUs(options.serviceTime);
   if (workUs > 0) state.hadWork = true;
   if (progress !== undefined) {
     if (workUs > 0 && ctx.workTime() < (progress.warmUp?.at(-1)?.[0] ?? 0)) state.hadWarmUpWork = true;
@@ -59,8 +59,8 @@ export function resampleServiceTimes(state: ServiceState, ctx: Context): void {
 export function onPause(state: ServiceState, ctx: Context): void {
   const { interval, duration: length } = state.options.pauses!;
   const progress = enableProcessorSharing(state, ctx);
-  const untilUs = Math.max(progress.stalledUntilUs, ctx.workTime()) + ctx.drawUs(length);
-  ctx.setTimer("pause", Math.max(1, ctx.drawUs(interval)));
+  const untilUs = Math.max(progress.stalledUntilUs, ctx.workTime()) + ctx.sampleUs(length);
+  ctx.setTimer("pause", Math.max(1, ctx.sampleUs(interval)));
   stallUntil(progress, state.options, untilUs, ctx);
 }
 

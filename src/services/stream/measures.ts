@@ -9,9 +9,9 @@ type Measured = Omit<Measure, "of"> & {
 };
 type Compute = (state: StreamState, firsts: readonly number[], nowUs: number) => number;
 
-const measured = (kind: Measure["kind"], says: string, compute: Compute): Measured => ({
+const measured = (kind: Measure["kind"], description: string, compute: Compute): Measured => ({
   kind,
-  says,
+  description,
   of: (state, nowUs, firsts = retainedOffsets(state, nowUs)) => compute(state, firsts, nowUs),
 });
 const gauge = (says: string, compute: Compute): Measured => measured("gauge", says, compute);
@@ -27,13 +27,13 @@ const groupCounter = (
 export const streamMeasures = {
   arrived: {
     kind: "counter",
-    says: "requests that arrived, including retries",
+    description: "requests that arrived, including retries",
     whilePaused: "arrivals",
     of: ({ arrived }) => arrived,
   },
   repeated: {
     kind: "counter",
-    says: "arrivals that were retries",
+    description: "arrivals that were retries",
     whilePaused: "retries",
     of: ({ repeated }) => repeated,
   },

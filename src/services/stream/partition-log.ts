@@ -58,7 +58,7 @@ export function applyRetention(
   while (log.first < length && valueAt(messages, log.first)!.atUs < oldestUs) log.first++;
   if (log.first < (messages.fold?.count ?? 0) + COMPACTION_BATCH) return;
   foldList(messages, log.first, null);
-  ctx.disk.fold(fileOf(partition), log.first, null);
+  ctx.disk.compact(fileOf(partition), log.first, null);
 }
 
 /**

@@ -20,7 +20,7 @@ export function rebalance(state: StreamState, group: ConsumerGroup, reason: stri
   });
   group.rebalances++;
   const memberCount = group.members.filter(({ isIn }) => isIn).length;
-  ctx.note(
+  ctx.annotate(
     "rebalance",
     `${group.name}: ${reason}; ${memberCount} of ${group.members.length} consumers`,
     memberCount,

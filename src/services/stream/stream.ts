@@ -34,7 +34,7 @@ import {
  */
 export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOptions> = {
   name: "stream",
-  answersFirst: true,
+  isAsync: true,
   messages: CLIENT_MESSAGES,
   timers: ["heartbeat", "session", "poll", "retry", "rebalance", "commit"],
   ignoresWallClock: true,
@@ -57,9 +57,9 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
     else requestCommits(group, ctx);
   },
   onDisk: onSynced,
-  requests: ["replay"],
+  commands: ["replay"],
   commandTargets: "many",
-  onAsk(state, _request, about, ctx) {
+  onCommand(state, _request, about, ctx) {
     const groups = state.groups.filter(
       ({ members }) => about === undefined || members.some(({ node }) => node === about),
     );
@@ -71,10 +71,10 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
     for (const group of groups) replay(state, group, ctx);
     return undefined;
   },
-  refuses: ["read"],
+  unsupportedOperations: ["read"],
   partitions: ({ partitions }) => partitions,
   consumerGroups: ({ consumerGroups }) => Object.keys(consumerGroups).length,
-  owes: unprocessed,
+  pendingWrites: unprocessed,
   atMostOnceDeliveries: ({ groups }) =>
     groups.flatMap(({ options, deliveries, members }) =>
       deliveries.at.flatMap((one) =>
@@ -86,7 +86,7 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
   undelivered: undeliveredOf,
   describe: describeStream,
   notes: ["rebalance"],
-  moments: ["rebalance"],
+  keyEvents: ["rebalance"],
   isAdaptive: () => true,
   saturation: ({ groups }) => groups.map(({ saturation }) => saturation),
   measures: streamMeasures,

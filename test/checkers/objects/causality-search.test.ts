@@ -3,7 +3,7 @@ import { Budget } from "../../../src/checkers/budget.ts";
 import { models } from "../../../src/checkers/index.ts";
 import { CausalitySearch, type CausalLevel } from "../../../src/checkers/objects/causal/causality-search.ts";
 import { toOperations, type HistoryEntry, type Operation, type Value } from "../../../src/history/index.ts";
-import { tries } from "../../thorough.ts";
+import { scaledRuns } from "../../thorough.ts";
 import { createDraw, type Draw } from "../random-history.ts";
 
 const LEVELS: readonly CausalLevel[] = ["causal", "causal-memory", "causal-convergence"];
@@ -59,7 +59,7 @@ const cases = Object.keys(things).flatMap((name) => LEVELS.map((level) => [level
 it.each(cases)("%s of a %s matches its definition", (level, name) => {
   const thing = things[name]!;
   const counts = { found: 0, exhausted: 0 };
-  const count = tries(150);
+  const count = scaledRuns(150);
   for (let seed = 0; seed < count; seed++) {
     const operations = randomOperations(thing, createDraw(seed));
     const expected = someCausality(operations, thing, level) ? "found" : "exhausted";

@@ -4,7 +4,7 @@ import { toOperations, type Operation } from "../../../src/history/index.ts";
 import { createDraw, type Draw } from "../random-history.ts";
 import * as brute from "./brute-levels.ts";
 import { drawRegisters, drawTexts, type SmallShape } from "./small-histories.ts";
-import { tries } from "../../thorough.ts";
+import { scaledRuns } from "../../thorough.ts";
 
 /** Session guarantees are rarely violated, so finding violations requires longer histories. */
 const sessionLevels = {
@@ -52,7 +52,7 @@ describe.each([
   ["texts that are appended to", "kv", 350, 0, 3, textLevels],
   ["longer histories of registers", "cas-register", 500, 0, 9, sessionLevels],
 ] as const)("%s", (_, model, count, values, least, levels) => {
-  const histories = Array.from({ length: tries(count) }, (__, seed) => {
+  const histories = Array.from({ length: scaledRuns(count) }, (__, seed) => {
     const draw = createDraw(seed * 7 + values);
     const shape = drawShape(draw, values, least);
     return {

@@ -2,9 +2,9 @@ import { expect, it } from "vitest";
 import { checkLevels, models } from "../../../src/checkers/index.ts";
 import { toOperations, type HistoryEntry, type Operation } from "../../../src/history/index.ts";
 import { isLinearizable } from "../brute-force.ts";
-import { createKinds } from "../kinds.ts";
+import { createModelWorkloads } from "../model-workloads.ts";
 import { createDraw, randomHistory } from "../random-history.ts";
-import { tries } from "../../thorough.ts";
+import { scaledRuns } from "../../thorough.ts";
 
 function toEntries(operations: readonly Operation[]): HistoryEntry[] {
   const entries = operations.flatMap((one): [number, HistoryEntry][] => {
@@ -32,11 +32,11 @@ function expectNoLooseReads(seed: number, witness: readonly Operation[], all: re
   expect({ seed, loose }).toEqual({ seed, loose: [] });
 }
 
-it.each(createKinds().map((kind) => [`${kind.model}, ${kind.about}`, kind] as const))(
+it.each(createModelWorkloads().map((kind) => [`${kind.model}, ${kind.about}`, kind] as const))(
   "%s: the witness is small and not linearizable on its own",
   (_, kind) => {
     let [witnesses, largest] = [0, 0];
-    for (let seed = 0; seed < tries(120); seed++) {
+    for (let seed = 0; seed < scaledRuns(120); seed++) {
       const draw = createDraw(seed);
       const shape = { operations: 20, processes: 3, keys: 1, info: 5, fail: 5, corrupted: 10 };
       const operations = toOperations(randomHistory(kind, shape, draw));
@@ -51,7 +51,7 @@ it.each(createKinds().map((kind) => [`${kind.model}, ${kind.about}`, kind] as co
       const isOrdered = isLinearizable(kind.model, toEntries(witness!.operations));
       expect({ seed, isOrdered }).toEqual({ seed, isOrdered: false });
     }
-    expect(witnesses).toBeGreaterThanOrEqual(tries(15));
+    expect(witnesses).toBeGreaterThanOrEqual(scaledRuns(15));
     if (models[kind.model]!.texts !== undefined) expect(largest).toBeLessThan(14);
   },
 );

@@ -3,9 +3,9 @@ import { checkLevels, models } from "../../../src/checkers/index.ts";
 import { withInitialValue } from "../../../src/checkers/initial-value.ts";
 import { checkPramBySearch } from "../../../src/checkers/objects/check-by-search.ts";
 import { toOperations, type Operation, type Value } from "../../../src/history/index.ts";
-import { createKinds } from "../kinds.ts";
+import { createModelWorkloads } from "../model-workloads.ts";
 import { createDraw, randomHistory } from "../random-history.ts";
-import { tries } from "../../thorough.ts";
+import { scaledRuns } from "../../thorough.ts";
 
 type Step = (held: readonly Value[], operation: Operation) => [answer: Value, held: readonly Value[]];
 
@@ -46,10 +46,10 @@ function isPram(operations: readonly Operation[], step: Step): boolean {
 
 it.each(["queue", "counter"])("PRAM of a %s matches its definition", (model) => {
   let valid = 0;
-  const count = tries(300);
+  const count = scaledRuns(300);
   for (let seed = 0; seed < count; seed++) {
     const draw = createDraw(seed);
-    const kind = createKinds().find((one) => one.model === model)!;
+    const kind = createModelWorkloads().find((one) => one.model === model)!;
     const shape = { operations: 6, processes: 3, keys: 0, info: 0, fail: 0, corrupted: 40 };
     const operations = toOperations(randomHistory(kind, shape, draw));
     const isValid = isPram(operations, objects[model]!);

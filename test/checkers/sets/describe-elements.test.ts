@@ -4,7 +4,7 @@ import { toOperations, type Operation, type Value } from "../../../src/history/i
 import { entriesOf } from "../entries.ts";
 import { createDraw } from "../random-history.ts";
 import { drawSets } from "./small-sets.ts";
-import { tries } from "../../thorough.ts";
+import { scaledRuns } from "../../thorough.ts";
 
 const describeText = (text: string): ReturnType<typeof describeElements> =>
   describeElements(operationsOf(text));
@@ -65,7 +65,7 @@ describe("elements of a set", () => {
   });
 
   it("have the same outcomes as a naive scan of every read", () => {
-    for (let seed = 0; seed < tries(200); seed++) {
+    for (let seed = 0; seed < scaledRuns(200); seed++) {
       const shape = { operations: 14, processes: 3, keys: 2, values: seed % 2 === 0 ? 0 : 5, missing: 30 };
       const operations = toOperations(drawSets(shape, createDraw(seed)));
       const { stable, lost, neverRead, unexpected } = describeElements(operations);

@@ -5,7 +5,7 @@ import { entriesOf } from "../entries.ts";
 import * as brute from "../objects/brute-levels.ts";
 import { createDraw } from "../random-history.ts";
 import * as sessions from "./small-sets.ts";
-import { tries } from "../../thorough.ts";
+import { scaledRuns } from "../../thorough.ts";
 
 const orders = {
   sequential: brute.sequential,
@@ -40,7 +40,7 @@ describe.each([
   ["longer histories of sets", 400, 0, 12],
   ["longer histories of few elements", 300, 4, 10],
 ] as const)("%s", (_, count, values, least) => {
-  const histories = Array.from({ length: tries(count) }, (__, seed) => {
+  const histories = Array.from({ length: scaledRuns(count) }, (__, seed) => {
     const draw = createDraw(seed * 7 + values);
     const shape = { operations: least + draw(3), processes: 2 + draw(2), keys: 1 + draw(2), values };
     return {

@@ -5,7 +5,7 @@ import { toOperations } from "../../../src/history/index.ts";
 import { createDraw } from "../random-history.ts";
 import { allows, type Axiomatic } from "./axioms.ts";
 import { randomTransactions } from "./random-transactions.ts";
-import { isThorough, tries } from "../../thorough.ts";
+import { isThorough, scaledRuns } from "../../thorough.ts";
 
 const LEVELS: readonly Axiomatic[] = [
   "read-committed",
@@ -25,7 +25,7 @@ const LEVELS: readonly Axiomatic[] = [
 /** For internally inconsistent transactions, the axioms of these levels differ from their original definitions. */
 const BELOW_ATOMIC: readonly Axiomatic[] = ["read-committed", "cursor-stability"];
 const NAMES = TRANSACTION_LEVELS.map(({ name }) => name);
-const CASES = tries(700);
+const CASES = scaledRuns(700);
 
 describe.each<TransactionStyle>(["list-append", "rw-register"])("random small %s histories", (style) => {
   const cases = Array.from({ length: CASES }, (_, seed) => {

@@ -16,7 +16,7 @@ export function concurrently(text: string): Operation[] {
  * Parses the same syntax as `concurrently`, but the transactions run sequentially. A leading `p0`, `p1`, … sets the
  * process.
  */
-export function oneByOne(text: string): Operation[] {
+export function sequentially(text: string): Operation[] {
   return read(
     linesOf(text).flatMap(({ process, type, value }, index) =>
       [":invoke", type].map((each) => `{:process ${process ?? index} :type ${each} :f :txn :value ${value}}`),

@@ -5,7 +5,7 @@ import { toOperations } from "../../../src/history/index.ts";
 import { elleWorkload } from "../../../bench/models/elle-workload.ts";
 import { createDraw } from "../random-history.ts";
 import { randomTransactions } from "./random-transactions.ts";
-import { isThorough, tries } from "../../thorough.ts";
+import { isThorough, scaledRuns } from "../../thorough.ts";
 
 const NAMES = TRANSACTION_LEVELS.map(({ name }) => name);
 
@@ -41,7 +41,7 @@ describe.each<TransactionStyle>(["list-append", "rw-register"])(
       };
       const broken: string[] = [];
       const invalid = new Set<string>();
-      for (let seed = 0; seed < tries(60); seed++) {
+      for (let seed = 0; seed < scaledRuns(60); seed++) {
         const operations = toOperations(randomTransactions(shape, createDraw(seed)));
         const { results } = checkTransactions(operations, style, NAMES, { maxSteps: 3_000_000 });
         for (const name of NAMES) {

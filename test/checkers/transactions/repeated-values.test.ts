@@ -8,10 +8,10 @@ import {
   type Operation,
   type Value,
 } from "../../../src/history/index.ts";
-import { tries } from "../../thorough.ts";
+import { scaledRuns } from "../../thorough.ts";
 import { createDraw } from "../random-history.ts";
 import { allows, type Axiomatic } from "./axioms.ts";
-import { concurrently, oneByOne } from "./histories.ts";
+import { concurrently, sequentially } from "./histories.ts";
 import { randomTransactions, type Shape } from "./random-transactions.ts";
 
 const NAMES = TRANSACTION_LEVELS.map(({ name }) => name);
@@ -98,7 +98,7 @@ describe.each<[TransactionStyle, Value]>([
   ["rw-register", null],
   ["rw-register", 1],
 ])("random %s histories with repeated values and the initial value %s", (style, initial) => {
-  const cases = Array.from({ length: tries(700) }, (_, seed) => {
+  const cases = Array.from({ length: scaledRuns(700) }, (_, seed) => {
     const draw = createDraw(seed + 1_000_000);
     const faults = { stale: 20, torn: 20, wild: draw(3) * 10, info: 12, fail: 10 };
     const size = { transactions: 3 + draw(3), keys: 1 + draw(2), length: 4, values: 1 + draw(3) };
@@ -129,7 +129,7 @@ describe.each<[TransactionStyle, Value]>([
 
   it("explain a violation only with a listed anomaly and with dependencies common to every assignment", () => {
     // Short transactions with many aborts and arbitrary reads often have both a dirty and a committed source for one read.
-    const dirtyCases = Array.from({ length: tries(3000) }, (_, seed) => {
+    const dirtyCases = Array.from({ length: scaledRuns(3000) }, (_, seed) => {
       const shape = { style, transactions: 4, length: 2, values: 3, stale: 20, wild: 50, info: 10, fail: 25 };
       const operations = generate({ ...HEALTHY, ...shape }, seed, initial);
       const levels = ["strict-serializable", NAMES[seed % NAMES.length]!];
@@ -184,7 +184,7 @@ describe("handwritten histories", () => {
   });
 
   it("accepts a serial history in which a register returns to its initial value", () => {
-    const operations = oneByOne("[:r :x 10] [:w :x 11]\n[:r :x 11] [:w :x 10]\n[:r :x 10] [:w :x 12]");
+    const operations = sequentially("[:r :x 10] [:w :x 11]\n[:r :x 11] [:w :x 10]\n[:r :x 10] [:w :x 12]");
     const report = checkTransactions(operations, "rw-register", NAMES, {}, 10);
     expect([violated(report), report.anomalies]).toEqual([[], []]);
   });
@@ -208,7 +208,7 @@ describe("handwritten histories", () => {
     ["an intermediate write", "[:w :x 2] [:w :x 3]\n[:r :x 2]\n[:w :x 2]"],
     ["a later aborted write", "[:r :x 2]\nfail [:w :x 2]\n[:w :x 2]"],
   ])("does not attribute a read to a later commit if %s has the same value", (_, text) => {
-    const operations = oneByOne(text);
+    const operations = sequentially(text);
     const { results, anomalies } = checkTransactions(operations, "rw-register", NAMES, {}, 1);
     expect([results["serializable"]!.verdict, anomalies]).toEqual(["valid", ["no-order"]]);
     expect(results["strict-serializable"]).toMatchObject({
@@ -219,7 +219,7 @@ describe("handwritten histories", () => {
   });
 
   it("does not choose among several aborted writers", () => {
-    const operations = oneByOne("fail [:w :x 2]\nfail [:w :x 2]\n[:r :x 2]");
+    const operations = sequentially("fail [:w :x 2]\nfail [:w :x 2]\n[:r :x 2]");
     const { results } = checkTransactions(operations, "rw-register", ["read-committed"]);
     expect(results["read-committed"]!.witness).toEqual({ operations, relations: [], pattern: "G1a" });
   });
@@ -261,7 +261,7 @@ describe("handwritten histories", () => {
 
 describe.each<TransactionStyle>(["list-append", "rw-register"])("larger %s histories", (style) => {
   it("are decided at every level with ten transactions", () => {
-    for (let seed = 0; seed < tries(100); seed++) {
+    for (let seed = 0; seed < scaledRuns(100); seed++) {
       const operations = generate(
         { ...HEALTHY, style, transactions: 10, stale: 20, torn: 10, info: 10 },
         seed,

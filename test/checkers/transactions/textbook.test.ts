@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { TRANSACTION_LEVELS } from "../../../src/checkers/index.ts";
 import { checkTransactions, type TransactionStyle } from "../../../src/checkers/transactions/index.ts";
 import type { Operation } from "../../../src/history/index.ts";
-import { concurrently, oneByOne } from "./histories.ts";
+import { concurrently, sequentially } from "./histories.ts";
 
 const NAMES = TRANSACTION_LEVELS.map(({ name }) => name);
 const L = "list-append";
@@ -39,7 +39,7 @@ const ROWS: Row[] = [
   [
     "transactions one after the other",
     L,
-    oneByOne("[:append :x 1]\n[:r :x [1]] [:append :x 2]\n[:r :x [1 2]]"),
+    sequentially("[:append :x 1]\n[:r :x [1]] [:append :x 2]\n[:r :x [1 2]]"),
     NONE,
     [],
   ],
@@ -229,64 +229,64 @@ const ROWS: Row[] = [
   [
     "a violation of real time",
     L,
-    oneByOne("[:append :x 1]\n[:append :x 2]\n[:r :x [1]]\n[:r :x [1 2]]"),
+    sequentially("[:append :x 1]\n[:append :x 2]\n[:r :x [1]]\n[:r :x [1 2]]"),
     PAST,
     ["G-single-realtime"],
   ],
-  ["a stale read of a register", R, oneByOne("[:w :x 1]\n[:r :x nil]"), PAST, ["G-single-realtime"]],
+  ["a stale read of a register", R, sequentially("[:w :x 1]\n[:r :x nil]"), PAST, ["G-single-realtime"]],
   [
     "a violation of a session: a process does not read what it wrote",
     L,
-    oneByOne("p0 [:append :x 1]\np1 [:append :x 2]\np1 [:r :x [1]]\np2 [:r :x [1 2]]"),
+    sequentially("p0 [:append :x 1]\np1 [:append :x 2]\np1 [:r :x [1]]\np2 [:r :x [1 2]]"),
     CAUSAL_OF_SESSIONS,
     ["G-single-process"],
   ],
   [
     "a read across sessions that only processes forbid (Elle, issue 21)",
     L,
-    oneByOne("p1 [:r :x [1]] [:append :y 1]\np2 [:r :y [1]]\np2 [:append :x 1]"),
+    sequentially("p1 [:r :x [1]] [:append :y 1]\np2 [:r :y [1]]\np2 [:append :x 1]"),
     CAUSAL_OF_SESSIONS,
     ["G1c-process"],
   ],
   [
     "observers apart in one process (Elle, issue 17)",
     L,
-    oneByOne("p0 [:r :x nil] [:r :z [1]]\np1 [:append :x 1]\np1 [:r :z nil]\np2 [:append :z 1]"),
+    sequentially("p0 [:r :x nil] [:r :z [1]]\np1 [:append :x 1]\np1 [:r :z nil]\np2 [:append :z 1]"),
     PREFIX_OF_SESSIONS,
     ["G-nonadjacent-process", "G1c-realtime"],
   ],
   [
     "a register that a process does not read as it wrote it",
     R,
-    oneByOne("p0 [:w :x 1]\np0 [:r :x nil]"),
+    sequentially("p0 [:w :x 1]\np0 [:r :x nil]"),
     CAUSAL_OF_SESSIONS,
     ["G-single-process"],
   ],
   [
     "a later write of a process without its earlier one",
     R,
-    oneByOne("p0 [:w :x 1]\np0 [:w :y 1]\np1 [:r :y 1]\np1 [:r :x nil]"),
+    sequentially("p0 [:w :x 1]\np0 [:w :y 1]\np1 [:r :y 1]\np1 [:r :x nil]"),
     CAUSAL_OF_SESSIONS,
     ["G-single-process"],
   ],
   [
     "a later append of a process without its earlier one",
     L,
-    oneByOne("p0 [:append :x 1]\np0 [:append :y 1]\np1 [:r :y [1]]\np1 [:r :x nil]"),
+    sequentially("p0 [:append :x 1]\np0 [:append :y 1]\np1 [:r :y [1]]\np1 [:r :x nil]"),
     CAUSAL_OF_SESSIONS,
     ["G-single-process"],
   ],
   [
     "two processes that each miss what the other did first",
     R,
-    oneByOne("p0 [:w :x 1]\np1 [:w :y 1]\np0 [:r :y nil]\np1 [:r :x nil]"),
+    sequentially("p0 [:w :x 1]\np1 [:w :y 1]\np0 [:r :y nil]\np1 [:r :x nil]"),
     PREFIX_OF_SESSIONS,
     ["G-nonadjacent-process", "G-single-realtime"],
   ],
   [
     "a process that goes on after a transaction of which it was not told the end",
     R,
-    oneByOne("p0 info [:w :x 1]\np0 [:r :x nil]\np1 [:r :x 1]"),
+    sequentially("p0 info [:w :x 1]\np0 [:r :x nil]\np1 [:r :x 1]"),
     NONE,
     [],
   ],
@@ -300,7 +300,7 @@ const ROWS: Row[] = [
   [
     "an unknown transaction of which nobody read",
     L,
-    oneByOne("p0 info [:append :x 1]\np1 [:r :x nil]"),
+    sequentially("p0 info [:append :x 1]\np1 [:r :x nil]"),
     NONE,
     [],
   ],

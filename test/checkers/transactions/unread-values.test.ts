@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { TRANSACTION_LEVELS } from "../../../src/checkers/index.ts";
 import { checkTransactions, type TransactionStyle } from "../../../src/checkers/transactions/index.ts";
 import { toOperations, type HistoryEntry, type Value } from "../../../src/history/index.ts";
-import { tries } from "../../thorough.ts";
+import { scaledRuns } from "../../thorough.ts";
 import { createDraw } from "../random-history.ts";
 import { randomTransactions } from "./random-transactions.ts";
 
@@ -15,7 +15,7 @@ type Step = readonly [string, Value, Value];
 it.each<TransactionStyle>(["list-append", "rw-register"])(
   "repeating values that are never read does not change any verdict: %s",
   (style) => {
-    for (let seed = 0; seed < tries(400); seed++) {
+    for (let seed = 0; seed < scaledRuns(400); seed++) {
       const draw = createDraw(seed);
       const entries = randomTransactions({ ...SHAPE, style, keys: 1 + draw(3) }, draw);
       const verdicts = (some: readonly HistoryEntry[]): unknown =>

@@ -3,9 +3,9 @@ import { checkTransactions } from "../../../src/checkers/transactions/index.ts";
 import { inferRegisters } from "../../../src/checkers/transactions/infer-registers.ts";
 import { toOperations } from "../../../src/history/index.ts";
 import { createDraw } from "../random-history.ts";
-import { concurrently, oneByOne } from "./histories.ts";
+import { concurrently, sequentially } from "./histories.ts";
 import { randomTransactions } from "./random-transactions.ts";
-import { tries } from "../../thorough.ts";
+import { scaledRuns } from "../../thorough.ts";
 
 const SHAPE = {
   style: "rw-register",
@@ -18,7 +18,7 @@ const SHAPE = {
   fail: 5,
 } as const;
 
-const cases = Array.from({ length: tries(500) }, (_, seed) => {
+const cases = Array.from({ length: scaledRuns(500) }, (_, seed) => {
   const draw = createDraw(seed + 5000);
   return {
     seed,
@@ -76,7 +76,7 @@ describe("a witness", () => {
   });
 
   it("follows the session order of transactions", () => {
-    const fork = oneByOne(`p0 [:w :x 0] [:w :y 0]
+    const fork = sequentially(`p0 [:w :x 0] [:w :y 0]
 p1 [:w :x 1]
 p2 [:w :y 1]
 p1 [:r :x 1] [:r :y 0]

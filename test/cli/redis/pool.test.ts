@@ -5,18 +5,18 @@ import { createServer, type AddressInfo } from "node:net";
 import { join } from "node:path";
 import { Redis } from "ioredis";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { withEnding } from "../../../src/cli/cancellation.ts";
+import { withCancellation } from "../../../src/cli/cancellation.ts";
 import { connectPool } from "../../../src/cli/redis/pool.ts";
-import { Refusals } from "../../../src/cli/redis/refusals.ts";
+import { VersionMismatchMonitor } from "../../../src/cli/redis/version-mismatch.ts";
 import { planSweep, runJobs, type SweepTask } from "../../../src/experiments/index.ts";
 import { ENGINE } from "../../../src/scenario/index.ts";
 import { findRedis, programs } from "../../setup/programs.ts";
 import { needs } from "../../setup/skips.ts";
-import { small } from "../documents.ts";
-import { workplace } from "../command.ts";
+import { small } from "../scenarios.ts";
+import { createCliSandbox } from "../command.ts";
 import { RedisServer } from "./redis-server.ts";
 
-const { run, start, write, mkdir, path, files } = workplace();
+const { run, start, write, mkdir, path, files } = createCliSandbox();
 const started: ChildProcess[] = [];
 let server: RedisServer;
 
@@ -27,9 +27,10 @@ function begin(...words: string[]): ChildProcess {
 }
 
 const openPool = (): ReturnType<typeof connectPool> =>
-  withEnding((ending) => connectPool(server.url, ending));
+  withCancellation((ending) => connectPool(server.url, ending));
 const list = (state: "active" | "wait"): string => `bull:${ENGINE}:${state}`;
-const tasks = (state: "active" | "wait"): Promise<number> => server.ask((redis) => redis.llen(list(state)));
+const tasks = (state: "active" | "wait"): Promise<number> =>
+  server.withClient((redis) => redis.llen(list(state)));
 
 describe("with a Redis server", needs(programs.redis, findRedis()), () => {
   beforeAll(async () => {
@@ -58,9 +59,9 @@ describe("with a Redis server", needs(programs.redis, findRedis()), () => {
     expect(err).toContain(`4 workers of lightcone/0.1.0 cannot be used: this sweep requires ${ENGINE}`);
     expect(err).toContain(`no worker of ${ENGINE} is connected yet`);
     expect(await tasks("wait")).toBe(0);
-    expect(await server.ask((redis) => redis.keys("sweep-*"))).toEqual([]);
+    expect(await server.withClient((redis) => redis.keys("sweep-*"))).toEqual([]);
     const said = vi.spyOn(process.stderr, "write").mockReturnValue(true);
-    await new Refusals(old[0]!).look();
+    await new VersionMismatchMonitor(old[0]!).poll();
     expect(said.mock.calls.join("")).toContain(
       `rejected a sweep from lightcone/0.1.0; this worker runs ${ENGINE}`,
     );
@@ -72,7 +73,7 @@ describe("with a Redis server", needs(programs.redis, findRedis()), () => {
     const question = ["sweep", "small.yaml", "--vary", "loss=0,0.1", "--seeds", "100"];
     expect(await run(...question, "--out", "alone.csv")).toMatchObject({ code: 0 });
     const workers = [1, 2, 3].map(() => begin("worker", "--redis", server.url, "--workers", "1"));
-    await server.ask((redis) =>
+    await server.withClient((redis) =>
       vi.waitFor(
         async () => expect(String(await redis.client("LIST")).match(/:worker:1 /g)).toHaveLength(3),
         300_000,
@@ -80,7 +81,7 @@ describe("with a Redis server", needs(programs.redis, findRedis()), () => {
     );
     const sweep = begin(...question, "--redis", server.url, "--out", "together.csv");
     // Each worker holds one task at a time, and takes the next as soon as it returns a result.
-    await server.ask((redis) =>
+    await server.withClient((redis) =>
       vi.waitFor(async () => expect(await redis.llen(list("active"))).toBe(3), {
         timeout: 300_000,
         interval: 10,
@@ -110,7 +111,7 @@ describe("with a Redis server", needs(programs.redis, findRedis()), () => {
     });
     await Promise.all(asked);
     expect(await tasks("wait")).toBe(0);
-    expect(await server.ask((redis) => redis.keys("sweep-*"))).toEqual([]);
+    expect(await server.withClient((redis) => redis.keys("sweep-*"))).toEqual([]);
   });
 
   it("fails the sweep and names the runs if a duplicate result differs from the first", async () => {
@@ -120,7 +121,7 @@ describe("with a Redis server", needs(programs.redis, findRedis()), () => {
     const task: SweepTask = { source, jobs: planSweep([["loss", ["0.1"]]], ["1"]) };
     const answer = await pool.value.run(task);
     const other = JSON.stringify(answer).replace(/"events":\d+/, '"events":7');
-    await server.ask(async (redis) => {
+    await server.withClient(async (redis) => {
       const [stream] = await redis.keys("sweep-*");
       await redis.xadd(stream!, "*", "task", `${stream}-1`, "answer", other);
     });

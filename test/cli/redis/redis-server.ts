@@ -25,7 +25,7 @@ export class RedisServer {
   /** Starts the server process and waits until it responds. */
   async restart(): Promise<void> {
     this.#process = spawn("redis-server", this.#words, { stdio: "ignore" });
-    await this.ask((redis) => redis.ping());
+    await this.withClient((redis) => redis.ping());
   }
 
   async kill(): Promise<void> {
@@ -35,7 +35,7 @@ export class RedisServer {
     await once(process, "exit");
   }
 
-  async ask<Answer>(question: (redis: Redis) => Promise<Answer>): Promise<Answer> {
+  async withClient<Answer>(question: (redis: Redis) => Promise<Answer>): Promise<Answer> {
     const redis = new Redis(this.url, { maxRetriesPerRequest: null, retryStrategy: () => 50 });
     redis.on("error", () => undefined);
     try {

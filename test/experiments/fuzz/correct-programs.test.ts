@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
 import { Fuzzer, runFuzzJob, fuzzTargetOf, TrialRunner } from "../../../src/experiments/index.ts";
 import { open } from "../../scenario/open.ts";
-import { tries } from "../../thorough.ts";
+import { scaledRuns } from "../../thorough.ts";
 
 /** Total number of runs. `npm run soak:fuzz` uses 100,000. */
-const RUNS = Number(process.env["FUZZ_RUNS"] ?? tries(2_000));
+const RUNS = Number(process.env["FUZZ_RUNS"] ?? scaledRuns(2_000));
 
 const registers = "workload: { thinkTime: 10ms }";
 const transactions = "workload: { kind: transactions, thinkTime: 10ms }";

@@ -12,7 +12,7 @@ import {
 } from "../../../src/experiments/index.ts";
 import { RandomStreams } from "../../../src/kernel/index.ts";
 import { appendFault, createRun, parseScenario } from "../../../src/scenario/index.ts";
-import { isThorough, tries } from "../../thorough.ts";
+import { isThorough, scaledRuns } from "../../thorough.ts";
 
 const file = "scenarios/validation/service.yaml";
 const source: SweepSource = {
@@ -164,7 +164,7 @@ describe("the mean time to a level", () => {
       return { probability, cycleUs: 4e6, probes: [], maxLevel: 13, isStuck: false, path };
     };
     const prepared = prepare(source, { ...question, threshold: 13 });
-    const searches = tries(2_000);
+    const searches = scaledRuns(2_000);
     const covered = Array.from({ length: searches }).filter(() => {
       const rare = new RareSearch(prepared, { confidence: 0.95, precision: 0.9, most: 1_000 });
       rare.next();

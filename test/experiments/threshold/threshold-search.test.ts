@@ -183,13 +183,16 @@ describe("a response without a single threshold", () => {
   it.each([
     [0.7, "everywhere"],
     [0.3, "found"],
-  ])("decides whether the threshold is in range if the lower bound passes with probability %s", (share, kind) => {
-    const whole = { range: { low: 1, high: 2, unit: "" }, isWhole: true };
-    for (let seed = 1; seed <= 10; seed++) {
-      const result = search((at) => (at === 1 ? share : 1), String(seed), whole);
-      expect([result.kind, result.low]).toEqual([kind, kind === "found" ? 1 : undefined]);
-    }
-  });
+  ])(
+    "decides whether the threshold is in range if the lower bound passes with probability %s",
+    (share, kind) => {
+      const whole = { range: { low: 1, high: 2, unit: "" }, isWhole: true };
+      for (let seed = 1; seed <= 10; seed++) {
+        const result = search((at) => (at === 1 ? share : 1), String(seed), whole);
+        expect([result.kind, result.low]).toEqual([kind, kind === "found" ? 1 : undefined]);
+      }
+    },
+  );
 
   it("tries other safe-value candidates before an end of the range where all runs are undecided", () => {
     const response: Share = (at) => (at === 0 ? undefined : at < 300 ? 1 : at < 700 ? 0.8 : 0);

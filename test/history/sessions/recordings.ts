@@ -12,7 +12,7 @@ export function recordingOf(source: string | Uint8Array, name = "h"): Recording 
 }
 
 /** Formats each transaction, ordered by session, such as `1 ok: w x 1, r y = 2`. */
-export function tellTransactions({ entries }: Recording): string[] {
+export function formatRecordedTransactions({ entries }: Recording): string[] {
   return toOperations(entries)
     .toSorted((a, b) => a.process - b.process || a.index - b.index)
     .map(({ process, processName, type, input }) => {

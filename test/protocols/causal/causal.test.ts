@@ -9,7 +9,7 @@ import {
   SECOND,
   type StoreSetup,
 } from "../store-cluster.ts";
-import { homes, judge, seen, verdictOf, workload } from "./judge.ts";
+import { pinnedClients, findBadPattern, readResultsOf, verdictOf, workload } from "./oracle.ts";
 
 /**
  * Writes from n1 reach n3 with an extra 300 ms of delay and writes from n2 do not, so the reply overtakes the question.
@@ -37,12 +37,12 @@ const overtaken: StoreSetup = {
 describe("dependencies", () => {
   it("hide a write until everything its author had seen is visible (Ladin et al.: ready updates)", () => {
     const run = runStore("causal", overtaken);
-    expect(seen(run)).toEqual(["question", null, null, "reply", "question"]);
+    expect(readResultsOf(run)).toEqual(["question", null, null, "reply", "question"]);
     expect(notesOf(run, "held").map(({ node, text }) => [run.nameOf(node), text])).toEqual([
       ["n3", 'holds y "reply" back: write 1 of n1 is missing'],
     ]);
     expect(run.violations).toEqual([]);
-    expect(judge(run)).toBeUndefined();
+    expect(findBadPattern(run)).toBeUndefined();
   });
 
   it("appear in the inspector with each held write and the write it waits for", () => {
@@ -68,9 +68,9 @@ describe("dependencies", () => {
       ...overtaken,
       options: { antiEntropyInterval: "2s", dependencies: false },
     });
-    expect(seen(run)).toEqual(["question", "reply", null, "reply", "question"]);
+    expect(readResultsOf(run)).toEqual(["question", "reply", null, "reply", "question"]);
     expect(run.violations.map(({ invariant }) => invariant)).toEqual(["causal/causal-order"]);
-    expect(judge(run)).toBe("WriteCOInitRead");
+    expect(findBadPattern(run)).toBe("WriteCOInitRead");
   });
 });
 
@@ -102,16 +102,16 @@ describe("conflicts", () => {
     ];
     const run = runStore("causal", {
       ...lastToArrive,
-      workload: { clients: 2, overrides: { c1: homes.c1, c2: homes.c2 }, script },
+      workload: { clients: 2, overrides: { c1: pinnedClients.c1, c2: pinnedClients.c2 }, script },
     });
-    expect(seen(run)).toEqual([2, 1]);
-    expect(judge(run)).toBe("CyclicCF");
+    expect(readResultsOf(run)).toEqual([2, 1]);
+    expect(findBadPattern(run)).toBe("CyclicCF");
     expect(verdictOf(run, "causal-memory")).toBe("valid");
   });
 
   it("resolved by arrival preserve causal memory for pinned clients, and causal consistency for clients that move", () => {
     const until = "1s";
-    const staying = { ...workload, until, overrides: homes };
+    const staying = { ...workload, until, overrides: pinnedClients };
     const moving = { ...workload, until, target: "random", session: "token" };
     for (const seed of [1, 2, 3, 4, 5]) {
       const runOf = (load: object): Cluster =>
@@ -121,33 +121,30 @@ describe("conflicts", () => {
     }
   });
 
-  it.each(["lww", "arrival"])(
-    "are not caused by a retry at another replica (%s)",
-    (conflicts) => {
-      const run = runStore("causal", {
-        latency: "5ms",
-        sync: "1ms",
-        options: { conflicts },
-        faults: [[150 * MS, { do: "cut", from: ["n1"], to: ["c1"] }]],
-        workload: {
-          clients: 3,
-          target: "sticky",
-          session: "token",
-          timeout: "150ms",
-          script: [
-            { at: "100ms", client: "c1", read: "x" },
-            { at: "160ms", client: "c1", write: ["x", 1] },
-            { at: "200ms", client: "c3", read: "x" },
-            { at: "220ms", client: "c3", write: ["x", 2] },
-            { at: "400ms", client: "c3", read: "x" },
-          ],
-        },
-      });
-      expect(operationsOf(run).map(({ type }) => type)).toEqual(["ok", "ok", "ok", "ok", "ok"]);
-      expect(seen(run)).toEqual([null, 1, 2]);
-      for (const held of contentsOf(run).values()) expect(held).toEqual({ x: 2 });
-    },
-  );
+  it.each(["lww", "arrival"])("are not caused by a retry at another replica (%s)", (conflicts) => {
+    const run = runStore("causal", {
+      latency: "5ms",
+      sync: "1ms",
+      options: { conflicts },
+      faults: [[150 * MS, { do: "cut", from: ["n1"], to: ["c1"] }]],
+      workload: {
+        clients: 3,
+        target: "sticky",
+        session: "token",
+        timeout: "150ms",
+        script: [
+          { at: "100ms", client: "c1", read: "x" },
+          { at: "160ms", client: "c1", write: ["x", 1] },
+          { at: "200ms", client: "c3", read: "x" },
+          { at: "220ms", client: "c3", write: ["x", 2] },
+          { at: "400ms", client: "c3", read: "x" },
+        ],
+      },
+    });
+    expect(operationsOf(run).map(({ type }) => type)).toEqual(["ok", "ok", "ok", "ok", "ok"]);
+    expect(readResultsOf(run)).toEqual([null, 1, 2]);
+    for (const held of contentsOf(run).values()) expect(held).toEqual({ x: 2 });
+  });
 
   it("do not occur between two writes of a client that moves without a token", () => {
     const run = runStore("causal", {
@@ -195,7 +192,7 @@ describe("a crash", () => {
         ],
       },
     });
-    expect(seen(run)).toEqual([null, null]);
+    expect(readResultsOf(run)).toEqual([null, null]);
     expect(operationsOf(run).map(({ type }) => type)).toEqual(["ok", "ok", "ok", "ok"]);
   });
 
@@ -217,7 +214,7 @@ describe("a crash", () => {
       },
     });
     expect(operationsOf(run).map(({ type }) => type)).toEqual(["ok", "ok", "ok"]);
-    expect(seen(run)).toEqual([2]);
+    expect(readResultsOf(run)).toEqual([2]);
   });
 });
 
@@ -263,14 +260,14 @@ describe("a session token", () => {
 
   it("makes a replica wait until it has everything the session has seen (Ladin et al.: prev)", () => {
     const run = runStore("causal", moving("token"));
-    expect(seen(run)).toEqual([1]);
+    expect(readResultsOf(run)).toEqual([1]);
     expect(notesOf(run, "session-waits").map(({ text }) => text)).toEqual([
       "blocks c1, which has already seen write 1 of n1",
     ]);
   });
 
   it("is necessary for a client to read its own write at another replica", () => {
-    expect(seen(runStore("causal", moving("none")))).toEqual([null]);
+    expect(readResultsOf(runStore("causal", moving("none")))).toEqual([null]);
   });
 
   it("is issued before the session's first write, so the write has the same identity at every replica", () => {
@@ -285,7 +282,7 @@ describe("a session token", () => {
 
   it("redirects the client to the replica that has its write after the dependency timeout", () => {
     const run = runStore("causal", moving("token", "20ms"));
-    expect(seen(run)).toEqual([1]);
+    expect(readResultsOf(run)).toEqual([1]);
     const { invokeUs, completeUs } = operationsOf(run)[1]!;
     expect(completeUs! - invokeUs!).toBeLessThan(60 * MS);
   });

@@ -3,10 +3,13 @@ import { describe, expect, it } from "vitest";
 import type { Cluster } from "../../../src/runtime/index.ts";
 import { plans } from "../raft/random-faults.ts";
 import { contentsOf, MS, runStore, SECOND, type StoreSetup } from "../store-cluster.ts";
-import { homes, judge, workload } from "./judge.ts";
-import { isThorough, tries } from "../../thorough.ts";
+import { pinnedClients, findBadPattern, workload } from "./oracle.ts";
+import { isThorough, scaledRuns } from "../../thorough.ts";
 
-const options = fc.record({ antiEntropyInterval: fc.constantFrom("20ms", "150ms"), maxBatch: fc.constantFrom(1, 64) });
+const options = fc.record({
+  antiEntropyInterval: fc.constantFrom("20ms", "150ms"),
+  maxBatch: fc.constantFrom(1, 64),
+});
 const links = fc.record({ loss: fc.constantFrom(0, 0.2), duplicate: fc.constantFrom(0, 0.3) });
 const sync = fc.constantFrom("0", "1ms..3ms", "exponential(15ms)");
 const seeds = fc.nat(1_000_000);
@@ -42,11 +45,11 @@ describe("random schedules", () => {
             luck,
           );
           expect(run.violations).toEqual([]);
-          expect(judge(run)).toBeUndefined();
+          expect(findBadPattern(run)).toBeUndefined();
           expectConverged(run);
         },
       ),
-      { numRuns: tries(60) },
+      { numRuns: scaledRuns(60) },
     );
   });
 
@@ -62,22 +65,26 @@ describe("random schedules", () => {
             sync: disk,
             faults,
             untilUs: 6 * SECOND,
-            workload: { ...workload, overrides: homes },
+            workload: { ...workload, overrides: pinnedClients },
           },
           luck,
         );
         expect(run.violations).toEqual([]);
-        expect(judge(run)).toBeUndefined();
+        expect(findBadPattern(run)).toBeUndefined();
         expectConverged(run);
       }),
-      { numRuns: tries(40) },
+      { numRuns: scaledRuns(40) },
     );
   });
 
   it("expose a store that ignores dependencies, and clients that move without a token", () => {
     const moving = { ...workload, target: "random" };
     const patternsOf = (setup: StoreSetup): Set<string | undefined> =>
-      new Set((isThorough ? [1, 2, 3, 4, 5] : [1, 2]).map((seed) => judge(runStore("causal", setup, seed))));
+      new Set(
+        (isThorough ? [1, 2, 3, 4, 5] : [1, 2]).map((seed) =>
+          findBadPattern(runStore("causal", setup, seed)),
+        ),
+      );
     const latency = "lognormal(2ms, 1)";
     const faults = [[0, { do: "slow-link", from: ["n1"], to: ["n3"], factor: 1, addUs: 100 * MS }]] as const;
     const common = { latency, faults, untilUs: 4 * SECOND };
@@ -94,7 +101,8 @@ describe("random schedules", () => {
     expect(patternsOf({ ...common, options: slowly, workload: sticky })).toEqual(new Set([undefined]));
     const forgetful = { ...slowly, dependencies: false };
     const isFound = (seed: number): boolean =>
-      judge(runStore("causal", { ...common, options: forgetful, workload: sticky }, seed)) === "WriteCORead";
+      findBadPattern(runStore("causal", { ...common, options: forgetful, workload: sticky }, seed)) ===
+      "WriteCORead";
     expect([1, 2, 3, 4, 5].some(isFound)).toBe(true);
   });
 });

@@ -2,16 +2,16 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Cluster } from "../../../src/runtime/index.ts";
 import { Trace } from "../../../src/kernel/index.ts";
-import { plansWithTrueClocks } from "../raft/random-faults.ts";
+import { plansWithoutClockFaults } from "../raft/random-faults.ts";
 import { checkHistory, contentsOf, operationsOf, runStore, SECOND, storeSpec } from "../store-cluster.ts";
-import { tries } from "../../thorough.ts";
+import { scaledRuns } from "../../thorough.ts";
 
 const workload = { clients: 3, thinkTime: "exponential(30ms)", keys: 2, until: "3.5s", timeout: "200ms" };
 const quiet = { nodes: 5, untilUs: 6 * SECOND, workload };
 const sync = fc.constantFrom("0", "1ms..3ms", "exponential(15ms)");
 const seed = fc.nat(1_000_000);
 /** Fault plans without admin commands, because a chain has no leadership to transfer. */
-const faults = plansWithTrueClocks.map((plan) => plan.filter(([, fault]) => fault.do !== "admin"));
+const faults = plansWithoutClockFaults.map((plan) => plan.filter(([, fault]) => fault.do !== "admin"));
 
 describe("random schedules", () => {
   it("preserve linearizability and the chain invariants, and the replicas converge", () => {
@@ -23,12 +23,18 @@ describe("random schedules", () => {
         const [first, ...others] = Array.from(contentsOf(cluster).values());
         for (const other of others) expect(other).toEqual(first);
       }),
-      { numRuns: tries(50) },
+      { numRuns: scaledRuns(50) },
     );
   });
 
   it("violate linearizability without faults if any server can serve reads", () => {
-    const anywhere = { ...workload, clients: 6, readTarget: "random", thinkTime: "exponential(10ms)", keys: 1 };
+    const anywhere = {
+      ...workload,
+      clients: 6,
+      readTarget: "random",
+      thinkTime: "exponential(10ms)",
+      keys: 1,
+    };
     for (const luck of [1, 2, 3]) {
       const cluster = runStore("chain", { ...quiet, workload: anywhere, options: { reads: "any" } }, luck);
       expect(checkHistory(cluster).verdict).toBe("invalid");
@@ -49,7 +55,7 @@ describe("random schedules", () => {
         again.run(Infinity);
         expect(again.fingerprint()).toBe(whole.fingerprint());
       }),
-      { numRuns: tries(20) },
+      { numRuns: scaledRuns(20) },
     );
   });
 });

@@ -46,10 +46,13 @@ const mistakes: readonly (readonly [DataName, Bug, typeof breaksMerge])[] = [
 ];
 
 describe("known-bad variants", () => {
-  it.each(mistakes)("a %s with %s violates a law that the correct implementation satisfies", (data, bug, breaks) => {
-    expect(breaks(data, dataTypeOf(data, bug))).toBe(true);
-    expect(breaks(data, dataTypeOf(data, "none"))).toBe(false);
-  });
+  it.each(mistakes)(
+    "a %s with %s violates a law that the correct implementation satisfies",
+    (data, bug, breaks) => {
+      expect(breaks(data, dataTypeOf(data, bug))).toBe(true);
+      expect(breaks(data, dataTypeOf(data, "none"))).toBe(false);
+    },
+  );
 
   it.each(["state", "operation"])(
     "a merge-by-sum counter with %s replication is correct only if it never merges states",

@@ -211,15 +211,18 @@ describe("timestamps", () => {
     ]);
   });
 
-  it.each(["lamport", "hybrid"])("from a %s clock let the later write win once its replica has seen the earlier one", (clock) => {
-    const workload = { script };
-    for (const replication of both)
-      expect(held({ clock, replication }, workload, { faults: skewed })).toEqual([
-        { x: 2 },
-        { x: 2 },
-        { x: 2 },
-      ]);
-  });
+  it.each(["lamport", "hybrid"])(
+    "from a %s clock let the later write win once its replica has seen the earlier one",
+    (clock) => {
+      const workload = { script };
+      for (const replication of both)
+        expect(held({ clock, replication }, workload, { faults: skewed })).toEqual([
+          { x: 2 },
+          { x: 2 },
+          { x: 2 },
+        ]);
+    },
+  );
 
   it.each(["lamport", "hybrid"])("from a %s clock remain monotonic after a crash", (clock) => {
     const writes = [...script, { at: "1s", client: "c1", write: ["x", 3] }];
@@ -246,13 +249,16 @@ describe("maxSkew", () => {
       faults: faults as never,
     });
 
-  it.each(both)("redirects writes away from a replica with a fast clock under %s-based replication", (replication) => {
-    const cluster = run({ replication }, ahead(1 * SECOND));
-    expect(notesOf(cluster, "clock-limit").map(({ node }) => node)).toEqual([0]);
-    expect(operationsOf(cluster).map(({ type }) => type)).toEqual(["ok", "ok"]);
-    expect(stateOf<MultiLeaderState>(cluster, "n1").count, "its own updates").toBe(0);
-    for (const contents of contentsOf(cluster).values()) expect(contents).toEqual({ x: 2 });
-  });
+  it.each(both)(
+    "redirects writes away from a replica with a fast clock under %s-based replication",
+    (replication) => {
+      const cluster = run({ replication }, ahead(1 * SECOND));
+      expect(notesOf(cluster, "clock-limit").map(({ node }) => node)).toEqual([0]);
+      expect(operationsOf(cluster).map(({ type }) => type)).toEqual(["ok", "ok"]);
+      expect(stateOf<MultiLeaderState>(cluster, "n1").count, "its own updates").toBe(0);
+      for (const contents of contentsOf(cluster).values()) expect(contents).toEqual({ x: 2 });
+    },
+  );
 
   it("does not affect a replica whose clock is slow or within the limit", () => {
     for (const byUs of [100 * MS, -1 * SECOND])

@@ -5,7 +5,7 @@ import type { Cluster } from "../../../src/runtime/index.ts";
 import type { MultiLeaderState } from "../../../src/protocols/multi-leader/state.ts";
 import { lostUpdates } from "../../../src/scenario/metrics/stores/lost-updates.ts";
 import { contentsOf, operationsOf, runStore, SECOND, stateOf } from "../store-cluster.ts";
-import { tries } from "../../thorough.ts";
+import { scaledRuns } from "../../thorough.ts";
 
 const clients = { clients: 3, rate: "150/s", keys: 2, until: "3.5s", timeout: "200ms", target: "random" };
 const stores: readonly (readonly [data: string, workload: Record<string, unknown>])[] = [
@@ -61,7 +61,7 @@ describe.each(stores)("%s", (data, workload) => {
           expect(state.storage.outbox).toEqual([]);
         }
       }),
-      { numRuns: tries(25) },
+      { numRuns: scaledRuns(25) },
     );
   });
 });

@@ -12,7 +12,7 @@ import {
   storeSpec,
   type StoreSetup,
 } from "../store-cluster.ts";
-import { tries } from "../../thorough.ts";
+import { scaledRuns } from "../../thorough.ts";
 
 const workload = { clients: 3, thinkTime: "exponential(30ms)", keys: 2, until: "3.5s", timeout: "200ms" };
 const quiet = { nodes: 5, untilUs: 6 * SECOND, workload };
@@ -55,7 +55,7 @@ describe("random schedules", () => {
         expect(notesOf(cluster, "role").length).toBeGreaterThan(0);
         expectConverged(cluster);
       }),
-      { numRuns: tries(50) },
+      { numRuns: scaledRuns(50) },
     );
   });
 
@@ -66,7 +66,7 @@ describe("random schedules", () => {
         expect(cluster.violations).toEqual([]);
         if (options.failover === "automatic") expectConverged(cluster);
       }),
-      { numRuns: tries(50) },
+      { numRuns: scaledRuns(50) },
     );
   });
 
@@ -84,7 +84,7 @@ describe("random schedules", () => {
         again.run(Infinity);
         expect(again.fingerprint()).toBe(whole.fingerprint());
       }),
-      { numRuns: tries(20) },
+      { numRuns: scaledRuns(20) },
     );
   });
 });

@@ -8,7 +8,7 @@ import {
   stampedCopy,
   type Copy,
 } from "../../../src/protocols/quorum/copies.ts";
-import { tries } from "../../thorough.ts";
+import { scaledRuns } from "../../thorough.ts";
 
 const REPLICAS = 3;
 
@@ -86,7 +86,7 @@ describe("dotted version vectors (Preguiça et al. 2010)", () => {
         const world = play(moves, true);
         for (let at = 0; at < REPLICAS; at++) expect(valuesOf(world.copies[at])).toEqual(maximal(world, at));
       }),
-      { numRuns: tries(500) },
+      { numRuns: scaledRuns(500) },
     );
   });
 
@@ -117,7 +117,7 @@ for (const [what, keepSiblings] of [
           expect(subsumes(merge(a, b), a)).toBe(true);
           expect(merge(a, b).versions.length).toBeGreaterThan(0);
         }),
-        { numRuns: tries(500) },
+        { numRuns: scaledRuns(500) },
       );
     });
   });

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { findMetric } from "../../../src/scenario/metrics/registry.ts";
 import { protocols } from "../../../src/protocols/index.ts";
 import { checkHistory, MS, operationsOf, runStore, SECOND, type StoreSetup } from "../store-cluster.ts";
-import { tries } from "../../thorough.ts";
+import { scaledRuns } from "../../thorough.ts";
 
 function endings(setup: StoreSetup): string[] {
   const cluster = runStore("quorum", { latency: "5ms", sync: "0", ...setup });
@@ -129,7 +129,7 @@ describe("r + w > n", () => {
     timeout: "10s",
     deadline: "10s",
   };
-  const seeds = Array.from({ length: Math.max(8, tries(40)) }, (_, index) => index + 1);
+  const seeds = Array.from({ length: Math.max(8, scaledRuns(40)) }, (_, index) => index + 1);
 
   function staleReadsOf(options: object, seed: number): number {
     const cluster = runStore(

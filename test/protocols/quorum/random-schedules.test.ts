@@ -13,7 +13,7 @@ import {
   storeSpec,
   type StoreSetup,
 } from "../store-cluster.ts";
-import { tries } from "../../thorough.ts";
+import { scaledRuns } from "../../thorough.ts";
 
 const workload = {
   clients: 3,
@@ -73,7 +73,7 @@ describe("random schedules", () => {
           expect(nodes, key).toBe(3);
         }
       }),
-      { numRuns: tries(30) },
+      { numRuns: scaledRuns(30) },
     );
   });
 
@@ -98,7 +98,7 @@ describe("random schedules", () => {
         expect(acknowledged.filter((value) => !kept.includes(value))).toEqual([]);
         expect(notesOf(cluster, "conflict").length > 0 || kept.length <= 1).toBe(true);
       }),
-      { numRuns: tries(30) },
+      { numRuns: scaledRuns(30) },
     );
   });
 
@@ -134,7 +134,7 @@ describe("random schedules", () => {
         fc.property(fc.oneof(calm, harm), seed, (faults, luck) => {
           expect(kept(faults, "token", luck)).toEqual(guarantees);
         }),
-        { numRuns: tries(30) },
+        { numRuns: scaledRuns(30) },
       );
       const without = Array.from({ length: 10 }, (_, luck) => kept([], "none", luck).length);
       expect(Math.min(...without)).toBeLessThan(guarantees.length);
@@ -154,7 +154,7 @@ describe("random schedules", () => {
         again.run(Infinity);
         expect(again.fingerprint()).toBe(whole.fingerprint());
       }),
-      { numRuns: tries(20) },
+      { numRuns: scaledRuns(20) },
     );
   });
 });

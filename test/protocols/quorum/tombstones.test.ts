@@ -5,7 +5,7 @@ import type { QuorumState } from "../../../src/protocols/quorum/state.ts";
 import { createRun, type RunResult } from "../../../src/scenario/index.ts";
 import { open } from "../../scenario/open.ts";
 import { contentsOf, MS, notesOf, operationsOf, runStore, SECOND, stateOf } from "../store-cluster.ts";
-import { tries } from "../../thorough.ts";
+import { scaledRuns } from "../../thorough.ts";
 
 type Faults = readonly (readonly [atUs: number, fault: Fault])[];
 
@@ -142,7 +142,7 @@ metrics: [resurrected-keys]
     expect(run.result().verdict).toBe("valid");
     return run.result();
   }
-  const seeds = Array.from({ length: tries(12) }, (_, seed) => seed);
+  const seeds = Array.from({ length: scaledRuns(12) }, (_, seed) => seed);
   const returned = (tombstones: string): number =>
     seeds.reduce((sum, seed) => sum + resultOf(tombstones, seed).metrics["resurrected-keys"]!, 0);
 

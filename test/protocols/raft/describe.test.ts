@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { raft } from "../../../src/protocols/raft/index.ts";
-import { appendEntries, entries, LoneNode, read, reply, requestVote, write } from "./lone-node.ts";
+import { appendEntries, entries, RaftHarness, read, reply, requestVote, write } from "./raft-harness.ts";
 
 const names = (node: number): string => `n${node + 1}`;
 
@@ -33,14 +33,14 @@ describe("Raft descriptions", () => {
   });
 
   it("format a leader's state", () => {
-    const node = new LoneNode({ reads: "lease" }).lead().acknowledge(1, 1, 1).acknowledge(2, 1, 1);
+    const node = new RaftHarness({ reads: "lease" }).lead().acknowledge(1, 1, 1).acknowledge(2, 1, 1);
     node
-      .hear(9, write(9, 1, 7))
+      .receive(9, write(9, 1, 7))
       .sync()
       .acknowledge(1, 2)
       .acknowledge(2, 2);
     node.localUs = 200_000;
-    node.hear(9, read(9, 2));
+    node.receive(9, read(9, 2));
     const { role, term, rows, log } = raft.describe(node.state, names, 0);
     expect({ role, term }).toEqual({ role: "leader", term: 1 });
     expect(rows.map((row) => row.join(": "))).toEqual([

@@ -3,7 +3,7 @@ import { clone } from "../../../src/base/index.ts";
 import { raft } from "../../../src/protocols/raft/index.ts";
 import { appendTo, truncateFrom } from "../../../src/protocols/raft/log.ts";
 import type { RaftState } from "../../../src/protocols/raft/state.ts";
-import { entries, LoneNode } from "./lone-node.ts";
+import { entries, RaftHarness } from "./raft-harness.ts";
 
 const names = (node: number): string => `n${node + 1}`;
 
@@ -30,7 +30,7 @@ function watch(
 }
 
 function stateWith(log: readonly number[], changes: Partial<RaftState> = {}): RaftState {
-  const { state } = new LoneNode({}, 5, { term: 3, vote: -1, log });
+  const { state } = new RaftHarness({}, 5, { term: 3, vote: -1, log });
   return Object.assign(state, changes);
 }
 
@@ -63,9 +63,7 @@ describe("invariants detect", () => {
 
   it("log-matching: the same entry after different prefixes", () => {
     const looks = [stateWith([1, 1, 3]), stateWith([1, 2]), stateWith([1, 2, 3])] as const;
-    expect(watch("log-matching", [0, looks[0]], [1, looks[1]], [2, looks[2]])).toContain(
-      "entry 3 of term 3",
-    );
+    expect(watch("log-matching", [0, looks[0]], [1, looks[1]], [2, looks[2]])).toContain("entry 3 of term 3");
   });
 
   it("log-matching: a conflict in entries appended after a truncation, even if the log length is unchanged", () => {

@@ -73,5 +73,5 @@ function planOf(kinds: readonly fc.Arbitrary<Fault>[], untilUs: number): fc.Arbi
 }
 
 /** Fault plans without clock faults, under which leases are safe. */
-export const plansWithTrueClocks = planOf(still, 3 * SECOND);
+export const plansWithoutClockFaults = planOf(still, 3 * SECOND);
 export const plans = planOf([...still, drift, stepped], 3 * SECOND);

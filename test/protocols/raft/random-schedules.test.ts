@@ -2,9 +2,9 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Cluster } from "../../../src/runtime/index.ts";
 import { Trace } from "../../../src/kernel/index.ts";
-import { plans, plansWithTrueClocks } from "./random-faults.ts";
+import { plans, plansWithoutClockFaults } from "./random-faults.ts";
 import { checkHistory, leadersOf, runOf, SECOND, specOf, statesOf, type Setup } from "./raft-cluster.ts";
-import { tries } from "../../thorough.ts";
+import { scaledRuns } from "../../thorough.ts";
 
 const workload = { clients: 3, thinkTime: "exponential(30ms)", keys: 2, until: "3.5s", timeout: "200ms" };
 const quiet = { untilUs: 6 * SECOND, workload };
@@ -40,17 +40,17 @@ describe("random schedules", () => {
         const setup: Setup = { ...quiet, faults, options: chosen, sync: disk };
         expectTrusted(runOf(setup, luck));
       }),
-      { numRuns: tries(60) },
+      { numRuns: scaledRuns(60) },
     );
   });
 
   it("preserve the linearizability of lease reads if there are no clock faults", () => {
     fc.assert(
-      fc.property(plansWithTrueClocks, options, seed, (faults, chosen, luck) => {
+      fc.property(plansWithoutClockFaults, options, seed, (faults, chosen, luck) => {
         const setup: Setup = { ...quiet, faults, options: { ...chosen, reads: "lease" } };
         expectTrusted(runOf(setup, luck));
       }),
-      { numRuns: tries(30) },
+      { numRuns: scaledRuns(30) },
     );
   });
 
@@ -70,7 +70,7 @@ describe("random schedules", () => {
         expect(again.fingerprint()).toBe(whole.fingerprint());
         expect(again.violations).toEqual([]);
       }),
-      { numRuns: tries(25) },
+      { numRuns: scaledRuns(25) },
     );
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { appendEntries, LoneNode } from "./lone-node.ts";
+import { appendEntries, RaftHarness } from "./raft-harness.ts";
 import { checkHistory, MS, runOf, SECOND, type Setup } from "./raft-cluster.ts";
 
 /**
@@ -35,8 +35,8 @@ describe("reads", () => {
   });
 
   it("are not confirmed by a reply to a heartbeat from an earlier term, whose sender may be leader again", () => {
-    const voter = new LoneNode().hear(1, appendEntries(4, [0, 0])).sync();
-    voter.hear(2, appendEntries(2, [0, 0], [], { round: 442 })).sync();
+    const voter = new RaftHarness().receive(1, appendEntries(4, [0, 0])).sync();
+    voter.receive(2, appendEntries(2, [0, 0], [], { round: 442 })).sync();
     expect(voter.sent("AppendEntriesReply").at(-1)).toMatchObject({ term: 4, success: false, round: 0 });
   });
 

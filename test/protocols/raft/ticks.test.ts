@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { raftOptions, raftProblems } from "../../../src/protocols/raft/options.ts";
-import { appendEntries, LoneNode, read, requestVote } from "./lone-node.ts";
+import { appendEntries, RaftHarness, read, requestVote } from "./raft-harness.ts";
 
 const MS = 1_000;
 const none = [0, 0] as const;
@@ -12,8 +12,8 @@ const etcd = {
 } as const;
 
 /** Returns a node that ticks at 50 ms, 150 ms, 250 ms and so on. */
-function node(options: ConstructorParameters<typeof LoneNode>[0] = {}): LoneNode {
-  return new LoneNode({ ...etcd, ...options });
+function node(options: ConstructorParameters<typeof RaftHarness>[0] = {}): RaftHarness {
+  return new RaftHarness({ ...etcd, ...options });
 }
 
 describe("with etcd-style ticks", () => {
@@ -21,7 +21,7 @@ describe("with etcd-style ticks", () => {
     const follower = node();
     const due = (random: number): number => {
       follower.random = random;
-      return follower.hear(1, appendEntries(1, none)).timers.get("election")! + follower.localUs;
+      return follower.receive(1, appendEntries(1, none)).timers.get("election")! + follower.localUs;
     };
     follower.localUs = 149 * MS;
     expect(due(0), "10 ticks: 150, 250 … 1050").toBe(1050 * MS);
@@ -31,12 +31,12 @@ describe("with etcd-style ticks", () => {
   });
 
   it("leader stickiness ends after the minimum timeout in ticks, which can be less than that duration", () => {
-    const voter = node().hear(1, appendEntries(1, none)).sync();
+    const voter = node().receive(1, appendEntries(1, none)).sync();
     voter.localUs = 949 * MS;
-    voter.hear(2, requestVote(2, none)).sync();
+    voter.receive(2, requestVote(2, none)).sync();
     expect(voter.sent("RequestVoteReply"), "9 ticks").toMatchObject([{ granted: false, term: 1 }]);
     voter.localUs = 950 * MS;
-    voter.hear(2, requestVote(2, none)).sync();
+    voter.receive(2, requestVote(2, none)).sync();
     expect(voter.sent("RequestVoteReply"), "10 ticks, in less than 1 s").toMatchObject([{ granted: true }]);
   });
 
@@ -49,7 +49,7 @@ describe("with etcd-style ticks", () => {
       "check-quorum": 930 * MS,
     });
     leader.localUs = 1_450 * MS;
-    leader.fire("heartbeat").ask("transfer-leadership", 1);
+    leader.fire("heartbeat").runCommand("transfer-leadership", 1);
     expect(leader.timers.get("heartbeat")).toBe(100 * MS);
     expect(leader.timers.get("transfer")).toBe(1_000 * MS);
   });
@@ -57,9 +57,9 @@ describe("with etcd-style ticks", () => {
   it("a read lease is one tick shorter than the timeout, because a follower's first tick may be immediate", () => {
     const leader = node({ reads: "lease" }).lead().acknowledge(1, 1, 1).acknowledge(2, 1, 1);
     leader.localUs = 899 * MS;
-    expect(leader.hear(9, read(9, 1)).responses).toHaveLength(1);
+    expect(leader.receive(9, read(9, 1)).responses).toHaveLength(1);
     leader.localUs = 900 * MS;
-    expect(leader.hear(9, read(9, 2)).responses, "falls back to a round").toHaveLength(1);
+    expect(leader.receive(9, read(9, 2)).responses, "falls back to a round").toHaveLength(1);
   });
 
   it("a restarted process has a new tick phase", () => {
@@ -78,7 +78,7 @@ describe("with etcd-style ticks", () => {
 });
 
 it("state and options have no tick fields by default", () => {
-  expect(new LoneNode().state).not.toHaveProperty("tickPhaseUs");
+  expect(new RaftHarness().state).not.toHaveProperty("tickPhaseUs");
   expect(raftOptions.parse({})).not.toHaveProperty("tickUs");
 });
 

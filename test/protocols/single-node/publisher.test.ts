@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
 import { toCanonicalJson } from "../../../src/history/index.ts";
 import type { Run } from "../../../src/scenario/index.ts";
-import { answersOf, runOf } from "../../services/answers-of.ts";
-import { problemsOf } from "../../services/problems-of.ts";
+import { collectResponses, runOf } from "../../services/harness.ts";
+import { problemsOf } from "../../services/validation-errors.ts";
 
 /** Returns a client group that writes 1, 2, 3 and so on, every 10 ms starting at 1 s. */
 function writes(count: number): string {
@@ -16,7 +16,7 @@ function writes(count: number): string {
 
 function carriedOut(run: Run, system: string): string {
   const node = run.cluster.nodes.find(({ spec }) => spec.group === system)!;
-  return node.program.commands!(node.state)!
+  return node.program.log!(node.state)!
     .map((command) => toCanonicalJson(command!.value))
     .join("");
 }
@@ -73,7 +73,7 @@ it("a restart takes as long as replaying the log from the latest snapshot", () =
     "late: { calls: db, count: [r], timeout: 100ms, deadline: 50s, script: [{ at: 10s, client: r, read: k }] }";
   const answeredAt = (options: string, more = ""): number => {
     const crash = `faults: [{ at: 9s, crash: db, for: 1s }${more}]`;
-    return answersOf(db(options), `${writes(50)}\n${read}`, crash).at(-1)![1];
+    return collectResponses(db(options), `${writes(50)}\n${read}`, crash).at(-1)![1];
   };
   expect(answeredAt("")).toBeLessThan(10_100);
   expect(answeredAt("replayTime: 100ms")).toBeGreaterThanOrEqual(15_000);

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { plansWithTrueClocks } from "../raft/random-faults.ts";
+import { plansWithoutClockFaults } from "../raft/random-faults.ts";
 import { checkHistory, contentsOf, MS, operationsOf, runStore, SECOND } from "../store-cluster.ts";
-import { tries } from "../../thorough.ts";
+import { scaledRuns } from "../../thorough.ts";
 
 const script = [
   { at: "100ms", client: "c1", write: ["x", 1] },
@@ -57,11 +57,11 @@ describe("single node", () => {
   it("is linearizable under random faults", () => {
     const workload = { clients: 3, thinkTime: "exponential(30ms)", keys: 2, until: "3.5s", timeout: "200ms" };
     fc.assert(
-      fc.property(plansWithTrueClocks, fc.nat(1_000_000), (faults, seed) => {
+      fc.property(plansWithoutClockFaults, fc.nat(1_000_000), (faults, seed) => {
         const cluster = runStore("single-node", { nodes: 3, workload, faults, untilUs: 5 * SECOND }, seed);
         expect(checkHistory(cluster).verdict).toBe("valid");
       }),
-      { numRuns: tries(60) },
+      { numRuns: scaledRuns(60) },
     );
   });
 });

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Run } from "../../../src/scenario/index.ts";
 import { runOf } from "./spanner-run.ts";
-import { tries } from "../../thorough.ts";
+import { scaledRuns } from "../../thorough.ts";
 
 const workload = fc.record({
   style: fc.constantFrom("list-append", "rw-register"),
@@ -53,7 +53,7 @@ describe("under random faults", () => {
         expect(run.cluster.violations).toEqual([]);
         expect(verdictOf(run, "strict-serializable")).toBe(unbroken(run));
       }),
-      { numRuns: tries(40) },
+      { numRuns: scaledRuns(40) },
     );
   });
 
@@ -67,7 +67,7 @@ describe("under random faults", () => {
         expect(run.cluster.violations).toEqual([]);
         expect(verdictOf(run, "repeatable-read")).toBe(unbroken(run));
       }),
-      { numRuns: tries(40) },
+      { numRuns: scaledRuns(40) },
     );
   });
 });
@@ -77,7 +77,11 @@ describe("strict serializability and session order are violated", () => {
   const far = { n1: { offset: "10ms" }, n2: { offset: "-10ms" } };
 
   it.each([
-    ["without commit wait, though clocks keep their bound", far, { clockUncertainty: "10ms", commitWait: false }],
+    [
+      "without commit wait, though clocks keep their bound",
+      far,
+      { clockUncertainty: "10ms", commitWait: false },
+    ],
     ["by clocks that do not keep their bound", far, { clockUncertainty: "0" }],
   ])("%s", (_why, off, chosen) => {
     const more = { checks: ["repeatable-read", "causal", "strict-serializable"] };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { operationsOf, type Scripted, scriptOf } from "../transaction-scripts.ts";
+import { operationsOf, type ScriptedTransaction, scriptOf } from "../transaction-scripts.ts";
 import { outcomesOf, runOf, type Setup } from "./spanner-run.ts";
 
 /** One test for each claim in Corbett et al., OSDI 2012. */
@@ -24,7 +24,7 @@ describe("§4.1.2 commit wait", () => {
 
   // n1's clock is ahead and n2's is behind, each by the full uncertainty. c2 reads after c1's write completes.
   const clocks = { n1: { offset: "20ms" }, n2: { offset: "-20ms" } };
-  const write: Scripted = [100, "c1", ["append", "x", 1]];
+  const write: ScriptedTransaction = [100, "c1", ["append", "x", 1]];
 
   it("makes a commit visible to every transaction that starts after its response (external consistency)", () => {
     const options = { clockUncertainty: "20ms" };
@@ -46,7 +46,7 @@ describe("§4.1.2 commit wait", () => {
 });
 
 describe("§4.1.3 reads at a timestamp", () => {
-  const both: Scripted = [100, "c1", ["append", "x", 1], ["append", "y", 1]];
+  const both: ScriptedTransaction = [100, "c1", ["append", "x", 1], ["append", "y", 1]];
   const halves = (options: object): string[] => {
     const seen = new Set<string>();
     for (let at = 100; at <= 120; at += 0.5) {
@@ -78,7 +78,14 @@ describe("§4.1.3 reads at a timestamp", () => {
 
 describe("§4.2.1 read-write transactions", () => {
   it("read their own uncommitted writes", () => {
-    const own: Scripted = [100, "c1", ["append", "x", 1], ["append", "y", 2], ["r", "y"], ["r", "x"]];
+    const own: ScriptedTransaction = [
+      100,
+      "c1",
+      ["append", "x", 1],
+      ["append", "y", 2],
+      ["r", "y"],
+      ["r", "x"],
+    ];
     expect(outcomesOf([own])).toEqual([[[2], [1]]]);
   });
 
@@ -93,7 +100,7 @@ describe("§4.2.1 read-write transactions", () => {
   });
 
   it("do not deadlock when they lock two keys in opposite orders (wound-wait)", () => {
-    const crossed = Array.from({ length: 6 }, (_, at): Scripted => {
+    const crossed = Array.from({ length: 6 }, (_, at): ScriptedTransaction => {
       const keys = at % 2 === 0 ? ["x", "y"] : ["y", "x"];
       return [100 + at, `c${(at % 3) + 1}`, ["append", keys[0]!, at], ["append", keys[1]!, at]];
     });
@@ -106,8 +113,8 @@ describe("§4.2.1 read-write transactions", () => {
 });
 
 describe("two-phase commit with crashes", () => {
-  const both: Scripted = [100, "c1", ["append", "x", 1], ["append", "y", 1]];
-  const later: Scripted = [2000, "c3", ["r", "x"], ["r", "y"]];
+  const both: ScriptedTransaction = [100, "c1", ["append", "x", 1], ["append", "y", 1]];
+  const later: ScriptedTransaction = [2000, "c3", ["r", "x"], ["r", "y"]];
   const workload = { timeout: "5s", deadline: "5s" };
 
   /**
@@ -165,13 +172,15 @@ describe("a shard", () => {
   it("stores only the keys that it owns, by letter or by hash", () => {
     const keys = ["x", "y", "z", "k1", "k2", "k3"];
     for (const placement of ["letter", "hash"]) {
-      const script = scriptOf(keys.map((key, at): Scripted => [100 + at, "c1", ["append", key, at]]));
+      const script = scriptOf(
+        keys.map((key, at): ScriptedTransaction => [100 + at, "c1", ["append", key, at]]),
+      );
       const { nodes } = runOf({ options: { placement }, workload: { script } }).cluster;
       const held = nodes.map(({ program, state }) => program.contents?.(state) ?? new Map());
       for (const key of keys) {
         const holders = [0, 1, 2].filter((node) => held[node]!.has(key));
         expect(holders, `${key} by ${placement}`).toHaveLength(1);
-        const keepers = [0, 1, 2].filter((node) => nodes[node]!.program.keeps!(nodes[node]!.state, key));
+        const keepers = [0, 1, 2].filter((node) => nodes[node]!.program.ownsKey!(nodes[node]!.state, key));
         expect(keepers).toEqual(holders);
       }
     }

@@ -1,7 +1,7 @@
 import type { Value } from "../../../src/history/index.ts";
 import { createRun, type Run } from "../../../src/scenario/index.ts";
 import { open } from "../../scenario/open.ts";
-import { operationsOf, readsOf, scriptOf, type Scripted } from "../transaction-scripts.ts";
+import { operationsOf, readsOf, scriptOf, type ScriptedTransaction } from "../transaction-scripts.ts";
 
 export interface Setup {
   readonly options?: object;
@@ -32,7 +32,7 @@ export function runOf(setup: Setup, seed = "1"): Run {
 
 /** Returns the reads of each scripted transaction, or its error. c1 targets n1, c2 targets n2 and c3 targets n3. */
 export function outcomesOf(
-  transactions: readonly Scripted[],
+  transactions: readonly ScriptedTransaction[],
   setup: Setup = {},
 ): readonly (readonly Value[] | string)[] {
   const overrides = { c1: { target: "n1" }, c2: { target: "n2" }, c3: { target: "n3" } };

@@ -1,18 +1,18 @@
 import { describe, expect, it } from "vitest";
-import { operationsOf, readsOf, scriptOf, type Scripted } from "../transaction-scripts.ts";
+import { operationsOf, readsOf, scriptOf, type ScriptedTransaction } from "../transaction-scripts.ts";
 import { runOf } from "./transactional-run.ts";
 
 /** The database is down from 112.5 ms to 200 ms, which interrupts the fsync of a commit at 112 ms. */
 const crash = { faults: [{ at: "112.5ms", crash: "n1", for: "87.5ms" }] };
 
-function outcomes(transactions: readonly Scripted[], options: object = {}, more: object = crash) {
+function outcomes(transactions: readonly ScriptedTransaction[], options: object = {}, more: object = crash) {
   const workload = { script: scriptOf(transactions), retry: false, timeout: "1s" };
   return operationsOf(runOf({ options, workload, more })).map(readsOf);
 }
 
 describe("a crash", () => {
   it("rolls back a commit that was neither durable nor acknowledged", () => {
-    const transactions: readonly Scripted[] = [
+    const transactions: readonly ScriptedTransaction[] = [
       [101, "c1", ["w", "x", 1]],
       [500, "c2", ["r", "x"]],
     ];
@@ -21,7 +21,7 @@ describe("a crash", () => {
   });
 
   it("preserves committed data and its version numbers", () => {
-    const transactions: readonly Scripted[] = [
+    const transactions: readonly ScriptedTransaction[] = [
       [50, "c1", ["w", "x", 1]],
       [500, "c1", ["r", "x"], ["w", "x", 2]],
       [600, "c2", ["r", "x"]],
@@ -30,7 +30,7 @@ describe("a crash", () => {
   });
 
   it("preserves an abort, so a late duplicate of the request is not executed", () => {
-    const transactions: readonly Scripted[] = [
+    const transactions: readonly ScriptedTransaction[] = [
       [50, "c1", ["r", "x"], ["w", "x", 1]],
       [52, "c2", ["r", "x"], ["w", "x", 2]],
       [500, "c3", ["r", "x"]],

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Scripted } from "../transaction-scripts.ts";
+import type { ScriptedTransaction } from "../transaction-scripts.ts";
 import { outcomesOf } from "./transactional-run.ts";
 
 /**
@@ -9,15 +9,15 @@ import { outcomesOf } from "./transactional-run.ts";
  */
 interface Phenomenon {
   readonly name: string;
-  readonly transactions: readonly Scripted[];
+  readonly transactions: readonly ScriptedTransaction[];
   /** Returns whether the outcomes show the anomaly. */
   readonly happened: (outcomes: ReturnType<typeof outcomesOf>) => boolean;
   readonly allowedBy: readonly string[];
 }
 
 const levels = ["read-uncommitted", "read-committed", "snapshot-isolation", "serializable"];
-const initially: Scripted = [0, "c3", ["w", "x", 1], ["w", "y", 1]];
-const afterwards: Scripted = [500, "c3", ["r", "x"], ["r", "y"]];
+const initially: ScriptedTransaction = [0, "c3", ["w", "x", 1], ["w", "y", 1]];
+const afterwards: ScriptedTransaction = [500, "c3", ["r", "x"], ["r", "y"]];
 
 const phenomena: readonly Phenomenon[] = [
   {
@@ -84,7 +84,7 @@ describe.each(phenomena)("$name", ({ transactions, happened, allowedBy }) => {
 });
 
 describe("lists", () => {
-  const append: readonly Scripted[] = [
+  const append: readonly ScriptedTransaction[] = [
     [99, "c1", ["append", "x", 1], ["r", "y"]],
     [104, "c2", ["append", "x", 2]],
     [500, "c3", ["r", "x"]],
@@ -101,7 +101,7 @@ describe("lists", () => {
   });
 
   it("include a transaction's own appends in its reads", () => {
-    const own: readonly Scripted[] = [
+    const own: readonly ScriptedTransaction[] = [
       [0, "c1", ["append", "x", 1], ["r", "x"], ["append", "x", 2], ["r", "x"]],
     ];
     for (const isolation of levels)
@@ -111,7 +111,7 @@ describe("lists", () => {
 
 describe("serializable isolation with strict two-phase locking", () => {
   it("aborts the younger of two conflicting transactions (wound-wait)", () => {
-    const crossed: readonly Scripted[] = [
+    const crossed: readonly ScriptedTransaction[] = [
       [99, "c1", ["w", "x", 2], ["r", "y"], ["w", "y", 2]],
       [104, "c2", ["w", "y", 3], ["w", "x", 3]],
     ];
@@ -144,7 +144,7 @@ describe("known-bad variants", () => {
 describe("a replica that is not the primary", () => {
   it("forwards requests, so the client gets a definite abort from a single attempt", () => {
     const overrides = { c1: { target: "n2" }, c2: { target: "n2" } };
-    const transactions: readonly Scripted[] = [
+    const transactions: readonly ScriptedTransaction[] = [
       [99, "c1", ["r", "x"], ["w", "x", 2]],
       [104, "c2", ["r", "x"], ["w", "x", 3]],
     ];

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Run } from "../../../src/scenario/index.ts";
 import { runOf } from "./transactional-run.ts";
-import { tries } from "../../thorough.ts";
+import { scaledRuns } from "../../thorough.ts";
 
 const levels = ["read-uncommitted", "read-committed", "snapshot-isolation", "serializable"];
 
@@ -65,7 +65,7 @@ describe.each(levels)("%s", (isolation) => {
         expect(verdictOf(run, level)).toBe(unbroken(run));
         expect(run.cluster.violations).toEqual([]);
       }),
-      { numRuns: tries(25) },
+      { numRuns: scaledRuns(25) },
     );
   });
 });

@@ -1,7 +1,7 @@
 import type { Value } from "../../../src/history/index.ts";
 import { createRun, type Run } from "../../../src/scenario/index.ts";
 import { open } from "../../scenario/open.ts";
-import { operationsOf, readsOf, scriptOf, type Scripted } from "../transaction-scripts.ts";
+import { operationsOf, readsOf, scriptOf, type ScriptedTransaction } from "../transaction-scripts.ts";
 
 interface Setup {
   readonly options?: object;
@@ -34,7 +34,7 @@ export function runOf({ options = {}, workload = {}, more = {} }: Setup, seed = 
 /** Returns the reads of each transaction, or its error. */
 export function outcomesOf(
   options: object,
-  transactions: readonly Scripted[],
+  transactions: readonly ScriptedTransaction[],
   workload: object = {},
 ): readonly (readonly Value[] | string)[] {
   return operationsOf(runOf({ options, workload: { script: scriptOf(transactions), ...workload } })).map(

@@ -5,7 +5,9 @@ import { runCluster } from "../cluster-of.ts";
 // Gray & Lamport, "Consensus on Transaction Commit", 2006, §3.
 
 const phasesOf = (options: object): unknown[] =>
-  runCluster("two-phase-commit", options, 4, 5_000_000).nodes.map(({ state }) => (state as { phase: string }).phase);
+  runCluster("two-phase-commit", options, 4, 5_000_000).nodes.map(
+    ({ state }) => (state as { phase: string }).phase,
+  );
 
 it("commits at every node when all resource managers are prepared", () => {
   expect(phasesOf({})).toEqual(["committed", "committed", "committed", "committed"]);
@@ -21,8 +23,12 @@ it("aborts at every node if a resource manager times out before it is prepared",
 });
 
 it("aborts if the transaction manager times out waiting for a vote", () => {
-  expect(phasesOf({ prepareTime: "1s", participantTimeout: "3s", coordinatorTimeout: "100ms" })).toContain("aborted");
-  expect(phasesOf({ prepareTime: "1s", participantTimeout: "3s", coordinatorTimeout: "100ms" })).not.toContain("committed");
+  expect(phasesOf({ prepareTime: "1s", participantTimeout: "3s", coordinatorTimeout: "100ms" })).toContain(
+    "aborted",
+  );
+  expect(
+    phasesOf({ prepareTime: "1s", participantTimeout: "3s", coordinatorTimeout: "100ms" }),
+  ).not.toContain("committed");
 });
 
 it("does not postpone the decision when a restarted resource manager resends its vote", () => {

@@ -3,7 +3,7 @@ import Opossum from "opossum";
 import { describe, expect, it, vi } from "vitest";
 import { callPolicy } from "../../../src/rpc/index.ts";
 import { tryAcquire, createBreaker, recordResult } from "../../../src/rpc/policy/breaker.ts";
-import { Drawn, nowUs, useLibraryClock } from "./library-clock.ts";
+import { SeededRandom, nowUs, useLibraryClock } from "./library-clock.ts";
 
 type Work = () => Promise<unknown>;
 
@@ -58,7 +58,7 @@ interface Running {
  * them admits, or -1.
  */
 async function firstDifference({ policy, create }: Library, seed: string, overlap: boolean): Promise<number> {
-  const drawn = new Drawn(seed);
+  const drawn = new SeededRandom(seed);
   const { circuitBreaker: knobs } = callPolicy.parse(policy);
   const model = createBreaker(knobs!, nowUs());
   const library = create();

@@ -29,7 +29,7 @@ export function useLibraryClock(): void {
 export const nowUs = (): number => Date.now() * 1000;
 
 /** A seeded random source. The seed in a failure message reproduces the test case. */
-export class Drawn {
+export class SeededRandom {
   readonly next: () => number;
 
   constructor(seed: string) {

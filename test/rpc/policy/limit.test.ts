@@ -8,7 +8,7 @@ import {
   rateLimitAllows,
   retryAfterUs,
 } from "../../../src/rpc/policy/limit.ts";
-import { Drawn, nowUs, useLibraryClock } from "./library-clock.ts";
+import { SeededRandom, nowUs, useLibraryClock } from "./library-clock.ts";
 
 interface Library {
   readonly policy: Parameters<typeof callPolicy.parse>[0];
@@ -61,7 +61,7 @@ describe("the rate limiter admits the same requests as", () => {
     const knobs = { ...rateLimit!, perUs: perUs ?? rateLimit!.perUs };
     const differences: [run: number, request: number][] = [];
     for (let run = 0; run < 4; run++) {
-      const drawn = new Drawn(`${name} ${run}`);
+      const drawn = new SeededRandom(`${name} ${run}`);
       const passes = create();
       const model = createRateLimitState(knobs, nowUs());
       let gaps = [1, 90, 110];
@@ -122,7 +122,7 @@ describe("a sliding log", () => {
 describe("a token bucket", () => {
   it("admits at most the burst size plus the refill in any interval", () => {
     const { rateLimit: knobs } = callPolicy.parse({ rateLimit: { rate: "10/s", burst: 4 } });
-    const drawn = new Drawn("bucket");
+    const drawn = new SeededRandom("bucket");
     const model = createRateLimitState(knobs!, 0);
     const passed: number[] = [];
     for (let us = 0; us < 20_000_000; us += drawn.oneOf([1, 30_000, 99_999, 700_000]))
@@ -139,7 +139,7 @@ describe("a sliding window", () => {
     const { rateLimit: knobs } = callPolicy.parse({
       rateLimit: { rate: "10/s", algorithm: "sliding-window" },
     });
-    const drawn = new Drawn("sliding");
+    const drawn = new SeededRandom("sliding");
     const model = createRateLimitState(knobs!, 0);
     const passed: number[] = [];
     for (let ms = 0; ms < 30_000; ms += drawn.oneOf([1, 5, 20, 300])) {
@@ -156,14 +156,16 @@ describe("a sliding window", () => {
 describe("the retry-after delay", () => {
   const knobs = RATE_LIMIT_ALGORITHMS.flatMap((by) =>
     ["1/s", "7/s", "100/min"].flatMap((rate) =>
-      ["0", "50ms"].map((block) => callPolicy.parse({ rateLimit: { rate, algorithm: by, blockDuration: block } }).rateLimit!),
+      ["0", "50ms"].map(
+        (block) => callPolicy.parse({ rateLimit: { rate, algorithm: by, blockDuration: block } }).rateLimit!,
+      ),
     ),
   );
 
   it.each([...knobs, callPolicy.parse({ rateLimit: { rate: "3/s", blockDuration: "5s" } }).rateLimit!])(
     "is exact: $algorithm, $calls in $perUs µs, blocks for $blockDurationUs µs",
     (policy) => {
-      const drawn = new Drawn(`${policy.algorithm} ${policy.calls}`);
+      const drawn = new SeededRandom(`${policy.algorithm} ${policy.calls}`);
       for (let run = 0, timeUs = 0; run < 60; run++) {
         const limit = createRateLimitState(policy, timeUs);
         for (let asked = 0; asked < 40; asked++) {

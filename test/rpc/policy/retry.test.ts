@@ -5,7 +5,7 @@ import { describe, expect, it, vi } from "vitest";
 import { callPolicy } from "../../../src/rpc/index.ts";
 import { tryChargeRetry, retryCostOf, recordSuccess } from "../../../src/rpc/policy/budget.ts";
 import { retryBackoffUs } from "../../../src/rpc/policy/retry.ts";
-import { Drawn, useLibraryClock } from "./library-clock.ts";
+import { SeededRandom, useLibraryClock } from "./library-clock.ts";
 
 type Written = Parameters<typeof callPolicy.parse>[0];
 
@@ -82,13 +82,13 @@ describe("retries", () => {
       const { retry } = callPolicy.parse(policy);
       for (let seed = 0; seed < 5; seed++) {
         const askedMs: number[] = [];
-        vi.spyOn(Math, "random").mockImplementation(new Drawn(`${name} ${seed}`).next);
+        vi.spyOn(Math, "random").mockImplementation(new SeededRandom(`${name} ${seed}`).next);
         const over = run(() => void askedMs.push(Date.now())).catch(() => undefined);
         await vi.runAllTimersAsync();
         await over;
         const waits = askedMs.slice(1).map((ms, index) => ms - askedMs[index]!);
         expect(waits.length).toBeGreaterThanOrEqual(8);
-        const drawn = new Drawn(`${name} ${seed}`);
+        const drawn = new SeededRandom(`${name} ${seed}`);
         const isDrawn = retry!.jitter[0] !== retry!.jitter[1];
         waits.forEach((ms, index) => {
           const spread = isDrawn ? drawn.next() : 0;
@@ -104,7 +104,7 @@ describe("retries", () => {
     const { retryBudget: knobs } = callPolicy.parse({ preset: "aws-sdk" });
     let refused = 0;
     for (let seed = 0; seed < 5; seed++) {
-      const drawn = new Drawn(`budget ${seed}`);
+      const drawn = new SeededRandom(`budget ${seed}`);
       const strategy = new StandardRetryStrategy(3);
       const budget = { tokens: knobs!.maxTokens };
       let failing = 0.5;

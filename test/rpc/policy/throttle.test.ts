@@ -2,13 +2,13 @@ import { expect, test } from "vitest";
 import { callPolicy } from "../../../src/rpc/index.ts";
 import { throttleAllows, recordThrottleResult } from "../../../src/rpc/policy/throttle.ts";
 import { createRollingCounts } from "../../../src/rpc/policy/rolling-counts.ts";
-import { Drawn } from "./library-clock.ts";
+import { SeededRandom } from "./library-clock.ts";
 
 const { adaptiveThrottling } = callPolicy.parse({ adaptiveThrottling: { multiplier: 2, window: "2min" } });
 
 /** Returns how many of 100 requests per second are sent when the server accepts `capacity` per second. */
 function sentPerSecond(capacity: number): number {
-  const { next } = new Drawn("throttle");
+  const { next } = new SeededRandom("throttle");
   const counts = createRollingCounts(adaptiveThrottling!, 0);
   let sent = 0;
   let taken = 0;

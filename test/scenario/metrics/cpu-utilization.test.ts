@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { createRun, warningsOf } from "../../../src/scenario/index.ts";
-import { runOf } from "../../services/answers-of.ts";
+import { runOf } from "../../services/harness.ts";
 import { open } from "../open.ts";
 
 const SERVICE = "concurrency: 100, cores: 2, serviceTime: 10ms";
@@ -75,17 +75,20 @@ it.each([
   [SERVICE, true],
   ["concurrency: 2, cores: 2, serviceTime: 10ms", false],
   ["concurrency: 100, serviceTime: 10ms", false],
-])("suggests `cpu-utilization` instead of `utilization` only if the cores of { %s } are the tighter limit", (service, isTold) => {
-  const { claims } = resultOf(service, 'claims: [{ description: S, expect: "metric(utilization) < 0.6" }]');
-  expect(JSON.stringify(claims).includes("cpu-utilization")).toBe(isTold);
-  const scenario = open(`lightcone: 2
+])(
+  "suggests `cpu-utilization` instead of `utilization` only if the cores of { %s } are the tighter limit",
+  (service, isTold) => {
+    const { claims } = resultOf(service, 'claims: [{ description: S, expect: "metric(utilization) < 0.6" }]');
+    expect(JSON.stringify(claims).includes("cpu-utilization")).toBe(isTold);
+    const scenario = open(`lightcone: 2
 title: T
 services: { s: { ${service} } }
 clients: { p: { calls: s, rate: 1/s } }
 metrics: [utilization of s]
 run: { until: 1s }`);
-  expect(warningsOf(scenario).join().includes("cpu-utilization")).toBe(isTold);
-});
+    expect(warningsOf(scenario).join().includes("cpu-utilization")).toBe(isTold);
+  },
+);
 
 it.each([
   ["cores", "cpu-utilization", false],

@@ -21,19 +21,22 @@ metrics: [discarded-writes, lost-updates]
 `;
 
 describe("updates that a later leader discards", () => {
-  it.each(isThorough ? ["1", "2", "3"] : ["1"])("are exactly those missing from its store, seed %s", (seed) => {
-    const run = createRun(open(FAILOVER), { seed });
-    run.advance();
-    const leaders = run.cluster.nodes.filter(
-      ({ program, state }) => program.roleOf?.(state).role === "primary",
-    );
-    const [latest] = leaders.sort(
-      (a, b) => b.program.roleOf!(b.state).term - a.program.roleOf!(a.state).term,
-    );
-    const store = latest!.program.contents!(latest!.state)!;
-    const missing = acknowledged(run).filter(({ key, input }) => store.get(key!) !== input);
-    expect(run.result().metrics["discarded-writes"]).toBe(missing.length);
-  });
+  it.each(isThorough ? ["1", "2", "3"] : ["1"])(
+    "are exactly those missing from its store, seed %s",
+    (seed) => {
+      const run = createRun(open(FAILOVER), { seed });
+      run.advance();
+      const leaders = run.cluster.nodes.filter(
+        ({ program, state }) => program.roleOf?.(state).role === "primary",
+      );
+      const [latest] = leaders.sort(
+        (a, b) => b.program.roleOf!(b.state).term - a.program.roleOf!(a.state).term,
+      );
+      const store = latest!.program.contents!(latest!.state)!;
+      const missing = acknowledged(run).filter(({ key, input }) => store.get(key!) !== input);
+      expect(run.result().metrics["discarded-writes"]).toBe(missing.length);
+    },
+  );
 
   it("are counted even if they have since been overwritten", () => {
     const run = createRun(

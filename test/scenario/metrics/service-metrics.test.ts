@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { runOf } from "../../services/answers-of.ts";
+import { runOf } from "../../services/harness.ts";
 
 /** Returns the metrics of a 60 s run with one service. */
 function metricsOf(

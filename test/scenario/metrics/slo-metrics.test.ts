@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { metricsOf, runOf, script } from "../../services/answers-of.ts";
+import { metricsOf, runOf, script } from "../../services/harness.ts";
 import { open, resultOf } from "../open.ts";
 
 const FAILING = "calls: s, rate: 10/s, arrivals: constant, policy: { timeout: 1ms }";

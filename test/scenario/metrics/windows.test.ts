@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { LATENCY_COMPONENT } from "../../../src/rpc/index.ts";
 import { createRun, metrics } from "../../../src/scenario/index.ts";
-import { tries } from "../../thorough.ts";
+import { scaledRuns } from "../../thorough.ts";
 import { open } from "../open.ts";
 
 interface Setup {
@@ -80,7 +80,7 @@ describe("in any time span", () => {
         expect(parts.reduce((sum, ms) => sum + ms, 0)).toBeCloseTo(mean ?? 0, 6);
       }
     });
-    fc.assert(property, { numRuns: tries(500) });
+    fc.assert(property, { numRuns: scaledRuns(500) });
   });
 
   it("counts are nonnegative, and those of adjacent spans sum to the total", () => {
@@ -95,7 +95,7 @@ describe("in any time span", () => {
         expect(counts[0]! + counts[1]! + counts[2]!, name).toBe(found[name] ?? 0);
       }
     });
-    fc.assert(property, { numRuns: tries(500) });
+    fc.assert(property, { numRuns: scaledRuns(500) });
   });
 });
 

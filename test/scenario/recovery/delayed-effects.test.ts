@@ -63,13 +63,16 @@ it("does not let a lookahead confirm a recovery before a wave of retries has arr
 });
 
 // About 60 of the first 500 calls fail, so the circuit breaker opens at 25 s.
-it.each(["1h", "500"])("is inconclusive while a circuit breaker with a window of %s stays closed only because of minCalls", (of) => {
-  const policy = `circuitBreaker: { failureRateThreshold: 5%, window: ${of}, minCalls: 500, compat: { evaluateOnSuccess: true }, openDuration: 1h }`;
-  const verdict = (seconds: number): string =>
-    verdictOf("w: { serviceTime: 1ms }", clients("w", 20, policy), CRASH, seconds);
-  expect(verdict(15)).toMatch(/^Recovery inconclusive: the circuit breaker window of p1/);
-  expect(verdict(60)).toMatch(/open circuit breaker/);
-});
+it.each(["1h", "500"])(
+  "is inconclusive while a circuit breaker with a window of %s stays closed only because of minCalls",
+  (of) => {
+    const policy = `circuitBreaker: { failureRateThreshold: 5%, window: ${of}, minCalls: 500, compat: { evaluateOnSuccess: true }, openDuration: 1h }`;
+    const verdict = (seconds: number): string =>
+      verdictOf("w: { serviceTime: 1ms }", clients("w", 20, policy), CRASH, seconds);
+    expect(verdict(15)).toMatch(/^Recovery inconclusive: the circuit breaker window of p1/);
+    expect(verdict(60)).toMatch(/open circuit breaker/);
+  },
+);
 
 it("is inconclusive while a cache hides a load change", () => {
   const cached = (options: string): string =>
@@ -77,9 +80,9 @@ it("is inconclusive while a cache hides a load change", () => {
   expect(
     verdictOf(cached("ttl: 5min"), clients("k", 40, "", "read"), "{ at: 6s, load: p, to: 100/s }", 20),
   ).toMatch(/^Recovery inconclusive: k1 still serves data/);
-  expect(verdictOf(cached("writePolicy: write-behind, flushInterval: 5min"), clients("k", 5), BURST, 20)).toMatch(
-    /^Recovery inconclusive: the write-behind timer of k1/,
-  );
+  expect(
+    verdictOf(cached("writePolicy: write-behind, flushInterval: 5min"), clients("k", 5), BURST, 20),
+  ).toMatch(/^Recovery inconclusive: the write-behind timer of k1/);
 });
 
 it("counts a delivery delay toward the recovery from a surge", () => {

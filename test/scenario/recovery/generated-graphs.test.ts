@@ -3,11 +3,11 @@ import { analyzeRecovery } from "../../../src/metrics/index.ts";
 import type { RunResult } from "../../../src/scenario/index.ts";
 import { findSubgraphs } from "../../../src/scenario/metrics/recovery/outages.ts";
 import { recoveryEvidence } from "../../../src/scenario/metrics/recovery/recovery-evidence.ts";
-import { tries } from "../../thorough.ts";
+import { scaledRuns } from "../../thorough.ts";
 import { generateAdversarialGraph, generateGraph, RUN_SECONDS } from "./graphs.ts";
 import { findContradiction, runOf } from "./oracle.ts";
 
-const GRAPHS = tries(500);
+const GRAPHS = scaledRuns(500);
 const LONG_SECONDS = 10 * RUN_SECONDS;
 
 function simulate(graph: object, seconds: number): RunResult {
@@ -64,7 +64,7 @@ it(
 );
 
 it("agrees with the histories of longer runs with and without the faults", { timeout: 3_600_000 }, () => {
-  const verdicts = Array.from({ length: tries(300) }, (_, index) => {
+  const verdicts = Array.from({ length: scaledRuns(300) }, (_, index) => {
     const generated = generateAdversarialGraph(`adversarial-${index}`);
     const { recovery } = simulate(generated.graph, generated.seconds);
     return { index, kind: recovery?.kind, contradiction: recovery && findContradiction(generated, recovery) };

@@ -108,8 +108,17 @@ function generateServices(
       serviceTime: serviceTime(dice, workMs),
       ...dice.maybe(0.1, { warmUp: { duration: dice.pick("5s", "60s") } }),
       ...dice.maybe(0.3, { maxInFlight: slots + blocked + dice.pick(20, 100, 500) }),
-      ...dice.pick<Settings>({}, {}, {}, {}, { queueDiscipline: "lifo" }, { queueTimeout: `${Math.ceil(30 * workMs)}ms` }),
-      ...(next === undefined ? {} : { calls: next, blocking: holds, policy: policy(dice, latencyMs, isHealthy) }),
+      ...dice.pick<Settings>(
+        {},
+        {},
+        {},
+        {},
+        { queueDiscipline: "lifo" },
+        { queueTimeout: `${Math.ceil(30 * workMs)}ms` },
+      ),
+      ...(next === undefined
+        ? {}
+        : { calls: next, blocking: holds, policy: policy(dice, latencyMs, isHealthy) }),
     };
     latencyMs += workMs / (1 - load);
     const front = dice.pick<Settings | undefined>(
@@ -161,7 +170,9 @@ function policy(dice: Dice, latencyMs: number, isHealthy: boolean): Settings {
     ...dice.maybe(0.55, {
       retry: { maxAttempts: dice.pick(2, 3, 5), initialBackoff: dice.pick("1ms", "100ms", "1s") },
     }),
-    ...dice.maybe(0.15, { circuitBreaker: { consecutiveFailures: 5, openDuration: dice.pick("1s", "5s", "60s") } }),
+    ...dice.maybe(0.15, {
+      circuitBreaker: { consecutiveFailures: 5, openDuration: dice.pick("1s", "5s", "60s") },
+    }),
     ...dice.maybe(0.1, { propagateDeadline: true }),
   };
 }
@@ -283,7 +294,11 @@ export function generateAdversarialGraph(seed: string): AdversarialGraph {
       { concurrency: dice.pick(1, 64) },
     );
     const { serviceTime: work, concurrency: slots } = services[target]!;
-    const revert = { at: time(start + 0.1, start + 0.25), reconfigure: target, to: { serviceTime: work, concurrency: slots } };
+    const revert = {
+      at: time(start + 0.1, start + 0.25),
+      reconfigure: target,
+      to: { serviceTime: work, concurrency: slots },
+    };
     const load = { load: group.name, to: perSecond(group.rate * dice.logBetween(0.3, 5)) };
     const chosen = dice.pick<Settings[]>(
       [{ ...span, pause: dice.pick(system, `${system}1`) }],

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { runOf } from "../../services/answers-of.ts";
-import { tries } from "../../thorough.ts";
+import { runOf } from "../../services/harness.ts";
+import { scaledRuns } from "../../thorough.ts";
 import { checkHealthyNeighbor, checkStoppedClients, checkTwoSystems } from "./metamorphic.ts";
 import { verdictOf } from "./verdict.ts";
 
@@ -66,7 +66,9 @@ it.each([
   ["stopping clients", checkStoppedClients],
   ["combining two systems", checkTwoSystems],
 ])("does not change a verdict by %s", { timeout: 3_600_000 }, (_, check) => {
-  expect(Array.from({ length: tries(40) }, (_unused, index) => check(index)).filter(Boolean)).toEqual([]);
+  expect(Array.from({ length: scaledRuns(40) }, (_unused, index) => check(index)).filter(Boolean)).toEqual(
+    [],
+  );
 });
 
 it.each([

@@ -100,16 +100,19 @@ faults: [{ at: 10s, crash: s, for: 3s }]`;
     });
   });
 
-  it.each([1, 3, 4])("reports no recovery from a total outage even if the backlog is small, with seed %i", (seed) => {
-    const body = `services:
+  it.each([1, 3, 4])(
+    "reports no recovery from a total outage even if the backlog is small, with seed %i",
+    (seed) => {
+      const body = `services:
   a: { replicas: 2, concurrency: 2, serviceTime: exponential(20ms), calls: b, policy: { timeout: 1s } }
   b: { concurrency: 1, serviceTime: 10ms }
 network: { latency: 1ms }
 clients:
   p: { calls: a, count: 5, keys: 3, rate: 1/s, mix: { read: 70, write: 30 }, policy: { timeout: 300ms, retry: { maxAttempts: 3 } } }
 faults: [{ at: 10s, cut: [a, b] }]`;
-    expect(recoveryOf(body, seed, 35).kind).toBe("not-recovered");
-  });
+      expect(recoveryOf(body, seed, 35).kind).toBe("not-recovered");
+    },
+  );
 });
 
 describe("a warm-up that follows a small baseline", () => {
@@ -141,7 +144,12 @@ describe("a warm-up that follows a small baseline", () => {
     ["20ms", 300, 0.3, 400],
     ["100ms", 100, 1, 200],
   ])("lasts until requests of %s take less than 3 times as long", (work, warmUpS, rate, seconds) => {
-    const verdict = verdictOf(service(work, `duration: ${warmUpS}s, initialSpeed: 2%`), clients(rate), CRASH, seconds);
+    const verdict = verdictOf(
+      service(work, `duration: ${warmUpS}s, initialSpeed: 2%`),
+      clients(rate),
+      CRASH,
+      seconds,
+    );
     const recoveryS = Number(/^Recovered after ([\d.]+) s/.exec(verdict)?.[1]);
     const expectedS = (warmUpS * (1 / 3 - 0.02)) / 0.98;
     expect(recoveryS / expectedS, verdict).toBeGreaterThan(0.8);

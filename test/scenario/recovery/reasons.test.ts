@@ -335,20 +335,23 @@ run: { until: 20s }`),
 it.each([
   ["1ms", undefined],
   ["10s", "the only request from 70 s to 70.1 s took at least 11 s"],
-])("compares an operation that has no baseline with the other operations after a pause of %s", (duration, impact) => {
-  const run = createRun(
-    open(`lightcone: 2
+])(
+  "compares an operation that has no baseline with the other operations after a pause of %s",
+  (duration, impact) => {
+    const run = createRun(
+      open(`lightcone: 2
 title: T
 services: { s: { concurrency: 10, serviceTime: 1s } }
 clients:
   c: { calls: s, rate: 0.05/s, from: 5s, arrivals: constant, mix: { read: 1 }, policy: {} }
 faults: [{ at: 70s, operation: c1, do: { write: [k, 1] } }, { at: 70500ms, pause: s1, for: ${duration} }]
 run: { until: 600s }`),
-  );
-  run.advance();
-  expect(run.result().recovery).toMatchObject({ kind: "recovered" });
-  expect((run.result().recovery as { impact?: string }).impact).toBe(impact);
-});
+    );
+    run.advance();
+    expect(run.result().recovery).toMatchObject({ kind: "recovered" });
+    expect((run.result().recovery as { impact?: string }).impact).toBe(impact);
+  },
+);
 
 it("compares each client group with its own baseline in the impact", () => {
   const run = createRun(

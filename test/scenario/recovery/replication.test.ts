@@ -15,12 +15,15 @@ function verdictWith(program: string, fault: string): string {
   );
 }
 
-it.each([ASYNC, "redis"])("does not report %s as recovered while a replica falls further behind", (program) => {
-  // The replica misses all 20 writes per second, for 12 s.
-  expect(verdictWith(program, "packet-loss: [db1, db3], probability: 100%")).toMatch(
-    /^No recovery within 12 s: the replication backlog of "db" grew by 20 per second after 9 s, to 2(39|40|41) at 15 s/,
-  );
-});
+it.each([ASYNC, "redis"])(
+  "does not report %s as recovered while a replica falls further behind",
+  (program) => {
+    // The replica misses all 20 writes per second, for 12 s.
+    expect(verdictWith(program, "packet-loss: [db1, db3], probability: 100%")).toMatch(
+      /^No recovery within 12 s: the replication backlog of "db" grew by 20 per second after 9 s, to 2(39|40|41) at 15 s/,
+    );
+  },
+);
 
 it.each([ASYNC, "redis"])("reports the steady replication backlog of %s behind a slow link", (program) => {
   // By Little's law, 20 writes per second × 2 s are in flight.

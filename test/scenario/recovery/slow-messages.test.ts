@@ -50,8 +50,11 @@ describe.each([
   });
 });
 
-it.each([1, 2, 3])("does not mistake a long latency tail for a series of slow messages (%i s pause)", (seconds) => {
-  const services = `q: { program: queue, consumer: s, prefetch: 50 }, s: { serviceTime: "lognormal(200ms, 1.2)", concurrency: 50 }`;
-  const verdict = verdictOf(services, producer("1/s"), `{ at: 5s, pause: q, for: ${seconds}s }`, 200);
-  expect(verdict).toMatch(/^Recovered (immediately|after (\d+ ms|\d(\.\d+)? s))/);
-});
+it.each([1, 2, 3])(
+  "does not mistake a long latency tail for a series of slow messages (%i s pause)",
+  (seconds) => {
+    const services = `q: { program: queue, consumer: s, prefetch: 50 }, s: { serviceTime: "lognormal(200ms, 1.2)", concurrency: 50 }`;
+    const verdict = verdictOf(services, producer("1/s"), `{ at: 5s, pause: q, for: ${seconds}s }`, 200);
+    expect(verdict).toMatch(/^Recovered (immediately|after (\d+ ms|\d(\.\d+)? s))/);
+  },
+);

@@ -110,15 +110,18 @@ run: { until: 210s }`;
   expect(run.result().recovery).toMatchObject({ kind: "recovered", recoveryTimeUs: 0 });
 });
 
-it.each(["exponential(20ms)", "'lognormal(50ms, 1.2)'"])("finds no series of slow requests in ordinary service times of %s", (work) => {
-  const client = "c: { calls: s, rate: 0.3/s, policy: { timeout: 60s } }";
-  for (let atS = 10; atS < 200; atS += 10) {
-    const verdict = verdictOf(
-      `s: { concurrency: 20, serviceTime: ${work} }`,
-      client,
-      `{ at: ${atS}s, pause: s, for: 1ms }`,
-      400,
-    );
-    expect(verdict).toMatch(/^(Recovered immediately|No fault had an effect)/);
-  }
-});
+it.each(["exponential(20ms)", "'lognormal(50ms, 1.2)'"])(
+  "finds no series of slow requests in ordinary service times of %s",
+  (work) => {
+    const client = "c: { calls: s, rate: 0.3/s, policy: { timeout: 60s } }";
+    for (let atS = 10; atS < 200; atS += 10) {
+      const verdict = verdictOf(
+        `s: { concurrency: 20, serviceTime: ${work} }`,
+        client,
+        `{ at: ${atS}s, pause: s, for: 1ms }`,
+        400,
+      );
+      expect(verdict).toMatch(/^(Recovered immediately|No fault had an effect)/);
+    }
+  },
+);

@@ -85,10 +85,13 @@ describe("a system with a long latency tail", () => {
       "s: { concurrency: 1, serviceTime: 10ms, maxInFlight: 5 }",
       "count: 20, thinkTime: exponential(10ms), policy: { retry: { maxAttempts: 100 } }",
     ],
-  ])("does not attribute blocked closed-loop clients to a pause if the cause is %s", (_, services, clients) => {
-    for (const seed of [1, 2, 4, 14])
-      expect(recoveryOf(services, clients, PAUSE, seed, 30).kind).not.toBe("not-recovered");
-  });
+  ])(
+    "does not attribute blocked closed-loop clients to a pause if the cause is %s",
+    (_, services, clients) => {
+      for (const seed of [1, 2, 4, 14])
+        expect(recoveryOf(services, clients, PAUSE, seed, 30).kind).not.toBe("not-recovered");
+    },
+  );
 
   it("does not count a slow request from early in the baseline that blocks a client", () => {
     const services = 's: { concurrency: 500, serviceTime: "mix(99% 10ms, 1% 10s)" }';

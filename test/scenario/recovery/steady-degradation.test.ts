@@ -10,20 +10,23 @@ it.each([
   [1, 100, 2],
   [5, 70, 1.55],
   [10, 1000, 2.5],
-])("reports no recovery for %i clients in lockstep if a service time of %i ms is multiplied by %f", (clients, ms, factor) => {
-  const verdict = verdictOf(
-    `s: { concurrency: 50, serviceTime: ${ms}ms }`,
-    `c: { calls: s, count: ${clients}, thinkTime: 0ms, policy: {} }`,
-    `{ at: 30s, slow-node: s1, factor: ${factor} }`,
-    60,
-  );
-  const goodput = Number(
-    /^No recovery.* the goodput of "c" is (\S+) per second from 45 s/.exec(verdict)?.[1],
-  );
-  // The expected goodput follows from Little's law, to within one request per client over the 15 s.
-  const expected = (clients * 1000) / (ms * factor + ROUND_TRIP_MS);
-  expect(Math.abs(goodput - expected), verdict).toBeLessThanOrEqual(clients / 15);
-});
+])(
+  "reports no recovery for %i clients in lockstep if a service time of %i ms is multiplied by %f",
+  (clients, ms, factor) => {
+    const verdict = verdictOf(
+      `s: { concurrency: 50, serviceTime: ${ms}ms }`,
+      `c: { calls: s, count: ${clients}, thinkTime: 0ms, policy: {} }`,
+      `{ at: 30s, slow-node: s1, factor: ${factor} }`,
+      60,
+    );
+    const goodput = Number(
+      /^No recovery.* the goodput of "c" is (\S+) per second from 45 s/.exec(verdict)?.[1],
+    );
+    // The expected goodput follows from Little's law, to within one request per client over the 15 s.
+    const expected = (clients * 1000) / (ms * factor + ROUND_TRIP_MS);
+    expect(Math.abs(goodput - expected), verdict).toBeLessThanOrEqual(clients / 15);
+  },
+);
 
 it("does not mistake a streak of successes under independent losses for a normal period", () => {
   const clients = "c: { calls: s, rate: 1/s, mix: { read: 1 }, policy: { timeout: 200ms } }";

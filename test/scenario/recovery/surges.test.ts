@@ -72,13 +72,16 @@ it.each([
     1.4,
     1.7,
   ],
-])("measures the recovery from a surge with %s, however the surge is written", (_, services, policy, min, max) => {
-  for (const [clients, faults] of spellings(policy)) {
-    const time = recoverySeconds(verdictOf(services, clients, faults, 30));
-    expect(time, clients).toBeGreaterThanOrEqual(min);
-    expect(time, clients).toBeLessThanOrEqual(max);
-  }
-});
+])(
+  "measures the recovery from a surge with %s, however the surge is written",
+  (_, services, policy, min, max) => {
+    for (const [clients, faults] of spellings(policy)) {
+      const time = recoverySeconds(verdictOf(services, clients, faults, 30));
+      expect(time, clients).toBeGreaterThanOrEqual(min);
+      expect(time, clients).toBeLessThanOrEqual(max);
+    }
+  },
+);
 
 it("detects the retry storm that a second client group triggers", () => {
   const policy = "{ timeout: 500ms, retry: { maxAttempts: 4 } }";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { metricsOf, outcomesOf, script } from "../answers-of.ts";
+import { metricsOf, outcomesOf, script } from "../harness.ts";
 
 it.each(["invalidate", "write-through", "write-behind"])(
   "responds to health checks without its backend, writePolicy: %s",

@@ -3,9 +3,9 @@ import { describe, expect, it } from "vitest";
 import { callerOf, type CacheState } from "../../../src/services/cache/state.ts";
 import { createRun } from "../../../src/scenario/index.ts";
 import { open } from "../../scenario/open.ts";
-import { answersOf, metricsOf, runOf } from "../answers-of.ts";
-import { problemsOf } from "../problems-of.ts";
-import { tries } from "../../thorough.ts";
+import { collectResponses, metricsOf, runOf } from "../harness.ts";
+import { problemsOf } from "../validation-errors.ts";
+import { scaledRuns } from "../../thorough.ts";
 
 /** Returns a scripted client. Each step is a time in milliseconds and an operation, such as `[1000, "read: a"]`. */
 function people(...steps: readonly (readonly [atMs: number, what: string])[]): string {
@@ -20,7 +20,7 @@ describe("a cache in front of a service with a latency of 1 s", () => {
   const twice = people([1000, "read: a"], [3000, "read: a"], [9000, "read: a"]);
 
   it("responds immediately on a hit", () => {
-    expect(answersOf(before("capacity: 5"), twice)).toEqual([
+    expect(collectResponses(before("capacity: 5"), twice)).toEqual([
       ["a", 2000],
       ["a", 3000],
       ["a", 9000],
@@ -28,32 +28,37 @@ describe("a cache in front of a service with a latency of 1 s", () => {
   });
 
   it("fetches again after an entry expires", () => {
-    expect(answersOf(before("ttl: 5s"), twice).at(-1)).toEqual(["a", 10_000]);
-    expect(answersOf(before("ttl: 5s, staleWhileRevalidate: 3s"), twice).at(-1)).toEqual(["a", 9000]);
-    expect(answersOf(before("ttl: 5s, staleWhileRevalidate: 1s"), twice).at(-1)).toEqual(["a", 10_000]);
+    expect(collectResponses(before("ttl: 5s"), twice).at(-1)).toEqual(["a", 10_000]);
+    expect(collectResponses(before("ttl: 5s, staleWhileRevalidate: 3s"), twice).at(-1)).toEqual(["a", 9000]);
+    expect(collectResponses(before("ttl: 5s, staleWhileRevalidate: 1s"), twice).at(-1)).toEqual([
+      "a",
+      10_000,
+    ]);
   });
 
   it("resets the TTL on each hit with slidingTtl", () => {
     const often = people(...[1, 6, 10, 14, 20].map((s) => [1000 * s, "read: a"] as const));
-    expect(answersOf(before("ttl: 5s"), often).map(([, at]) => at)).toEqual([
+    expect(collectResponses(before("ttl: 5s"), often).map(([, at]) => at)).toEqual([
       2000, 6000, 11_000, 14_000, 21_000,
     ]);
-    expect(answersOf(before("ttl: 5s, slidingTtl: true"), often).map(([, at]) => at)).toEqual([
+    expect(collectResponses(before("ttl: 5s, slidingTtl: true"), often).map(([, at]) => at)).toEqual([
       2000, 6000, 10_000, 14_000, 21_000,
     ]);
   });
 
   it("refreshes an entry that is read late in its TTL with refreshAhead", () => {
     const often = people([1000, "read: a"], [6500, "read: a"], [8000, "read: a"], [12_000, "read: a"]);
-    expect(answersOf(before("ttl: 5s, refreshAhead: 80%"), often).map(([, at]) => at)).toEqual([
+    expect(collectResponses(before("ttl: 5s, refreshAhead: 80%"), often).map(([, at]) => at)).toEqual([
       2000, 6500, 8000, 12_000,
     ]);
-    expect(answersOf(before("ttl: 5s"), often).map(([, at]) => at)).toEqual([2000, 6500, 9000, 12_000]);
+    expect(collectResponses(before("ttl: 5s"), often).map(([, at]) => at)).toEqual([
+      2000, 6500, 9000, 12_000,
+    ]);
   });
 
   it("caches a missing key for negativeTtl", () => {
-    expect(answersOf(before("negativeTtl: 0s"), twice).at(-1)).toEqual(["a", 10_000]);
-    expect(answersOf(before("ttl: 1s, negativeTtl: 20s"), twice).at(-1)).toEqual(["a", 9000]);
+    expect(collectResponses(before("negativeTtl: 0s"), twice).at(-1)).toEqual(["a", 10_000]);
+    expect(collectResponses(before("ttl: 1s, negativeTtl: 20s"), twice).at(-1)).toEqual(["a", 9000]);
   });
 
   it("coalesces concurrent fetches of a key with singleFlight", () => {
@@ -62,17 +67,18 @@ describe("a cache in front of a service with a latency of 1 s", () => {
       const { cluster } = runOf(before(`${settings}, policy: { timeout: 2s }`), together);
       return callerOf(cluster.nodes[0]!.state as CacheState).readsSent;
     };
-    expect(answersOf(before("singleFlight: true"), together).map(([, at]) => at)).toEqual([2000, 2000, 2000]);
+    expect(collectResponses(before("singleFlight: true"), together).map(([, at]) => at)).toEqual([
+      2000, 2000, 2000,
+    ]);
     expect(fetched("singleFlight: true")).toBe(1);
     expect(fetched("singleFlight: false")).toBe(3);
   });
 
   it("loses all entries on a purge or a crash", () => {
-    expect(answersOf(before(""), twice, "faults: [{ at: 5s, admin: s, command: purge }]").at(-1)).toEqual([
-      "a",
-      10_000,
-    ]);
-    expect(answersOf(before(""), twice, "faults: [{ at: 5s, crash: s, for: 1s }]").at(-1)).toEqual([
+    expect(
+      collectResponses(before(""), twice, "faults: [{ at: 5s, admin: s, command: purge }]").at(-1),
+    ).toEqual(["a", 10_000]);
+    expect(collectResponses(before(""), twice, "faults: [{ at: 5s, crash: s, for: 1s }]").at(-1)).toEqual([
       "a",
       10_000,
     ]);
@@ -86,8 +92,8 @@ describe("a cache in front of a service with a latency of 1 s", () => {
       [7000, "read: c"],
       [9000, "read: b"],
     );
-    expect(answersOf(before("capacity: 2"), many).at(-1)).toEqual(["b", 10_000]);
-    expect(answersOf(before("capacity: 3"), many).at(-1)).toEqual(["b", 9000]);
+    expect(collectResponses(before("capacity: 2"), many).at(-1)).toEqual(["b", 10_000]);
+    expect(collectResponses(before("capacity: 3"), many).at(-1)).toEqual(["b", 9000]);
   });
 });
 
@@ -108,9 +114,12 @@ describe("a cache in front of a store", () => {
 
   it("preserves linearizability under variable latency with leases or write-behind", () => {
     const seeds = fc.assert(
-      fc.property(fc.nat(1_000_000), fc.constantFrom("invalidate", "write-through", "write-behind"), (seed, writes) => {
-        const leases = writes === "write-behind" ? "flushInterval: 1ms" : "leases: true";
-        const scenario = open(`lightcone: 2
+      fc.property(
+        fc.nat(1_000_000),
+        fc.constantFrom("invalidate", "write-through", "write-behind"),
+        (seed, writes) => {
+          const leases = writes === "write-behind" ? "flushInterval: 1ms" : "leases: true";
+          const scenario = open(`lightcone: 2
 title: Leases
 seed: ${seed}
 network: { latency: "lognormal(2ms, 1.2)" }
@@ -120,11 +129,12 @@ services:
 clients: { people: { calls: s, count: 12, thinkTime: 5ms, keys: 4, mix: { read: 60, write: 40 }, timeout: 20s, deadline: 20s } }
 run: { until: 3s }
 `);
-        const run = createRun(scenario);
-        run.advance();
-        expect(run.result().checks).toMatchObject([{ name: "linearizable", verdict: "valid" }]);
-      }),
-      { numRuns: tries(30) },
+          const run = createRun(scenario);
+          run.advance();
+          expect(run.result().checks).toMatchObject([{ name: "linearizable", verdict: "valid" }]);
+        },
+      ),
+      { numRuns: scaledRuns(30) },
     );
     expect(seeds).toBeUndefined();
   });

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { parseKeyTrace } from "../../../src/services/index.ts";
-import { tries } from "../../thorough.ts";
+import { scaledRuns } from "../../thorough.ts";
 
 const encode = (text: string): Uint8Array => new TextEncoder().encode(text);
 
@@ -21,7 +21,7 @@ it("numbers arbitrary keys in order of first appearance", () => {
         distinct.length,
       ]);
     }),
-    { numRuns: tries(30) },
+    { numRuns: scaledRuns(30) },
   );
 });
 

@@ -9,9 +9,9 @@ import {
   accessKey,
   type PolicyName,
 } from "../../../src/services/index.ts";
-import { createAround } from "./around.ts";
-import { plainPolicies } from "./plain-policies.ts";
-import { tries } from "../../thorough.ts";
+import { createEvictionEnvironment } from "./environment.ts";
+import { naiveEvictionPolicies } from "./naive-policies.ts";
+import { scaledRuns } from "../../thorough.ts";
 
 /** A sequence of key accesses. A step with `forget` invalidates the key instead. */
 const steps = fc.array(fc.record({ key: fc.nat(12), forget: fc.boolean() }), { maxLength: 200, size: "max" });
@@ -23,13 +23,13 @@ type Steps = readonly { key: number; forget: boolean }[];
  * found its key.
  */
 function answers(cache: ReturnType<typeof createReplacement<number>>, list: Steps): unknown[] {
-  const around = createAround();
+  const around = createEvictionEnvironment();
   return list.map(({ key, forget }) =>
     forget ? invalidateKey(cache, key) : [accessKey(cache, key, around), cache.evicted],
   );
 }
 
-test.each(Object.entries(plainPolicies))("%s matches its naive model", (name, create) => {
+test.each(Object.entries(naiveEvictionPolicies))("%s matches its naive model", (name, create) => {
   fc.assert(
     fc.property(steps, rooms, (list, entries) => {
       const plain = create(entries);
@@ -43,10 +43,10 @@ describe.each(POLICY_NAMES)("%s", (policy) => {
   it("evicts nothing if all keys fit", () => {
     fc.assert(
       fc.property(fc.array(fc.nat(9), { maxLength: 100, size: "max" }), (keys) => {
-        const hits = countHits(createReplacement<number>(policy, 10), keys, createAround());
+        const hits = countHits(createReplacement<number>(policy, 10), keys, createEvictionEnvironment());
         expect(hits).toBe(keys.length - new Set(keys).size);
       }),
-      { numRuns: tries(30) },
+      { numRuns: scaledRuns(30) },
     );
   });
 
@@ -55,7 +55,7 @@ describe.each(POLICY_NAMES)("%s", (policy) => {
       fc.property(steps, rooms, (list, entries) => {
         const cache = createReplacement<number>(policy, entries);
         const stored = new Set<number>();
-        const around = createAround();
+        const around = createEvictionEnvironment();
         const isRight = ({ key, forget }: Steps[number]): boolean => {
           if (forget) return invalidateKey(cache, key) === stored.delete(key);
           const isHit = accessKey(cache, key, around) === stored.has(key);
@@ -64,7 +64,7 @@ describe.each(POLICY_NAMES)("%s", (policy) => {
         };
         expect(list.filter((step) => !isRight(step))).toEqual([]);
       }),
-      { numRuns: tries(30) },
+      { numRuns: scaledRuns(30) },
     );
   });
 
@@ -78,7 +78,7 @@ describe.each(POLICY_NAMES)("%s", (policy) => {
         const expected = answers(cache, asText(after));
         expect(answers(copy, asText(after))).toEqual(expected);
       }),
-      { numRuns: tries(30) },
+      { numRuns: scaledRuns(30) },
     );
   });
 });
@@ -88,8 +88,8 @@ test("keeps popular keys through a large scan with SIEVE and S3-FIFO, but not wi
   const scan = Array.from({ length: 2_000 }, (_, index) => 1_000 + index);
   const hitsAfter = (name: PolicyName): number => {
     const cache = createReplacement<number>(name, 100);
-    countHits(cache, [...popular, ...scan], createAround());
-    return countHits(cache, popular.slice(0, 50), createAround());
+    countHits(cache, [...popular, ...scan], createEvictionEnvironment());
+    return countHits(cache, popular.slice(0, 50), createEvictionEnvironment());
   };
   expect(hitsAfter("lru")).toBe(0);
   for (const name of ["sieve", "s3-fifo"] as const) expect(hitsAfter(name), name).toBeGreaterThan(45);

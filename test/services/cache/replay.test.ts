@@ -4,8 +4,8 @@ import { countHits, createReplacement, parseKeyTrace, type PolicyName } from "..
 import { createDraw } from "../../checkers/random-history.ts";
 import { readCorpusFile } from "../../setup/corpora.ts";
 import { needsCorpora } from "../../setup/skips.ts";
-import { createAround } from "./around.ts";
-import { plainPolicies } from "./plain-policies.ts";
+import { createEvictionEnvironment } from "./environment.ts";
+import { naiveEvictionPolicies } from "./naive-policies.ts";
 
 const POLICIES = ["lru", "fifo", "clock", "sieve", "s3-fifo"] as const;
 
@@ -27,7 +27,7 @@ it.each([50, 500])("matches the hit counts of naive models on a generated trace,
   const bytes = Buffer.from(lines.join("\n"));
   const expected = POLICIES.map((policy) => {
     if (policy === "s3-fifo") return countNaiveS3FifoHits(keys, capacity);
-    const cache = plainPolicies[policy]!(capacity);
+    const cache = naiveEvictionPolicies[policy]!(capacity);
     return keys.filter((key) => cache.request(key)[0]).length;
   });
   expect(new Set(expected).size, "the trace distinguishes the policies").toBe(POLICIES.length);
@@ -37,7 +37,11 @@ it.each([50, 500])("matches the hit counts of naive models on a generated trace,
 function replay(bytes: Buffer, policy: PolicyName, capacity: number): number {
   const trace = parseKeyTrace(bytes, "trace.txt");
   if (!trace.ok) throw new Error("cannot read the trace");
-  return countHits(createReplacement<number>(policy, capacity), trace.value.keys, createAround());
+  return countHits(
+    createReplacement<number>(policy, capacity),
+    trace.value.keys,
+    createEvictionEnvironment(),
+  );
 }
 
 /** Mixes skewed requests to a drifting hot set, a loop that is larger than the cache, and keys that are used once. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createReplacement, invalidateKey, accessKey, type PolicyName } from "../../../src/services/index.ts";
-import { createAround } from "./around.ts";
+import { createEvictionEnvironment } from "./environment.ts";
 
 const SECOND = 1_000_000;
 const MINUTE = 60 * SECOND;
@@ -8,7 +8,7 @@ const MINUTE = 60 * SECOND;
 /** Creates a full cache with the keys 0 to 99, stored at time 0. */
 function fullCache(policy: PolicyName) {
   const cache = createReplacement<number>(policy, 100);
-  const around = createAround();
+  const around = createEvictionEnvironment();
   const request = (...keys: readonly number[]) => keys.map((key) => accessKey(cache, key, around));
   const store = (from: number, count: number) => request(...keysFrom(from, count));
   store(0, 100);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
-import { answersOf, metricsOf, runOf, WITH_CONNECTIONS } from "../answers-of.ts";
+import { collectResponses, metricsOf, runOf, WITH_CONNECTIONS } from "../harness.ts";
 
 const people =
   "people: { calls: front, count: 30, thinkTime: 0, timeout: 50s, deadline: 50s, mix: { read: 100 } }";
@@ -124,7 +124,7 @@ s: { replicas: 4, serviceTime: 0, nodeOptions: { s1: { serviceTime: 1h } } }`,
 describe("a retry that waits for a connection", () => {
   function answers(settings: string, nodes: string, atMs: readonly number[], faults: string) {
     const script = atMs.map((at, index) => `{ at: ${at}ms, client: c, read: ${"abcd"[index]} }`);
-    return answersOf(
+    return collectResponses(
       `front: { program: load-balancer, calls: s, connections: 1, ${settings} }\ns: { replicas: 2, nodeOptions: { ${nodes} } }`,
       `people: { calls: front, count: [c], timeout: 50s, deadline: 50s, retry: false, script: [${script.join(", ")}] }`,
       `faults: [${faults}]\n${WITH_CONNECTIONS}`,

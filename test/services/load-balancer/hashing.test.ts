@@ -3,8 +3,8 @@ import { choose } from "../../../src/services/load-balancer/choose.ts";
 import { balancerOptions, resolveBalancerOptions } from "../../../src/services/load-balancer/schema.ts";
 import { createServers, type Servers } from "../../../src/services/load-balancer/servers.ts";
 import { shardOf } from "../../../src/services/load-balancer/shards.ts";
-import { runOf } from "../answers-of.ts";
-import { problemsOf } from "../problems-of.ts";
+import { runOf } from "../harness.ts";
+import { problemsOf } from "../validation-errors.ts";
 
 const options = resolveBalancerOptions(balancerOptions.parse({ calls: "s", algorithm: "consistent-hash" }));
 

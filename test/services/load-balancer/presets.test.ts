@@ -5,8 +5,8 @@ import { BALANCING_ALGORITHMS } from "../../../src/services/load-balancer/option
 import { BALANCER_PRESETS } from "../../../src/services/load-balancer/presets.ts";
 import { balancerOptions, resolveBalancerOptions } from "../../../src/services/load-balancer/schema.ts";
 import { open } from "../../scenario/open.ts";
-import { answersOf, runOf, WITH_CONNECTIONS } from "../answers-of.ts";
-import { problemsOf } from "../problems-of.ts";
+import { collectResponses, runOf, WITH_CONNECTIONS } from "../harness.ts";
+import { problemsOf } from "../validation-errors.ts";
 
 /*
  * The expected times and percentages were measured with HAProxy 2.6.12 and nginx 1.22.1 on one machine, with servers
@@ -39,7 +39,7 @@ describe("load balancer presets", () => {
  */
 function waits(front: string, servers: string, atMs: readonly number[], faults: string): (number | string)[] {
   const script = atMs.map((at) => `{ at: ${at}ms, client: c, read: k${at} }`).join(", ");
-  const answers = answersOf(
+  const answers = collectResponses(
     `front: { program: load-balancer, calls: s, ${front} }\ns: { ${servers}, concurrency: 100, serviceTime: 0 }`,
     `people: { calls: front, count: [c], timeout: 50s, deadline: 50s, retry: false, script: [${script}] }`,
     `faults: [${faults}]\n${WITH_CONNECTIONS}`,
@@ -94,7 +94,7 @@ describe("haproxy", () => {
 
   it("queues requests beyond maxconn in FIFO order and rejects them after 5 s", () => {
     const script = Array.from("abcd", (key, index) => `{ at: ${1000 + index}ms, client: c, read: ${key} }`);
-    const answers = answersOf(
+    const answers = collectResponses(
       "front: { program: load-balancer, calls: s, preset: haproxy, connections: 1 }\ns: { concurrency: 9, serviceTime: 2s }",
       `people: { calls: front, count: [c], timeout: 50s, deadline: 50s, script: [${script.join(", ")}] }`,
     );

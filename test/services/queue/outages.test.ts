@@ -240,15 +240,18 @@ run: { until: 60s }`,
     expect(run(broker, ["updates-duplicated", "messages-redelivered"])).toEqual([0, 0]);
   });
 
-  it.each(["at-least-once", "at-most-once"])("do not count a message as dropped again, with delivery: %s", (mode) => {
-    const [dropped, delivered, redelivered] = run(
-      `program: queue, consumer: w, ttl: 1500ms, delivery: ${mode}`,
-      ["messages-dropped", "requests of w", "messages-redelivered"],
-    );
-    // The delivery in flight at a crash has no outcome, so its message can also expire.
-    const excess = dropped! + delivered! - redelivered! - 100;
-    expect(mode === "at-most-once" ? [0] : [0, 1]).toContain(excess);
-  });
+  it.each(["at-least-once", "at-most-once"])(
+    "do not count a message as dropped again, with delivery: %s",
+    (mode) => {
+      const [dropped, delivered, redelivered] = run(
+        `program: queue, consumer: w, ttl: 1500ms, delivery: ${mode}`,
+        ["messages-dropped", "requests of w", "messages-redelivered"],
+      );
+      // The delivery in flight at a crash has no outcome, so its message can also expire.
+      const excess = dropped! + delivered! - redelivered! - 100;
+      expect(mode === "at-most-once" ? [0] : [0, 1]).toContain(excess);
+    },
+  );
 });
 
 it("counts a message as dropped if a crash undoes its dead-lettering and it then expires", () => {
@@ -378,18 +381,21 @@ run: { until: 25s }`),
 it.each([
   ["is dropped on its way", "1ms", "{ at: 500ms, cut: [q1, w1], for: 1s }", "1 delivery unconfirmed"],
   ["is still being processed", "1h", "", "1 message pending at the end"],
-])("reports an at-most-once delivery that %s before its visibility timeout expires", (_, work, faults, title) => {
-  const { summary } = resultOf(
-    open(`lightcone: 2
+])(
+  "reports an at-most-once delivery that %s before its visibility timeout expires",
+  (_, work, faults, title) => {
+    const { summary } = resultOf(
+      open(`lightcone: 2
 title: T
 services: { q: { program: queue, consumer: w, delivery: at-most-once, visibilityTimeout: 1min }, w: { serviceTime: ${work} } }
 clients: { p: { calls: q, count: [c], script: [{ at: 1s, client: c, write: [k, 1] }] } }
 faults: [${faults}]
 run: { until: 20s }`),
-  );
-  expect(summary.title).toBe(title);
-  expect(JSON.stringify(summary).match(/unconfirmed|pending/g)).toHaveLength(1);
-});
+    );
+    expect(summary.title).toBe(title);
+    expect(JSON.stringify(summary).match(/unconfirmed|pending/g)).toHaveLength(1);
+  },
+);
 
 it("does not confuse another queue's delivery with a dropped one", () => {
   const queue = "program: queue, consumer: w, delivery: at-most-once, visibilityTimeout: 1min";

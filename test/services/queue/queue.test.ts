@@ -5,9 +5,9 @@ import { toCanonicalJson } from "../../../src/history/index.ts";
 import { createRun, warningsOf, type Run } from "../../../src/scenario/index.ts";
 import { QUEUE_PRESETS } from "../../../src/services/queue/presets.ts";
 import { open } from "../../scenario/open.ts";
-import { answersOf, runOf, WITH_CONNECTIONS } from "../answers-of.ts";
-import { problemsOf } from "../problems-of.ts";
-import { tries } from "../../thorough.ts";
+import { collectResponses, runOf, WITH_CONNECTIONS } from "../harness.ts";
+import { problemsOf } from "../validation-errors.ts";
+import { scaledRuns } from "../../thorough.ts";
 
 const BANK = "bank: { nodes: 1, program: single-node }";
 
@@ -31,7 +31,7 @@ const LOST_RESPONSE = "{ at: 500ms, cut: [s, c], for: 1s }";
 /** Returns the values that the bank applied, in order, with `x` for each failed compare-and-set. */
 function carriedOut(run: Run): string {
   const bank = run.cluster.nodes.find(({ spec }) => spec.group === "bank")!;
-  return bank.program.commands!(bank.state)!
+  return bank.program.log!(bank.state)!
     .map((command) => (command!.f === "cas" ? "x" : toCanonicalJson(command!.value)))
     .join("");
 }
@@ -47,9 +47,10 @@ const orderWith = (
 describe("a queue with one worker", () => {
   it("acknowledges a message once it is stored and delivers messages in order", () => {
     expect(orderWith("", messages(5))).toBe("12345");
-    const at = answersOf("s: { program: queue, consumer: w }\nw: { serviceTime: 10s }", messages(2)).map(
-      ([, ms]) => ms,
-    );
+    const at = collectResponses(
+      "s: { program: queue, consumer: w }\nw: { serviceTime: 10s }",
+      messages(2),
+    ).map(([, ms]) => ms);
     expect(at[1]).toBeLessThan(1100);
   });
 
@@ -235,7 +236,7 @@ checks: [at-least-once, at-most-once]
       fc.property(fc.nat(1_000_000), (seed) => {
         expect(play(seed, "at-least-once")[0]).toMatch(/^valid/);
       }),
-      { numRuns: tries(20) },
+      { numRuns: scaledRuns(20) },
     );
   });
 });

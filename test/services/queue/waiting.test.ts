@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { measureNode } from "../../../src/runtime/index.ts";
 import type { QueueState } from "../../../src/services/queue/state.ts";
 import { open, resultOf } from "../../scenario/open.ts";
-import { runOf } from "../answers-of.ts";
+import { runOf } from "../harness.ts";
 
 function run(body: string, metrics: readonly string[] = []) {
   return resultOf(open(`lightcone: 2\ntitle: Messaging\n${body}\nmetrics: ${JSON.stringify(metrics)}`));
@@ -74,11 +74,7 @@ it("measures the same backlog as a scan of all messages, for any combination of 
     "maxDeliveries: 2",
     "maxLength: 6, overflow: drop-oldest",
   ]);
-  const faults = fc.constantFrom(
-    "",
-    "{ at: 1s, crash: q, for: 100ms }",
-    "{ at: 1s, pause: w, for: 500ms }",
-  );
+  const faults = fc.constantFrom("", "{ at: 1s, crash: q, for: 100ms }", "{ at: 1s, pause: w, for: 500ms }");
   fc.assert(
     fc.property(options, faults, fc.integer({ min: 1200, max: 2500 }), (chosen, fault, untilMs) => {
       const { cluster } = runOf(

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
 import { createCodel, shouldShed, onEmptyQueue } from "../../../src/services/service/codel.ts";
-import { Drawn } from "../../rpc/policy/library-clock.ts";
-import { runOf } from "../answers-of.ts";
+import { SeededRandom } from "../../rpc/policy/library-clock.ts";
+import { runOf } from "../harness.ts";
 
 const policy = { targetUs: 5_000, intervalUs: 100_000 };
 
@@ -62,7 +62,7 @@ describe("CoDel", () => {
   it("sheds the same requests as the pseudocode of RFC 8289", () => {
     let shed = 0;
     for (let run = 0; run < 10; run++) {
-      const drawn = new Drawn(`codel ${run}`);
+      const drawn = new SeededRandom(`codel ${run}`);
       const rfc = new Rfc8289();
       const codel = createCodel();
       const queue: number[] = [];

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from "vitest";
 import { Cluster, type ClientReply } from "../../../src/runtime/index.ts";
-import { answersOf, metricsOf, outcomesOf, runOf, script } from "../answers-of.ts";
+import { collectResponses, metricsOf, outcomesOf, runOf, script } from "../harness.ts";
 
 const DB = "db: { program: single-node, nodes: 1 }";
 
@@ -142,7 +142,7 @@ describe.each([
     const steps = [1000, 1010, 1020].map((ms) => `{ at: ${ms}ms, client: c, read: a }`).join(", ");
     const clients = `p: { calls: s, count: [c], policy: { timeout: 100ms, propagateCancellation: true }, script: [${steps}] }
 q: { calls: s, count: [d], policy: {}, script: [{ at: 1200ms, client: d, read: b }] }`;
-    expect(answersOf(`s: { ${options} serviceTime: 1s, cancellable: true }`, clients).at(-1)).toEqual([
+    expect(collectResponses(`s: { ${options} serviceTime: 1s, cancellable: true }`, clients).at(-1)).toEqual([
       "b",
       2200,
     ]);
@@ -154,7 +154,7 @@ it("gives the CPU time of a canceled request to the others", () => {
 q: { calls: s, count: [d], policy: {}, script: [{ at: 1s, client: d, read: b }] }`;
   // 400 ms at half speed, and the remaining 800 ms at full speed.
   expect(
-    answersOf("s: { concurrency: 2, cores: 1, serviceTime: 1s, cancellable: true }", clients).at(-1),
+    collectResponses("s: { concurrency: 2, cores: 1, serviceTime: 1s, cancellable: true }", clients).at(-1),
   ).toEqual(["b", 2200]);
 });
 
@@ -174,7 +174,7 @@ it.each([
 it("warms up after a cold start while a request is running", () => {
   // The cold start takes 1 s, and 550 ms of the work is done during the 1 s warm-up.
   const service = "s: { serviceTime: 1s, coldStart: 1s, warmUp: { duration: 1s, initialSpeed: 10% } }";
-  expect(answersOf(service, script(["read: a"]))).toEqual([["a", 3450]]);
+  expect(collectResponses(service, script(["read: a"]))).toEqual([["a", 3450]]);
 });
 
 it("never samples a negative term in a sum of distributions", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { answersOf, runOf } from "../answers-of.ts";
+import { collectResponses, runOf } from "../harness.ts";
 
 /** Returns a client that reads the keys a, b, … at 1 s, 1.01 s, …, all before the first response. */
 function burst(keys: string, settings = "timeout: 50s, deadline: 50s"): string {
@@ -12,23 +12,25 @@ const order = (answers: readonly (readonly [string, number, string?])[]): string
 
 describe("a service with concurrency 1 and a constant service time", () => {
   it("serves requests in FIFO or LIFO order", () => {
-    expect(answersOf("s: { serviceTime: 1s }", burst("abcd"))).toEqual([
+    expect(collectResponses("s: { serviceTime: 1s }", burst("abcd"))).toEqual([
       ["a", 2000],
       ["b", 3000],
       ["c", 4000],
       ["d", 5000],
     ]);
-    expect(order(answersOf("s: { serviceTime: 1s, queueDiscipline: lifo }", burst("abcd")))).toBe("adcb");
+    expect(order(collectResponses("s: { serviceTime: 1s, queueDiscipline: lifo }", burst("abcd")))).toBe(
+      "adcb",
+    );
   });
 
   it("rejects requests that exceed maxInFlight or queueTimeout", () => {
-    expect(answersOf("s: { serviceTime: 1s, maxInFlight: 2 }", burst("abcd"))).toEqual([
+    expect(collectResponses("s: { serviceTime: 1s, maxInFlight: 2 }", burst("abcd"))).toEqual([
       ["c", 1020, "rejected"],
       ["d", 1030, "rejected"],
       ["a", 2000],
       ["b", 3000],
     ]);
-    expect(answersOf("s: { serviceTime: 1s, queueTimeout: 1500ms }", burst("abcd"))).toEqual([
+    expect(collectResponses("s: { serviceTime: 1s, queueTimeout: 1500ms }", burst("abcd"))).toEqual([
       ["a", 2000],
       ["c", 2520, "rejected"],
       ["d", 2530, "rejected"],
@@ -57,12 +59,18 @@ describe("a service with concurrency 1 and a constant service time", () => {
     const text = `${clients[0]!.replace("STEPS", many)}\n${few}`;
     expect(
       order(
-        answersOf("s: { serviceTime: 1s, queueDiscipline: fair }", text.replace("CLASS", "tenant: many")),
+        collectResponses(
+          "s: { serviceTime: 1s, queueDiscipline: fair }",
+          text.replace("CLASS", "tenant: many"),
+        ),
       ),
     ).toBe("abxcd");
     expect(
       order(
-        answersOf("s: { serviceTime: 1s, queueDiscipline: priority }", text.replace("CLASS", "priority: 9")),
+        collectResponses(
+          "s: { serviceTime: 1s, queueDiscipline: priority }",
+          text.replace("CLASS", "priority: 9"),
+        ),
       ),
     ).toBe("axbcd");
   });
@@ -74,7 +82,7 @@ describe("a service's downstream calls", () => {
       "[{ at: 1s, client: c, write: [a, 1] }, { at: 1500ms, client: c, write: [a, 2] }, { at: 3s, client: c, write: [b, 2] }]";
     const faults = "faults: [{ at: 2s, crash: s, for: 500ms }]";
     expect(
-      answersOf(
+      collectResponses(
         "s: { serviceTime: 10ms, calls: bank }\nbank: { nodes: 1, program: single-node }",
         `people: { calls: s, count: [c], script: ${steps} }`,
         faults,
@@ -91,18 +99,18 @@ describe("a service's downstream calls", () => {
 
   it("run sequentially or in parallel, after the service time", () => {
     const inLine = `s: { serviceTime: 1s, calls: [fast, slow], ${patient} }\n${called}`;
-    expect(answersOf(inLine, burst("a"))).toEqual([["a", 6000]]);
+    expect(collectResponses(inLine, burst("a"))).toEqual([["a", 6000]]);
     const beside = `s: { serviceTime: 1s, calls: [[fast, slow]], ${patient} }\n${called}`;
-    expect(answersOf(beside, burst("a"))).toEqual([["a", 5000]]);
+    expect(collectResponses(beside, burst("a"))).toEqual([["a", 5000]]);
   });
 
   it("hold the request's slot unless the service is nonblocking", () => {
     const holding = `s: { serviceTime: 1s, calls: slow, ${patient} }\nslow: { serviceTime: 3s, concurrency: 9 }`;
-    expect(answersOf(holding, burst("ab"))).toEqual([
+    expect(collectResponses(holding, burst("ab"))).toEqual([
       ["a", 5000],
       ["b", 9000],
     ]);
-    expect(answersOf(holding.replace("calls", "blocking: false, calls"), burst("ab"))).toEqual([
+    expect(collectResponses(holding.replace("calls", "blocking: false, calls"), burst("ab"))).toEqual([
       ["a", 5000],
       ["b", 6000],
     ]);
@@ -112,7 +120,7 @@ describe("a service's downstream calls", () => {
     const full = `s: { serviceTime: 1s, concurrency: 2, calls: [[slow, one]], policy: { timeout: 50s, retry: { maxAttempts: 1 } } }
 slow: { serviceTime: 3s, concurrency: 9 }
 one: { serviceTime: 1s, maxInFlight: 1 }`;
-    expect(answersOf(full, burst("ab"))).toEqual([
+    expect(collectResponses(full, burst("ab"))).toEqual([
       ["b", 2010, "rejected"],
       ["a", 5000],
     ]);
@@ -122,7 +130,7 @@ one: { serviceTime: 1s, maxInFlight: 1 }`;
 describe("work at a variable speed", () => {
   it("shares the cores with other requests", () => {
     // Both requests run at half speed from 1.01 s on.
-    expect(answersOf("s: { serviceTime: 1s, concurrency: 2, cores: 1 }", burst("ab"))).toEqual([
+    expect(collectResponses("s: { serviceTime: 1s, concurrency: 2, cores: 1 }", burst("ab"))).toEqual([
       ["a", 2990],
       ["b", 3000],
     ]);
@@ -130,7 +138,7 @@ describe("work at a variable speed", () => {
 
   it("slows down under contention", () => {
     expect(
-      answersOf(
+      collectResponses(
         "s: { serviceTime: 1s, concurrency: 2, contention: { halfSpeedAt: 2, exponent: 1 } }",
         burst("a"),
       ),
@@ -139,12 +147,12 @@ describe("work at a variable speed", () => {
 
   it("stops during pauses", () => {
     expect(
-      answersOf("s: { serviceTime: 3500ms, pauses: { interval: 4s, duration: 3s } }", burst("a")),
+      collectResponses("s: { serviceTime: 3500ms, pauses: { interval: 4s, duration: 3s } }", burst("a")),
     ).toEqual([["a", 7500]]);
   });
 
   it("waits for a cold start", () => {
-    expect(answersOf("s: { serviceTime: 1s, coldStart: 5s }", burst("ab"))).toEqual([
+    expect(collectResponses("s: { serviceTime: 1s, coldStart: 5s }", burst("ab"))).toEqual([
       ["a", 7000],
       ["b", 8000],
     ]);

@@ -5,8 +5,8 @@ import {
   createAdaptiveLimit,
   type AdaptiveLimitPolicy,
 } from "../../../src/services/service/adaptive-limit.ts";
-import { runOf } from "../answers-of.ts";
-import { problemsOf } from "../problems-of.ts";
+import { runOf } from "../harness.ts";
+import { problemsOf } from "../validation-errors.ts";
 
 /** A load of five times the service's capacity. */
 const flood = "people: { calls: s, rate: 5000/s, retry: false, mix: { read: 100 } }";

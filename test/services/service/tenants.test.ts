@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { answersOf, runOf } from "../answers-of.ts";
-import { problemsOf } from "../problems-of.ts";
+import { collectResponses, runOf } from "../harness.ts";
+import { problemsOf } from "../validation-errors.ts";
 
 /**
  * Returns two tenants whose requests all arrive at 1 s. Tenant `gold` reads a, b, c, … and tenant `free` reads A, B, C,
@@ -17,30 +17,34 @@ function both(keys: string, settings = ""): string {
 }
 
 const order = (services: string): string =>
-  answersOf(services, both("abcdef"))
+  collectResponses(services, both("abcdef"))
     .map(([key]) => key)
     .join("");
 
 it("serves tenants in proportion to their weights with a fair queue", () => {
   expect(order("s: { serviceTime: 1s, queueDiscipline: fair }")).toBe("abAcBdCeDfEF");
-  expect(order("s: { serviceTime: 1s, queueDiscipline: fair, tenantWeights: { gold: 2 } }")).toBe("abcAdeBfCDEF");
+  expect(order("s: { serviceTime: 1s, queueDiscipline: fair, tenantWeights: { gold: 2 } }")).toBe(
+    "abcAdeBfCDEF",
+  );
   // Only the ratio of the weights matters, and fractional credit carries over to the next round.
   expect(order("s: { serviceTime: 1s, queueDiscipline: fair, tenantWeights: { gold: 1, free: 0.5 } }")).toBe(
     "abcAdeBfCDEF",
   );
-  expect(order("s: { serviceTime: 1s, queueDiscipline: fair, tenantWeights: { gold: 200, free: 100 } }")).toBe(
-    "abcAdeBfCDEF",
+  expect(
+    order("s: { serviceTime: 1s, queueDiscipline: fair, tenantWeights: { gold: 200, free: 100 } }"),
+  ).toBe("abcAdeBfCDEF");
+  expect(order("s: { serviceTime: 1s, queueDiscipline: fair, tenantWeights: { gold: 1.5 } }")).toBe(
+    "abAcdBeCfDEF",
   );
-  expect(order("s: { serviceTime: 1s, queueDiscipline: fair, tenantWeights: { gold: 1.5 } }")).toBe("abAcdBeCfDEF");
 });
 
 it("shares cores among tenants by weight, with at most one core per request", () => {
   const end = (service: string): number[] =>
-    answersOf(`s: { serviceTime: 1s, concurrency: 9, ${service} }`, both("a")).map(([, ms]) => ms);
+    collectResponses(`s: { serviceTime: 1s, concurrency: 9, ${service} }`, both("a")).map(([, ms]) => ms);
   // The requests get one third and two thirds of the core. After the first completes, the other gets all of it.
   expect(end("cores: 1, tenantWeights: { gold: 2 }")).toEqual([2500, 3000]);
   expect(end("cores: 2, tenantWeights: { gold: 2 }")).toEqual([2000, 2000]);
-  const three = answersOf(
+  const three = collectResponses(
     "s: { serviceTime: 1s, concurrency: 9, cores: 2, tenantWeights: { gold: 4 } }",
     both("a").replace("read: A }", "read: A }, { at: 1s, client: f, read: B }"),
   );
@@ -54,7 +58,7 @@ it("propagates the tenant and priority of a request to downstream calls", () => 
   expect(order(services)).toBe("abAcBdCeDfEF");
   const urgent = both("ab").replace("tenant: free", "tenant: free, priority: 0");
   expect(
-    answersOf(services.replace("fair", "priority"), urgent)
+    collectResponses(services.replace("fair", "priority"), urgent)
       .map(([key]) => key)
       .join(""),
   ).toBe("aABb");
@@ -64,7 +68,7 @@ it("warms up after a restart, but not at the start of the run", () => {
   const steps = [1, 11, 16, 41].map((at) => `{ at: ${at}s, client: c, read: x }`).join(", ");
   const clients = `people: { calls: s, count: [c], timeout: 50s, deadline: 50s, script: [${steps}] }`;
   const faults = "faults: [{ at: 10s, crash: s1 }, { at: 11s, restart: s1 }]";
-  const answers = answersOf(
+  const answers = collectResponses(
     "s: { serviceTime: 1s, concurrency: 9, warmUp: { duration: 10s, initialSpeed: 20% } }",
     clients,
     faults,

@@ -6,8 +6,8 @@ import type { Run } from "../../../src/scenario/index.ts";
 import { measureAt } from "../../../src/scenario/metrics/service-metrics.ts";
 import { countUnsettled } from "../../../src/services/stream/consumer-group.ts";
 import type { StreamState } from "../../../src/services/stream/state.ts";
-import { runOf, WITH_CONNECTIONS } from "../answers-of.ts";
-import { tries } from "../../thorough.ts";
+import { runOf, WITH_CONNECTIONS } from "../harness.ts";
+import { scaledRuns } from "../../thorough.ts";
 
 /** Crashes, pauses and isolations of the consumers and the stream, starting in the first 6 s. */
 const faults = fc.array(
@@ -57,7 +57,7 @@ bank: { nodes: 1, program: single-node }`,
   const bank = run.cluster.nodes.find(({ name }) => name === "bank1")!;
   // A retried call appears twice in the store's log but is applied once.
   const calls = new Map(
-    bank.program.commands!(bank.state)!.map((command) => [`${command!.session} ${command!.id}`, command!]),
+    bank.program.log!(bank.state)!.map((command) => [`${command!.session} ${command!.id}`, command!]),
   );
   const effects = Array.from(calls.values(), ({ key, value }) => [key, value] as const);
   return { effects, run };
@@ -75,7 +75,7 @@ describe("under random faults of the consumers and the stream", () => {
         expect(acknowledged.filter(({ value }) => !stored.has(value))).toEqual([]);
 
         const { program, state } = run.cluster.nodes[0]!;
-        const owed = new Set(program.owes!(state, run.cluster.nowUs).map(({ value }) => value));
+        const owed = new Set(program.pendingWrites!(state, run.cluster.nowUs).map(({ value }) => value));
         const processed = new Set(effects.map(([, value]) => value));
         expect(messages.filter(({ value }) => !processed.has(value) && !owed.has(value))).toEqual([]);
 
@@ -87,7 +87,7 @@ describe("under random faults of the consumers and the stream", () => {
           expect(Array.from(first)).toEqual(sent.map(({ value }) => value));
         }
       }),
-      { numRuns: tries(10) },
+      { numRuns: scaledRuns(10) },
     );
   });
 
@@ -107,7 +107,7 @@ describe("under random faults of the consumers and the stream", () => {
         expect(measure("finished") + measure("lost") + measure("unconfirmed") + open).toBe(messages);
         expect(measure("finished")).toBeLessThanOrEqual(new Set(effects.map(([, value]) => value)).size);
       }),
-      { numRuns: tries(10) },
+      { numRuns: scaledRuns(10) },
     );
   });
 
@@ -119,7 +119,7 @@ describe("under random faults of the consumers and the stream", () => {
         expect(values.length).toBeGreaterThan(100);
         expect(new Set(values).size).toBe(values.length);
       }),
-      { numRuns: tries(10) },
+      { numRuns: scaledRuns(10) },
     );
   });
 });

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { warningsOf } from "../../../src/scenario/index.ts";
 import { open } from "../../scenario/open.ts";
-import { problemsOf } from "../problems-of.ts";
+import { problemsOf } from "../validation-errors.ts";
 
 it.each([
   ["consumerGroups: { billing: { consumer: worker } }", 'unknown system "worker" (workers?)'],

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
 import { measureNode } from "../../../src/runtime/index.ts";
 import type { Run } from "../../../src/scenario/index.ts";
-import { answersOf, runOf, WITH_CONNECTIONS } from "../answers-of.ts";
+import { collectResponses, runOf, WITH_CONNECTIONS } from "../harness.ts";
 
 /** Returns a stream with one consumer group, and its consumers. */
 function services(group: string, more = "", workers = "replicas: 2, serviceTime: 10ms"): string {
@@ -53,7 +53,11 @@ describe("a consumer", () => {
   });
 
   it("that is too slow leaves the group until it finishes, and its message is redelivered to another", () => {
-    const slow = services("maxPollInterval: 2s, rebalanceDuration: 100ms", "", "replicas: 2, serviceTime: 3s");
+    const slow = services(
+      "maxPollInterval: 2s, rebalanceDuration: 100ms",
+      "",
+      "replicas: 2, serviceTime: 3s",
+    );
     const write = "people: { calls: orders, count: [c], script: [{ at: 1s, client: c, write: [a, 1] }] }";
     const run = runOf(slow, write, "", "10s");
     expect(rebalancesOf(run)).toEqual([
@@ -106,7 +110,11 @@ describe("offsets", () => {
 
   it("are not committed on behalf of a crashed consumer", () => {
     const faults = "faults: [{ at: 4950ms, crash: workers1 }]";
-    const group = services("commitInterval: 2s, sessionTimeout: 6s, rebalanceDuration: 0", "", "replicas: 2, serviceTime: 10ms");
+    const group = services(
+      "commitInterval: 2s, sessionTimeout: 6s, rebalanceDuration: 0",
+      "",
+      "replicas: 2, serviceTime: 10ms",
+    );
     // The consumer processes eight messages between its last commit, at 4.11 s, and its crash. One more is sent to it
     // after the crash.
     expect(numbersOf(runOf(group, writers("10/s"), faults, "15050ms"))).toMatchObject({
@@ -118,13 +126,21 @@ describe("offsets", () => {
   });
 
   it("that are committed before delivery lose the message in progress at a crash", () => {
-    const text = services("commit: before, sessionTimeout: 3s, rebalanceDuration: 0", "", "replicas: 1, serviceTime: 60ms");
+    const text = services(
+      "commit: before, sessionTimeout: 3s, rebalanceDuration: 0",
+      "",
+      "replicas: 1, serviceTime: 60ms",
+    );
     const run = runOf(text, writers("10/s"), crash, "6090ms");
     expect(numbersOf(run)).toMatchObject({ processed: 59, redelivered: 0, lost: 1 });
   });
 
   it("and messages survive a crash of the stream", () => {
-    const text = services("commitInterval: 1s, sessionTimeout: 3s, rebalanceDuration: 0", ", partitions: 3", one);
+    const text = services(
+      "commitInterval: 1s, sessionTimeout: 3s, rebalanceDuration: 0",
+      ", partitions: 3",
+      one,
+    );
     const run = runOf(text, writers("10/s"), "faults: [{ at: 3550ms, crash: orders, for: 10ms }]", "6050ms");
     expect(numbersOf(run)).toMatchObject({ arrived: 60, lost: 0, "consumer-lag": 0 });
   });
@@ -172,7 +188,11 @@ describe("with `commit: before`, a message has one outcome", () => {
       `{ at: 1500ms, crash: workers1, for: 5s }, ${replay}`,
     ],
   ])("and is finished if %s", (_, group, faults) => {
-    const text = services(`commit: before, rebalanceDuration: 0, ${group}`, "", "replicas: 2, serviceTime: 1s");
+    const text = services(
+      `commit: before, rebalanceDuration: 0, ${group}`,
+      "",
+      "replicas: 2, serviceTime: 1s",
+    );
     expect(numbersOf(runOf(text, write, `faults: [${faults}]`, "15s"))).toMatchObject({
       processed: 1,
       finished: 1,
@@ -204,7 +224,7 @@ describe("messages", () => {
 bank: { nodes: 1, program: single-node }`;
       const { cluster } = runOf(text, writers("60/s"), "faults: [{ at: 1s, crash: bank, for: 400ms }]", "4s");
       const { program, state } = cluster.nodes.find(({ name }) => name === "bank1")!;
-      return Array.from(new Set(program.commands!(state)!.map((command) => command!.value)));
+      return Array.from(new Set(program.log!(state)!.map((command) => command!.value)));
     };
     const inOrder = effectsWith(1);
     expect(inOrder.length).toBeGreaterThan(200);
@@ -263,8 +283,8 @@ b: { serviceTime: 2ms }`,
   it("are acknowledged after the fsync only if the stream is durable", () => {
     const write = "people: { calls: orders, count: [c], script: [{ at: 1s, client: c, write: [a, 1] }] }";
     const disk = ", disk: { fsyncLatency: 20ms }";
-    expect(answersOf(services("", disk), write, "", "2s")).toEqual([["a", 1000]]);
-    expect(answersOf(services("", `${disk}, durable: true`), write, "", "2s")).toEqual([["a", 1020]]);
+    expect(collectResponses(services("", disk), write, "", "2s")).toEqual([["a", 1000]]);
+    expect(collectResponses(services("", `${disk}, durable: true`), write, "", "2s")).toEqual([["a", 1020]]);
   });
 
   it("are appended once even if the client retries", () => {

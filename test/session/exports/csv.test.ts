@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { csvRows } from "../../../src/session/exports/csv.ts";
-import { factsOf } from "./facts-of.ts";
+import { createExportInput } from "./export-input.ts";
 
 /** Parses CSV strictly according to RFC 4180. */
 function readCsv(text: string): string[][] {
@@ -16,7 +16,7 @@ function readCsv(text: string): string[][] {
 }
 
 describe("the CSV export", () => {
-  const facts = factsOf();
+  const facts = createExportInput();
   const [header, ...rows] = readCsv([...csvRows(facts)].join(""));
 
   it("has a header and the same number of fields in every row", () => {

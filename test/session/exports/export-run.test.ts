@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { EXPORT_FORMATS, exportedName, exportRun } from "../../../src/session/exports/index.ts";
-import { exportText, factsOf } from "./facts-of.ts";
+import { exportText, createExportInput } from "./export-input.ts";
 
-const facts = factsOf();
+const facts = createExportInput();
 
 describe("an exported file", () => {
   it("is named after the scenario, seed and format", () => {
@@ -22,7 +22,7 @@ describe("an exported file", () => {
   });
 
   it.each(EXPORT_FORMATS)("is identical for identical runs: %s", (format) => {
-    expect(exportText(format, factsOf())).toBe(exportText(format, facts));
+    expect(exportText(format, createExportInput())).toBe(exportText(format, facts));
   });
 
   it("in the scenario format is the scenario text with the run's seed", () => {

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { lastingFaults } from "../../../src/session/exports/fault-spans.ts";
-import { factsOf } from "./facts-of.ts";
+import { createExportInput } from "./export-input.ts";
 
 const document = (nodes: string): string => `lightcone: 2
 title: T
@@ -13,7 +13,7 @@ run: { until: 2s }
 
 it("gives a fault the same span regardless of node names, and no span if it matched no node", () => {
   for (const nodes of ["n1, n2, n3", "a, b, lead"]) {
-    const lasting = lastingFaults(factsOf("1", document(nodes)));
+    const lasting = lastingFaults(createExportInput("1", document(nodes)));
     expect(lasting.map(({ startUs, endUs }) => [startUs, endUs])).toEqual([[1_000_000, 1_500_000]]);
   }
 });
@@ -28,6 +28,6 @@ faults:
   - { at: 1s, load: people, to: 20/s }
 run: { until: 2s }
 `;
-  const lasting = lastingFaults(factsOf("1", text));
+  const lasting = lastingFaults(createExportInput("1", text));
   expect(lasting.map(({ startUs, endUs }) => [startUs, endUs])).toEqual([[200_000, 500_000]]);
 });

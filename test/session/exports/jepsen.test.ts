@@ -5,7 +5,7 @@ import { readHistory, toOperations, writeJsonLines, type LocatedEntry } from "..
 import { checkHistory } from "../../../src/checkers/report/index.ts";
 import { createRun, parseScenario } from "../../../src/scenario/index.ts";
 import { type ExportInput } from "../../../src/session/exports/index.ts";
-import { exportText, factsOf, smallScenario } from "./facts-of.ts";
+import { exportText, createExportInput, smallScenario } from "./export-input.ts";
 
 const transactionsScenario = `lightcone: 2
 title: Transactions
@@ -37,7 +37,7 @@ function verdictOf(entries: readonly LocatedEntry[]): string {
 
 describe("the Jepsen export", () => {
   it("round-trips the run's history, except for nemesis entries", () => {
-    const facts = factsOf();
+    const facts = createExportInput();
     const own = valuesOf(facts.cluster.history).map(
       ({ event: _event, spent: _spent, node: _node, ...entry }) => entry,
     );
@@ -46,7 +46,7 @@ describe("the Jepsen export", () => {
   });
 
   it("writes transactions in Elle's format and round-trips them", () => {
-    const facts = factsOf("1", transactionsScenario);
+    const facts = createExportInput("1", transactionsScenario);
     expect(exportText("jepsen", facts)).toMatch(/:f :txn, :value \[\[:(append|r) "[xyz]" /);
     const own = valuesOf(facts.cluster.history).map(({ event: _event, node: _node, ...entry }) => entry);
     const read = readBack(facts).map(({ line: _line, column: _column, ...entry }) => entry);
@@ -67,11 +67,11 @@ describe("the Jepsen export", () => {
     const run = createRun(parsed.value, { seed: "7" });
     run.advance();
     expect(run.result().checks[0]).toMatchObject({ name: "linearizable", verdict });
-    expect(verdictOf(readBack(factsOf("7", stale)))).toBe(verdict);
+    expect(verdictOf(readBack(createExportInput("7", stale)))).toBe(verdict);
   });
 
   it("prefixes keys with their store and omits stateless services in a multi-system run", () => {
-    const entries = readBack(factsOf("1", twoStores));
+    const entries = readBack(createExportInput("1", twoStores));
     expect(new Set(entries.map(({ key }) => key))).toEqual(new Set(["store/x", "cache/x"]));
     expect(verdictOf(entries)).toBe("valid");
   });
@@ -91,7 +91,7 @@ clients:
 faults: [${faults}]
 run: { until: 10s }
 `;
-      const entries = readBack(factsOf("1", text));
+      const entries = readBack(createExportInput("1", text));
       expect(toOperations(entries).map(({ f, key }) => `${f} ${key}`)).toEqual([
         "write d/x",
         "write v/x",
@@ -111,7 +111,7 @@ clients:
 run: { until: 1s }
 `;
     // A single node that serializes its transactions is strictly serializable.
-    expect(checkHistory(exportText("jepsen", factsOf("1", text))).verdict).toBe("valid");
+    expect(checkHistory(exportText("jepsen", createExportInput("1", text))).verdict).toBe("valid");
   });
 
   it("has no operations if no system stores data", () => {
@@ -121,11 +121,11 @@ services: { web: { program: service } }
 clients: { visitor: { calls: web, rate: 40/s } }
 run: { until: 1s }
 `;
-    expect(exportText("jepsen", factsOf("1", text))).not.toContain(":invoke");
+    expect(exportText("jepsen", createExportInput("1", text))).not.toContain(":invoke");
   });
 
   it("starts with single-line comments for any title and seed", () => {
-    const facts = factsOf("7", smallScenario.replace("A small cluster", '"Two\\nlines"'));
+    const facts = createExportInput("7", smallScenario.replace("A small cluster", '"Two\\nlines"'));
     expect(facts.scenario.title).toBe("Two\nlines");
     expect(
       exportText("jepsen", { ...facts, seed: "a\n{:b 1}" })
@@ -139,7 +139,7 @@ run: { until: 1s }
   });
 
   it("has two nemesis entries per fault, in time order", () => {
-    const lines = exportText("jepsen", factsOf()).split("\n");
+    const lines = exportText("jepsen", createExportInput()).split("\n");
     const times = lines.flatMap((line) => /:time (\d+)\}/.exec(line)?.[1] ?? []).map(Number);
     expect(times).toEqual(times.toSorted((a, b) => a - b));
     const nemesis = lines.filter((line) => line.startsWith("{:process :nemesis, :type :info, :f :crash, "));

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { EventKind, isDrop } from "../../../src/runtime/index.ts";
 import type { ExportInput } from "../../../src/session/exports/index.ts";
-import { exportText, factsOf, smallScenario } from "./facts-of.ts";
+import { exportText, createExportInput, smallScenario } from "./export-input.ts";
 
 interface Span {
   readonly traceId: string;
@@ -22,7 +22,7 @@ interface Resource {
   }[];
 }
 
-const facts = factsOf();
+const facts = createExportInput();
 const { trace, cluster } = facts;
 const resources = resourcesOf(facts);
 const spans = spansOf(facts);
@@ -136,7 +136,7 @@ describe("the OTLP/JSON export", () => {
       "run:",
       "  - { at: 3s, operation: c1, do: { write: [x, 7] } }\nrun:",
     );
-    const all = spansOf(factsOf("7", issued));
+    const all = spansOf(createExportInput("7", issued));
     const roots = all.filter(({ parentSpanId }) => parentSpanId === undefined);
     expect(roots.length).toBe(new Set(all.map(({ traceId }) => traceId)).size);
     const fault = all.find(({ name }) => name.startsWith("operation c1"))!;
@@ -148,7 +148,7 @@ describe("the OTLP/JSON export", () => {
   });
 
   it("has different IDs for a different seed", () => {
-    const other = exportText("otlp", factsOf("8"));
+    const other = exportText("otlp", createExportInput("8"));
     expect(other).not.toContain(spans[0]!.traceId.slice(0, 16));
   });
 });

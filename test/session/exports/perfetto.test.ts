@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { EventKind, isDrop } from "../../../src/runtime/index.ts";
 import type { ExportInput } from "../../../src/session/exports/index.ts";
-import { exportText, factsOf, smallScenario } from "./facts-of.ts";
+import { exportText, createExportInput, smallScenario } from "./export-input.ts";
 
 interface TraceEvent {
   readonly ph: string;
@@ -15,7 +15,7 @@ interface TraceEvent {
   readonly args?: Readonly<Record<string, unknown>>;
 }
 
-const facts = factsOf();
+const facts = createExportInput();
 const { trace, cluster } = facts;
 const file = fileOf(facts);
 const events = file.traceEvents;
@@ -99,7 +99,7 @@ describe("the Perfetto export", () => {
   });
 
   it("ends a fault once, at the heal, if it is healed early", () => {
-    const healed = factsOf(
+    const healed = createExportInput(
       "7",
       smallScenario.replace("- { at: 2s,", "- { at: 2100ms, heal: all }\n  - { at: 2s,"),
     );
@@ -131,7 +131,7 @@ describe("the Perfetto export", () => {
       3_123_457,
     ],
   ])("shows the actual duration of a fault: %s", (_which, entry, name, endUs) => {
-    const lasting = factsOf("7", smallScenario.replace("run:", `  ${entry}\nrun:`));
+    const lasting = createExportInput("7", smallScenario.replace("run:", `  ${entry}\nrun:`));
     const slices = fileOf(lasting).traceEvents.filter(
       ({ cat, ph, ts }) => cat === "fault" && ph !== "i" && ts! >= 3_000_000,
     );
@@ -147,7 +147,7 @@ describe("the Perfetto export", () => {
 
   it("shows only an instant for a fault that has no duration or matched no node", () => {
     const entries = "- { at: 1ms, crash: leader }\n  - { at: 3s, clock-step: n2, by: 1ms }";
-    const brief = factsOf("7", smallScenario.replace("run:", `  ${entries}\nrun:`));
+    const brief = createExportInput("7", smallScenario.replace("run:", `  ${entries}\nrun:`));
     const names = fileOf(brief).traceEvents.flatMap(({ cat, ph, name }) =>
       cat === "fault" && ph === "b" ? [name] : [],
     );

@@ -2,10 +2,10 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { isRunFile, readRunFile } from "../../../src/session/exports/index.ts";
 import type { SavedRun } from "../../../src/session/index.ts";
-import { exportText, factsOf } from "./facts-of.ts";
+import { exportText, createExportInput } from "./export-input.ts";
 import { savedRun } from "./saved-runs.ts";
 
-const facts = factsOf();
+const facts = createExportInput();
 const write = (saved: SavedRun): string => exportText("run", { ...facts, saved });
 
 /** Returns the errors in a run file, each with its source location. */

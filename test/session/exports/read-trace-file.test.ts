@@ -3,11 +3,11 @@ import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
 import { readHistory, writeJsonLines } from "../../../src/history/index.ts";
 import { isTraceTruncated, readTraceFile } from "../../../src/session/exports/index.ts";
-import { exportText, factsOf } from "./facts-of.ts";
+import { exportText, createExportInput } from "./export-input.ts";
 import { savedRun } from "./saved-runs.ts";
-import { tries } from "../../thorough.ts";
+import { scaledRuns } from "../../thorough.ts";
 
-const facts = factsOf(
+const facts = createExportInput(
   undefined,
   "lightcone: 2\ntitle: Short\ncluster: { program: raft }\nrun: { until: 200ms }\n",
 );
@@ -26,7 +26,7 @@ describe("a trace exported by Lightcone", () => {
         const text = exportText(format, { ...facts, saved });
         expect(readTraceFile(text, "trace")).toEqual({ ok: true, value: saved });
       }),
-      { numRuns: tries(40) },
+      { numRuns: scaledRuns(40) },
     );
   });
 
@@ -39,15 +39,18 @@ describe("a trace exported by Lightcone", () => {
     },
   );
 
-  it.each(CARRIERS)("is not mistaken for another tool's trace if it ends before the saved run: %s", (format) => {
-    const text = exportText(format, facts);
-    const problems = Array.from({ length: text.indexOf("lightcone.run") + 60 }, (_, end) =>
-      text.slice(0, end),
-    )
-      .filter((start) => readTraceFile(start, "trace") !== undefined)
-      .map((start) => problemOf(start).split(":")[0]);
-    expect(new Set(problems)).toEqual(new Set(["the file is truncated"]));
-  });
+  it.each(CARRIERS)(
+    "is not mistaken for another tool's trace if it ends before the saved run: %s",
+    (format) => {
+      const text = exportText(format, facts);
+      const problems = Array.from({ length: text.indexOf("lightcone.run") + 60 }, (_, end) =>
+        text.slice(0, end),
+      )
+        .filter((start) => readTraceFile(start, "trace") !== undefined)
+        .map((start) => problemOf(start).split(":")[0]);
+      expect(new Set(problems)).toEqual(new Set(["the file is truncated"]));
+    },
+  );
 
   it.each(CARRIERS)("is truncated if it ends inside a line: %s", (format) => {
     const text = exportText(format, facts);
@@ -117,7 +120,7 @@ describe("a trace from another tool", () => {
     ["a Jepsen history", "; from a test\n{:process 0, :type :invoke, :f :read, :value nil}\n"],
     ["a Jepsen history", "[{:index 0, :type :invoke}]"],
     ["a Jepsen history", "#jepsen.history.Op{:process 0}"],
-    ["a history in JSON lines", writeJsonLines(valuesOf(factsOf().cluster.history))],
+    ["a history in JSON lines", writeJsonLines(valuesOf(createExportInput().cluster.history))],
   ])("is identified as %s", (what, text) => {
     expect(problemOf(text)).toContain(`this is ${what}`);
     expect(problemOf(text)).toContain("Lightcone did not write");

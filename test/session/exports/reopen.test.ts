@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { readRunFile, readTraceFile } from "../../../src/session/exports/index.ts";
 import { createSession, type SavedRun, type SessionApi } from "../../../src/session/index.ts";
-import { edited, finish, openSmall } from "../small-run.ts";
+import { applyValidEdit, finish, openSmallSession } from "../small-run.ts";
 
 async function openWithBranch(): Promise<SessionApi> {
-  const { session } = await openSmall();
+  const { session } = await openSmallSession();
   await finish(session);
-  await edited(session, { do: "inject", atUs: 2_000_000, yaml: "crash: leader" });
+  await applyValidEdit(session, { do: "inject", atUs: 2_000_000, yaml: "crash: leader" });
   await finish(session);
   return session;
 }
@@ -33,7 +33,7 @@ describe("an exported run", () => {
   });
 
   it("is a snapshot of the run at the time of the request", async () => {
-    const { session } = await openSmall();
+    const { session } = await openSmallSession();
     expect((await session.advance(1)).done).toBe(false);
     const before = session.exportRun("csv");
     await finish(session);

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { EventKind, isDrop } from "../../../src/runtime/index.ts";
 import { savedRunOf } from "../../../src/session/exports/export-input.ts";
-import { exportText, factsOf } from "./facts-of.ts";
+import { exportText, createExportInput } from "./export-input.ts";
 
-const facts = factsOf();
+const facts = createExportInput();
 const lines = exportText("shiviz", facts).split("\n");
 
 interface Logged {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { exportText, factsOf } from "./facts-of.ts";
+import { exportText, createExportInput } from "./export-input.ts";
 
 interface Span {
   readonly traceId: string;
@@ -30,7 +30,7 @@ describe.each([
   ["queued", ", cpuPerEvent: 1s", "latency: 1ms", ""],
   ["queued", "", "latency: 1ms", "{ at: 5ms, pause: n1 }"],
 ])("three requests that end as %s%s (%s) %s", (fate, server, network, fault) => {
-  const facts = factsOf(
+  const facts = createExportInput(
     "1",
     `lightcone: 2
 title: Undelivered messages
@@ -68,7 +68,7 @@ run: { until: 150ms }`,
 });
 
 it("puts every message span in the trace of its parent, including pending heartbeats", () => {
-  const facts = factsOf(
+  const facts = createExportInput(
     "1",
     `lightcone: 2
 title: Closed loop

@@ -1,15 +1,15 @@
 import { InvalidArgumentError, Option, type Command } from "commander";
 import { pluralize, nearestName, parseRate, validateSeed, toPercent } from "../../../base/index.ts";
 import { POLICY_NAMES, parseKeyTrace, type KeyTrace, type PolicyName } from "../../../services/index.ts";
-import { ENDED_TEXT, startUp } from "../../cancellation.ts";
+import { STOP_REASON_TEXT, startUp } from "../../cancellation.ts";
 import { EXIT, type ExitCode } from "../../exit-code.ts";
 import { readInput } from "../../files.ts";
 import { hitRatioChart } from "./hit-ratio-chart.ts";
-import { table } from "../../output/format-interval.ts";
-import { wholeNumber } from "../../options/precision-options.ts";
-import { printInputErrors, printJson, tell, thousands } from "../../output/print.ts";
+import { formatTable } from "../../output/format-interval.ts";
+import { integerParser } from "../../options/precision-options.ts";
+import { printInputErrors, printJson, printLine, formatThousands } from "../../output/print.ts";
 import { Progress } from "../../output/progress.ts";
-import { Target } from "../../output/atomic-file.ts";
+import { AtomicFile } from "../../output/atomic-file.ts";
 import { withTaskThread } from "../../tasks/thread.ts";
 import { jsonOption } from "../../options/common.ts";
 
@@ -30,12 +30,12 @@ interface Row {
 }
 
 /** Maximum cache capacity. A cache of this size holds all keys of any trace that can be read. */
-const MOST_ENTRIES = 100_000_000;
-const MOST_COLUMNS = 1_000;
+const MAX_CAPACITY = 100_000_000;
+const MAX_COLUMNS = 1_000;
 /** Number of capacities to replay by default. Each is half of the next. */
-const SIZES = 8;
+const DEFAULT_CAPACITY_COUNT = 8;
 /** Maximum number of capacities for which the table shows hit counts in addition to ratios. */
-const SIZES_WITH_HITS = 3;
+const MAX_CAPACITIES_WITH_HITS = 3;
 
 export function defineCacheReplay(command: Command, exit: (code: ExitCode) => void): void {
   command
@@ -46,7 +46,7 @@ export function defineCacheReplay(command: Command, exit: (code: ExitCode) => vo
     .option(
       "--capacity <list>",
       "Cache capacities in entries, such as 100,1000 (default: up to the number of distinct keys)",
-      parseEntries,
+      parseCapacities,
     )
     .addOption(
       new Option("--policy <list>", `Eviction policies, separated by commas: ${POLICY_NAMES.join(", ")}`)
@@ -76,37 +76,39 @@ async function replay(file: string, options: CacheOptions): Promise<ExitCode> {
     return bytes.ok ? parseKeyTrace(bytes.value, file, column) : bytes;
   });
   if (!trace.ok) return printInputErrors(trace.error, json);
-  const unwritable = svg === undefined ? undefined : Target.check("--svg", svg);
+  const unwritable = svg === undefined ? undefined : AtomicFile.check("--svg", svg);
   if (unwritable !== undefined) return printInputErrors([unwritable], json);
-  const capacity = options.capacity ?? sizesUpTo(trace.value.distinct);
+  const capacity = options.capacity ?? defaultCapacities(trace.value.distinct);
   const rows = await replayAll(trace.value, capacity, options);
   const finished = rows.filter(({ hits }) => hits.length === capacity.length);
   if (svg !== undefined && finished.length > 0)
-    Target.save("--svg", svg, chartOf(file, trace.value, capacity, finished));
-  for (const remark of remarksOn(trace.value, column)) tell(remark, json);
+    AtomicFile.save("--svg", svg, renderChart(file, trace.value, capacity, finished));
+  for (const warning of traceWarnings(trace.value, column)) printLine(warning, json);
   const requests = trace.value.keys.length;
   if (json) printJson({ file, requests, keys: trace.value.distinct, capacity, policies: rows });
-  else tell(report(file, trace.value, capacity, rows), false);
+  else printLine(formatReport(file, trace.value, capacity, rows), false);
   if (finished.length === rows.length) return EXIT.valid;
-  tell(`Stopped ${ENDED_TEXT.interrupted}: only the finished replays are shown.`, true);
+  printLine(`Stopped ${STOP_REASON_TEXT.interrupted}: only the finished replays are shown.`, true);
   return EXIT.unknown;
 }
 
 /** Returns warnings about a possible header row and about skipped lines in a tabular trace. */
-function remarksOn({ first, passedOver }: KeyTrace, column: string | number = 0): readonly string[] {
-  const remarks: string[] = [];
+function traceWarnings({ first, passedOver }: KeyTrace, column: string | number = 0): readonly string[] {
+  const warnings: string[] = [];
   if (typeof column === "number" && column > 0)
-    remarks.push(
+    warnings.push(
       `The first request is for "${first}". If that is the column header, use \`--column "${first}"\` to skip it.`,
     );
   if (passedOver > 0)
-    remarks.push(`Skipped ${pluralize(passedOver, "line")} without a key in column ${column}.`);
-  return remarks;
+    warnings.push(`Skipped ${pluralize(passedOver, "line")} without a key in column ${column}.`);
+  return warnings;
 }
 
 /** Returns the default capacities in ascending order, obtained by repeatedly halving the number of distinct keys. */
-function sizesUpTo(distinct: number): readonly number[] {
-  const sizes = Array.from({ length: SIZES }, (_, index) => Math.ceil(distinct / 2 ** (SIZES - 1 - index)));
+function defaultCapacities(distinct: number): readonly number[] {
+  const sizes = Array.from({ length: DEFAULT_CAPACITY_COUNT }, (_, index) =>
+    Math.ceil(distinct / 2 ** (DEFAULT_CAPACITY_COUNT - 1 - index)),
+  );
   return [...new Set(sizes)];
 }
 
@@ -129,7 +131,7 @@ async function replayAll(
   return rows;
 }
 
-function chartOf(
+function renderChart(
   file: string,
   { keys }: KeyTrace,
   capacity: readonly number[],
@@ -143,7 +145,7 @@ function chartOf(
   );
 }
 
-function report(
+function formatReport(
   file: string,
   { keys, distinct }: KeyTrace,
   capacity: readonly number[],
@@ -151,13 +153,13 @@ function report(
 ): string {
   const cell = (hits: number): string => {
     const ratio = `${toPercent(hits / keys.length).toFixed(2)}%`;
-    return capacity.length > SIZES_WITH_HITS ? ratio : `${ratio} (${thousands(hits)})`;
+    return capacity.length > MAX_CAPACITIES_WITH_HITS ? ratio : `${ratio} (${formatThousands(hits)})`;
   };
   return [
     `${file}: ${pluralize(keys.length, "request")} for ${pluralize(distinct, "key")}`,
     "",
-    ...table([
-      ["capacity", ...capacity.map(thousands)],
+    ...formatTable([
+      ["capacity", ...capacity.map(formatThousands)],
       ...rows.map(({ policy, hits }) => [
         policy,
         ...capacity.map((_, at) => (at < hits.length ? cell(hits[at]!) : "–")),
@@ -166,13 +168,13 @@ function report(
   ].join("\n");
 }
 
-function parseEntries(text: string): readonly number[] {
-  return text.split(",").map((one) => wholeNumber(MOST_ENTRIES)(one.trim()));
+function parseCapacities(text: string): readonly number[] {
+  return text.split(",").map((one) => integerParser(MAX_CAPACITY)(one.trim()));
 }
 
 function parseColumn(text: string): number | string {
   if (!/^\d+$/.test(text)) return text;
-  return text === "0" ? 0 : wholeNumber(MOST_COLUMNS)(text);
+  return text === "0" ? 0 : integerParser(MAX_COLUMNS)(text);
 }
 
 function parsePolicies(text: string): readonly PolicyName[] {

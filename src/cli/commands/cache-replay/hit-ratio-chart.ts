@@ -1,6 +1,6 @@
 import { basename } from "node:path";
 import { element, escapeText, formatPercent, shorten, svgDocument } from "../../../base/index.ts";
-import { thousands } from "../../output/print.ts";
+import { formatThousands } from "../../output/print.ts";
 
 /** One series of the chart: the hit ratio, from 0 to 1, for each capacity. */
 export interface HitRatios {
@@ -19,7 +19,7 @@ const LEGEND = { height: 18, line: 24 };
  * Series colors for light and dark backgrounds, each with a contrast ratio of at least 4.5:1. Additional series reuse
  * the colors with dashed lines.
  */
-const COLOURS = [
+const COLORS = [
   ["#0072b2", "#56a8e4"],
   ["#a84300", "#f59a62"],
   ["#00704f", "#45cfa4"],
@@ -48,7 +48,7 @@ export function hitRatioChart(file: string, entries: readonly number[], lines: r
     {
       ...SIZE,
       paper: "#fcfbf8",
-      title: `Hit ratio over cache size for ${name}. ${summary(entries, lines)}`,
+      title: `Hit ratio over cache size for ${name}. ${altText(entries, lines)}`,
       body: [
         text(PLOT.left, 26, `Hit ratio over cache size: ${name}`, "title"),
         `<g transform="translate(${PLOT.left} ${PLOT.top})">`,
@@ -64,10 +64,10 @@ export function hitRatioChart(file: string, entries: readonly number[], lines: r
 }
 
 /** Returns alternative text for the chart, naming the best policy for each capacity. */
-function summary(entries: readonly number[], lines: readonly HitRatios[]): string {
+function altText(entries: readonly number[], lines: readonly HitRatios[]): string {
   const best = entries.map((size, at) => {
     const top = lines.reduce((one, other) => (other.ratios[at]! > one.ratios[at]! ? other : one));
-    return `${thousands(size)}: ${top.name}, ${formatPercent(top.ratios[at]!, 0)}`;
+    return `${formatThousands(size)}: ${top.name}, ${formatPercent(top.ratios[at]!, 0)}`;
   });
   return `The best policy by number of entries: ${best.join("; ")}.`;
 }
@@ -78,7 +78,7 @@ function sizeLabels(entries: readonly number[], x: readonly number[]): string[] 
   return entries.flatMap((size, at) => {
     if (x[at]! < free) return [];
     free = x[at]! + LABEL_WIDTH;
-    return [text(x[at]!, PLOT.height + 20, thousands(size), "size")];
+    return [text(x[at]!, PLOT.height + 20, formatThousands(size), "size")];
   });
 }
 
@@ -103,11 +103,11 @@ function drawLine(
   points: readonly (readonly [x: number, y: number])[],
   row: number,
 ): string {
-  const places = points.map(([x, y]) => `${round(x)} ${round(y)}`);
+  const coordinates = points.map(([x, y]) => `${round(x)} ${round(y)}`);
   const [legendX, legendY] = [PLOT.width + 20, row * LEGEND.height];
   return [
-    `<g class="c${index % COLOURS.length}${index < COLOURS.length ? "" : " again"}">`,
-    `<path d="M${places.join("L")}M${legendX} ${legendY}h${LEGEND.line}"/>`,
+    `<g class="c${index % COLORS.length}${index < COLORS.length ? "" : " again"}">`,
+    `<path d="M${coordinates.join("L")}M${legendX} ${legendY}h${LEGEND.line}"/>`,
     ...points.map(([x, y]) => `<circle cx="${round(x)}" cy="${round(y)}" r="2.5"/>`),
     text(legendX + LEGEND.line + 6, legendY + 4, name, "name"),
     "</g>",
@@ -118,9 +118,9 @@ function styles(): string {
   const scheme = (at: 0 | 1, ink: string, soft: string, grid: string): string =>
     [
       `text{fill:${soft}}.title{fill:${ink}}.grid{stroke:${grid}}`,
-      ...COLOURS.map(
-        (colour, index) =>
-          `.c${index}{stroke:${colour[at]}}.c${index} text,.c${index} circle{fill:${colour[at]}}`,
+      ...COLORS.map(
+        (color, index) =>
+          `.c${index}{stroke:${color[at]}}.c${index} text,.c${index} circle{fill:${color[at]}}`,
       ),
     ].join("");
   return [

@@ -7,12 +7,12 @@ import { printInputErrors } from "../../output/print.ts";
 /** Writes the check results as a self-contained HTML report. */
 export async function writeReportFile(
   file: string,
-  judgements: readonly CheckReport[],
+  reports: readonly CheckReport[],
   json: boolean,
 ): Promise<ExitCode> {
   const { default: template } = await import("virtual:report");
   try {
-    writeFileSync(file, writeReport(template, judgements));
+    writeFileSync(file, writeReport(template, reports));
     return EXIT.valid;
   } catch (error) {
     const problem = fileProblem(error as NodeJS.ErrnoException, "written");

@@ -8,15 +8,15 @@ import {
   type HistoryCheckOptions,
 } from "../../../checkers/report/index.ts";
 import { describeComparison } from "./describe-comparison.ts";
-import { readBound } from "./check-staleness.ts";
+import { parseStalenessBound } from "./check-staleness.ts";
 import { describeCheck } from "./describe-check.ts";
-import { ENDED_TEXT, GRACE_MS, isStopped } from "../../cancellation.ts";
-import { EXIT, exitCodeOf, worse, type ExitCode } from "../../exit-code.ts";
+import { STOP_REASON_TEXT, GRACE_MS, isStopped } from "../../cancellation.ts";
+import { EXIT, exitCodeOf, worstExitCode, type ExitCode } from "../../exit-code.ts";
 import { readHistoryStream } from "../../input/history-input.ts";
-import { readPositive } from "../../options/limits.ts";
+import { parseDurationFlag } from "../../options/limits.ts";
 import { writeReportFile } from "./check-report.ts";
 import { openPipe } from "../../input/pipes.ts";
-import { printInputErrors, printJson, tell, verdictMark } from "../../output/print.ts";
+import { printInputErrors, printJson, printLine, verdictMark } from "../../output/print.ts";
 import { Progress } from "../../output/progress.ts";
 import type { CheckResult } from "../../tasks/check.ts";
 import { withTaskThread } from "../../tasks/thread.ts";
@@ -35,7 +35,7 @@ interface CheckOptions {
 }
 
 /** Maximum number of operations drawn in an HTML report, across all histories. */
-const MOST_DRAWN = 20_000;
+const MAX_DRAWN_OPERATIONS = 20_000;
 
 const PROGRESS_MS = 250;
 
@@ -75,25 +75,25 @@ type Checker = (file: string, question: HistoryCheckOptions) => Promise<CheckRes
 
 /** Calls `work` with a checker that runs in a worker thread, so that a termination signal can stop it at any point. */
 function withChecker(work: (check: Checker) => Promise<ExitCode>): Promise<ExitCode> {
-  return withTaskThread((runTask, ending) => {
-    const { stopFlag } = ending;
+  return withTaskThread((runTask, cancellation) => {
+    const { stopFlag } = cancellation;
     return work(async (file, question) => {
       const stream = file === "-" ? process.stdin : openPipe(file);
-      const chunks = stream && (await ending.race(readHistoryStream(stream)));
-      if (ending.why !== undefined) {
+      const chunks = stream && (await cancellation.race(readHistoryStream(stream)));
+      if (cancellation.why !== undefined) {
         stream?.destroy();
         return undefined;
       }
       const progress = new Progress();
       const timer = setInterval(
-        () => progress.wait(`checking ${shorten(file)}`, question.timeUs! / 1e6),
+        () => progress.showElapsed(`checking ${shorten(file)}`, question.timeUs! / 1e6),
         PROGRESS_MS,
       );
       try {
         const result = await runTask("check", { file, question, chunks, stopFlag }, undefined, GRACE_MS);
         if (!isStopped(stopFlag)) return result;
         if (result?.ok !== true || result.value.verdict !== "invalid") return undefined;
-        tell(`Stopped ${ENDED_TEXT.interrupted}: the result for ${file} may be incomplete.`, true);
+        printLine(`Stopped ${STOP_REASON_TEXT.interrupted}: the result for ${file} may be incomplete.`, true);
         return result;
       } finally {
         clearInterval(timer);
@@ -110,38 +110,39 @@ function namesOf(family: "objects" | "transactions"): string {
 }
 
 async function checkAll(files: readonly string[], options: CheckOptions, check: Checker): Promise<ExitCode> {
-  const question = readQuestion(options);
+  const checkOptions = parseCheckOptions(options);
   const json = options.json === true;
-  if (!question.ok) return printInputErrors(question.error, json);
-  const judged: CheckReport[] = [];
-  const asked = options.report === undefined ? question.value : drawn(question.value, files.length);
+  if (!checkOptions.ok) return printInputErrors(checkOptions.error, json);
+  const checked: CheckReport[] = [];
+  const effectiveOptions =
+    options.report === undefined ? checkOptions.value : withDrawingLimit(checkOptions.value, files.length);
   const code =
     options.compare === true
-      ? await compare(files, { level: "all", ...asked }, json, judged, check)
-      : await checkFiles(files, asked, json, judged, check);
-  if (options.report === undefined || judged.length === 0) return code;
-  return worse(code, await writeReportFile(options.report, judged, json));
+      ? await compare(files, { level: "all", ...effectiveOptions }, json, checked, check)
+      : await checkFiles(files, effectiveOptions, json, checked, check);
+  if (options.report === undefined || checked.length === 0) return code;
+  return worstExitCode(code, await writeReportFile(options.report, checked, json));
 }
 
 /** Checks each file and prints a tally if there are several. A violation decides the exit code even if another file is unreadable. */
 async function checkFiles(
   files: readonly string[],
-  question: HistoryCheckOptions,
+  checkOptions: HistoryCheckOptions,
   json: boolean,
   all: CheckReport[],
   check: Checker,
 ): Promise<ExitCode> {
   const codes: ExitCode[] = files.map(() => EXIT.unknown);
   for (const [index, file] of files.entries()) {
-    const code = await checkFile(file, question, json, all, check);
+    const code = await checkFile(file, checkOptions, json, all, check);
     if (code === undefined) {
       reportSkipped(files.slice(index + 1), json);
       break;
     }
     codes[index] = code;
   }
-  if (files.length > 1 && !json) tell(formatTally(codes), false);
-  return codes.includes(EXIT.invalid) ? EXIT.invalid : codes.reduce(worse);
+  if (files.length > 1 && !json) printLine(formatTally(codes), false);
+  return codes.includes(EXIT.invalid) ? EXIT.invalid : codes.reduce(worstExitCode);
 }
 
 function formatTally(codes: readonly ExitCode[]): string {
@@ -150,18 +151,18 @@ function formatTally(codes: readonly ExitCode[]): string {
 }
 
 function reportSkipped(files: readonly string[], json: boolean): void {
-  const why = `not checked: stopped ${ENDED_TEXT.interrupted}`;
+  const why = `not checked: stopped ${STOP_REASON_TEXT.interrupted}`;
   if (json) for (const file of files) printJson({ file, verdict: "unknown", why });
   else if (files.length > 0)
-    tell(`${verdictMark("unknown")}  ${pluralize(files.length, "more file")} ${why}`, false);
+    printLine(`${verdictMark("unknown")}  ${pluralize(files.length, "more file")} ${why}`, false);
 }
 
 /** Limits the operations drawn per history so that a browser can open the report quickly. */
-function drawn(question: HistoryCheckOptions, files: number): HistoryCheckOptions {
-  return { ...question, operations: Math.floor(MOST_DRAWN / Math.max(4, files)) };
+function withDrawingLimit(checkOptions: HistoryCheckOptions, files: number): HistoryCheckOptions {
+  return { ...checkOptions, operations: Math.floor(MAX_DRAWN_OPERATIONS / Math.max(4, files)) };
 }
 
-function readQuestion({
+function parseCheckOptions({
   model,
   consistency,
   maxStaleness,
@@ -169,53 +170,53 @@ function readQuestion({
   independent,
   timeLimit,
 }: CheckOptions): Result<HistoryCheckOptions, InputError[]> {
-  const timeUs = readPositive("--time-limit", timeLimit);
-  const bound = maxStaleness === undefined ? undefined : readBound(maxStaleness);
-  const held = initial === undefined ? undefined : parseInitial(initial);
-  const question: HistoryCheckOptions = {
+  const timeUs = parseDurationFlag("--time-limit", timeLimit);
+  const bound = maxStaleness === undefined ? undefined : parseStalenessBound(maxStaleness);
+  const initialValue = initial === undefined ? undefined : parseInitial(initial);
+  const checkOptions: HistoryCheckOptions = {
     ...(model === undefined ? {} : { model }),
     ...(consistency === undefined ? {} : { level: consistency }),
-    ...(held?.ok === true ? { initial: held.value } : {}),
+    ...(initialValue?.ok === true ? { initial: initialValue.value } : {}),
     ...(independent === undefined ? {} : { independent }),
     ...(bound?.ok === true ? { staleBy: bound.value } : {}),
     ...(timeUs.ok ? { timeUs: timeUs.value } : {}),
   };
-  const errors = validateCheckOptions(question);
+  const errors = validateCheckOptions(checkOptions);
   if (!timeUs.ok) errors.push(timeUs.error);
   if (bound?.ok === false) errors.push(bound.error);
-  if (held?.ok === false) errors.push(held.error);
-  return errors.length > 0 ? { ok: false, error: errors } : { ok: true, value: question };
+  if (initialValue?.ok === false) errors.push(initialValue.error);
+  return errors.length > 0 ? { ok: false, error: errors } : { ok: true, value: checkOptions };
 }
 
 /** Checks one file, prints the result and appends it to `all` for the HTML report. Returns undefined after Ctrl+C. */
 async function checkFile(
   file: string,
-  question: HistoryCheckOptions,
+  checkOptions: HistoryCheckOptions,
   json: boolean,
   all: CheckReport[],
   check: Checker,
 ): Promise<ExitCode | undefined> {
-  const judged = await judge(file, question, json, check);
-  if (judged === undefined) return undefined;
-  if (!judged.ok) return refuse(file, judged.error, json);
-  all.push(judged.value);
-  if (json) printJson(toJson(judged.value));
-  else tellPeople(describeCheck(judged.value));
-  return exitCodeOf(judged.value.verdict);
+  const checked = await runChecker(file, checkOptions, json, check);
+  if (checked === undefined) return undefined;
+  if (!checked.ok) return reportFileErrors(file, checked.error, json);
+  all.push(checked.value);
+  if (json) printJson(toJson(checked.value));
+  else printWrapped(describeCheck(checked.value));
+  return exitCodeOf(checked.value.verdict);
 }
 
 /** Runs the checker on one file. After Ctrl+C, reports the verdict as unknown and returns undefined. */
-async function judge(
+async function runChecker(
   file: string,
-  question: HistoryCheckOptions,
+  checkOptions: HistoryCheckOptions,
   json: boolean,
   check: Checker,
 ): Promise<CheckResult | undefined> {
-  const judged = await check(file, question);
-  if (judged !== undefined) return judged;
-  const why = `stopped ${ENDED_TEXT.interrupted}`;
+  const checked = await check(file, checkOptions);
+  if (checked !== undefined) return checked;
+  const why = `stopped ${STOP_REASON_TEXT.interrupted}`;
   if (json) printJson({ file, verdict: "unknown", why });
-  else tell(`${verdictMark("unknown")}  ${file}: ${why}`, false);
+  else printLine(`${verdictMark("unknown")}  ${file}: ${why}`, false);
   return undefined;
 }
 
@@ -229,43 +230,44 @@ function toJson({ linearization, ...judgement }: CheckReport): object {
 
 async function compare(
   files: readonly string[],
-  question: HistoryCheckOptions,
+  checkOptions: HistoryCheckOptions,
   json: boolean,
   all: CheckReport[],
   check: Checker,
 ): Promise<ExitCode> {
   const [a, b, ...more] = files;
-  if (a === undefined || b === undefined || more.length > 0) return printInputErrors([NOT_TWO], json);
-  const one = await judge(a, question, json, check);
+  if (a === undefined || b === undefined || more.length > 0)
+    return printInputErrors([COMPARE_ARITY_ERROR], json);
+  const one = await runChecker(a, checkOptions, json, check);
   if (one === undefined) {
     reportSkipped([b], json);
     return EXIT.unknown;
   }
-  if (!one.ok) return refuse(a, one.error, json);
-  const other = await judge(b, question, json, check);
+  if (!one.ok) return reportFileErrors(a, one.error, json);
+  const other = await runChecker(b, checkOptions, json, check);
   if (other === undefined) return EXIT.unknown;
-  if (!other.ok) return refuse(b, other.error, json);
+  if (!other.ok) return reportFileErrors(b, other.error, json);
   all.push(one.value, other.value);
   const comparison = compareCheckReports(one.value, other.value);
   if (json) printJson({ files: [a, b], ...comparison });
-  else tellPeople(describeComparison([one.value, other.value], comparison));
+  else printWrapped(describeComparison([one.value, other.value], comparison));
   return { same: EXIT.valid, different: EXIT.invalid, unknown: EXIT.unknown }[comparison.verdict];
 }
 
 /** Prints text wrapped to the terminal width. Redirected output is not wrapped, so that it works with `grep`. */
-function tellPeople(text: string): void {
+function printWrapped(text: string): void {
   const { isTTY, columns } = process.stdout;
-  tell(isTTY && columns > 0 ? wrap(text, columns) : text, false);
+  printLine(isTTY && columns > 0 ? wrap(text, columns) : text, false);
 }
 
-const NOT_TWO: InputError = {
+const COMPARE_ARITY_ERROR: InputError = {
   file: "--compare",
   line: 0,
   column: 0,
   problem: "a comparison requires exactly two histories",
 };
 
-function refuse(file: string, errors: readonly InputError[], json: boolean): ExitCode {
+function reportFileErrors(file: string, errors: readonly InputError[], json: boolean): ExitCode {
   printInputErrors(errors, false);
   if (json) printJson({ file, errors });
   return EXIT.input;

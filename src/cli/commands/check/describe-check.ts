@@ -6,28 +6,28 @@ import {
   type ExpectedReadResult,
   type WitnessOperation,
 } from "../../../checkers/report/index.ts";
-import { describeFacts } from "./describe-facts.ts";
-import { placeOf, type StartUs } from "./describe-location.ts";
-import { describeReading } from "./describe-reading.ts";
+import { describeCheckDetails } from "./describe-details.ts";
+import { formatOperationLocation, type StartUs } from "./describe-location.ts";
+import { describeParseSummary } from "./describe-parse-summary.ts";
 import { verdictMark } from "../../output/print.ts";
 
 /** Number of operations printed from the end of a witness. JSON output includes all of them. */
-const MOST_SHOWN = 12;
+const MAX_WITNESS_OPERATIONS = 12;
 /** Maximum number of expected results printed for a read. JSON output includes all of them. */
-const MOST_ANSWERS = 3;
+const MAX_EXPECTED_RESULTS = 3;
 
 /**
  * Formats a check report: the verdict, a parse summary, one line per consistency model, and a witness for each
  * violation.
  */
-export function describeCheck(judgement: CheckReport): string {
-  const { file, verdict, levels, guess, hints, read } = judgement;
+export function describeCheck(report: CheckReport): string {
+  const { file, verdict, levels, guess, hints, read } = report;
   const results = Object.entries(levels);
   const only = results.length === 1 ? `  ${results[0]![0]}` : "";
-  const lines = [`${verdictMark(verdict)}  ${file}${only}`, ...describeReading(read)];
+  const lines = [`${verdictMark(verdict)}  ${file}${only}`, ...describeParseSummary(read)];
   if (guess !== undefined) lines.push(`  note: ${guess} Use --model to override it.`);
   if (only === "") lines.push(...listLevels(results));
-  lines.push(...describeFacts(judgement));
+  lines.push(...describeCheckDetails(report));
   for (const [names, result] of groupByReason(levels))
     lines.push(...explainLevels(names, result, read.startUs));
   return [...lines, ...hints.map((hint) => `  hint: ${hint}`)].join("\n");
@@ -71,23 +71,25 @@ function explainLevels(
 
 function describeWitness({ operations, pattern }: ReportedWitness, startUs: StartUs): string[] {
   const lines = pattern === undefined ? [] : [`    pattern: ${formatAnomalyPattern(pattern)}`];
-  const earlier = operations.length - MOST_SHOWN;
+  const earlier = operations.length - MAX_WITNESS_OPERATIONS;
   if (earlier > 0) lines.push(`    … ${earlier} earlier ${earlier === 1 ? "operation" : "operations"}`);
-  for (const operation of operations.slice(-MOST_SHOWN)) {
-    lines.push(`    ${operation.caller}: ${operation.text}  (${placeOf(operation, startUs)})`);
-    lines.push(...describeAnswers(operation));
+  for (const operation of operations.slice(-MAX_WITNESS_OPERATIONS)) {
+    lines.push(
+      `    ${operation.caller}: ${operation.text}  (${formatOperationLocation(operation, startUs)})`,
+    );
+    lines.push(...describeExpectedResults(operation));
   }
   return lines;
 }
 
 /** Formats the results that a read could have returned. Returns nothing if its actual result is among them. */
-function describeAnswers({ expected = [] }: WitnessOperation): string[] {
+function describeExpectedResults({ expected = [] }: WitnessOperation): string[] {
   if (expected.some(({ isGiven }) => isGiven)) return [];
-  const lines = expected.slice(0, MOST_ANSWERS).map(describeAnswer);
+  const lines = expected.slice(0, MAX_EXPECTED_RESULTS).map(describeExpectedResult);
   return lines.map((line, index) => `      ${index === 0 ? "expected" : "      or"} ${line}`);
 }
 
-function describeAnswer({ key, text, after, isRule }: ExpectedReadResult): string {
+function describeExpectedResult({ key, text, after, isRule }: ExpectedReadResult): string {
   const answer = key === undefined ? text : `${key} = ${text}`;
   if (isRule) return answer;
   return after === undefined

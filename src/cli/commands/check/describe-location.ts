@@ -4,39 +4,39 @@ import type { ReportedOperation } from "../../../checkers/report/index.ts";
 export type StartUs = number | undefined;
 
 /** Formats the invocation and completion lines, entry indices and times of an operation. */
-export function placeOf(
+export function formatOperationLocation(
   { invokeLine, completeLine, invokeIndex, completeIndex, invokeUs, completeUs }: ReportedOperation,
   startUs: StartUs,
 ): string {
   const isOneLine = completeLine === undefined || completeLine === invokeLine;
-  const places = [isOneLine ? `line ${invokeLine}` : `lines ${invokeLine} and ${completeLine}`];
+  const parts = [isOneLine ? `line ${invokeLine}` : `lines ${invokeLine} and ${completeLine}`];
   if (invokeIndex !== undefined)
-    places.push(
+    parts.push(
       `:index ${[invokeIndex, ...(completeIndex === undefined ? [] : [completeIndex])].join(" and ")}`,
     );
   if (invokeUs !== undefined && startUs !== undefined) {
     const times = completeUs === undefined ? [invokeUs] : [invokeUs, completeUs];
-    places.push(`at ${times.map((us) => timeText(us - startUs)).join(" to ")}`);
+    parts.push(`at ${times.map((us) => formatTime(us - startUs)).join(" to ")}`);
   }
-  return places.join(", ");
+  return parts.join(", ");
 }
 
 /** Formats the line and time at which an operation completes, such as `line 12 (1.203s)`. */
-export function endOf(
+export function formatCompletion(
   { invokeLine, completeLine, invokeUs, completeUs }: ReportedOperation,
   startUs: StartUs,
 ): string {
-  return lineAt(completeLine ?? invokeLine, completeUs ?? invokeUs, startUs);
+  return formatLineAndTime(completeLine ?? invokeLine, completeUs ?? invokeUs, startUs);
 }
 
-export function lineAt(line: number, us: number | undefined, startUs: StartUs): string {
+export function formatLineAndTime(line: number, us: number | undefined, startUs: StartUs): string {
   return us === undefined || startUs === undefined
     ? `line ${line}`
-    : `line ${line} (${timeText(us - startUs)})`;
+    : `line ${line} (${formatTime(us - startUs)})`;
 }
 
 /** Formats a time precisely enough to distinguish adjacent operations, such as `0.25us`, `3.4ms` or `1.203s`. */
-function timeText(us: number): string {
+function formatTime(us: number): string {
   const size = Math.abs(us);
   if (size < 1_000) return us === 0 ? "0" : `${Number(us.toFixed(3))}us`;
   return size < 1_000_000 ? `${Number((us / 1_000).toFixed(3))}ms` : `${(us / 1_000_000).toFixed(3)}s`;

@@ -6,20 +6,20 @@ import {
   type FuzzResult,
   type FuzzTarget,
 } from "../../../experiments/index.ts";
-import type { Ended } from "../../cancellation.ts";
-import { thousands } from "../../output/print.ts";
+import type { StopReason } from "../../cancellation.ts";
+import { formatThousands } from "../../output/print.ts";
 
-interface Circumstances {
+interface FuzzContext {
   readonly title: string;
   readonly seed: string;
   readonly judged: readonly string[];
   readonly spared: FuzzTarget["spared"];
-  readonly ended: Ended | undefined;
+  readonly ended: StopReason | undefined;
   readonly wallMs: number;
 }
 
-export function describeFuzz(result: FuzzResult, circumstances: Circumstances): string {
-  const { title, seed, judged, spared, ended, wallMs } = circumstances;
+export function describeFuzz(result: FuzzResult, context: FuzzContext): string {
+  const { title, seed, judged, spared, ended, wallMs } = context;
   const { runs, events, failures, unfinished } = result;
   const seconds = Math.round(wallMs / 100) / 10;
   const cut = ended === "interrupted" ? "; interrupted" : "";
@@ -31,8 +31,8 @@ export function describeFuzz(result: FuzzResult, circumstances: Circumstances): 
   return [
     title,
     "",
-    `  ${pluralize(runs, "run")}, ${thousands(events)} events in ${seconds} s with the seed ${seed}${cut}`,
-    ...describeTried(result),
+    `  ${pluralize(runs, "run")}, ${formatThousands(events)} events in ${seconds} s with the seed ${seed}${cut}`,
+    ...describeCoverage(result),
     `  judged       ${judged.join(", ")}`,
     ...Object.entries(result.tried.undecided)
       .filter(([name]) => judged.includes(name))
@@ -59,16 +59,16 @@ export function describeFailure({ properties, why, atUs, data, isSmallest }: Fai
 }
 
 /** Formats the coverage of the search, which shows how much confidence to put in a search that found no failure. */
-function describeTried({ tried, meetings, states }: FuzzResult): string[] {
+function describeCoverage({ tried, meetings, states }: FuzzResult): string[] {
   const { faults, leaders, operations } = tried;
   const counts = Object.entries(faults).sort(([, a], [, b]) => b - a);
   const { invoke = 0, ok = 0 } = operations;
   const late = states.count === 0 ? 0 : toPercent(states.late / states.count, 0);
   return [
-    `  faults       ${counts.map(([kind, count]) => `${thousands(count)} ${kind}`).join(", ") || "none"}`,
-    `  operations   ${thousands(invoke)}, of which ${thousands(ok)} succeeded`,
-    ...(leaders === 0 ? [] : [`  leaders      ${thousands(leaders)}`]),
+    `  faults       ${counts.map(([kind, count]) => `${formatThousands(count)} ${kind}`).join(", ") || "none"}`,
+    `  operations   ${formatThousands(invoke)}, of which ${formatThousands(ok)} succeeded`,
+    ...(leaders === 0 ? [] : [`  leaders      ${formatThousands(leaders)}`]),
     `  coverage     ${pluralize(meetings.length, "pair")} of fault kind and message kind`,
-    `  states       ${thousands(states.count)}, ${late}% of them first seen in the last ${pluralize(states.lateRuns, "run")}`,
+    `  states       ${formatThousands(states.count)}, ${late}% of them first seen in the last ${pluralize(states.lateRuns, "run")}`,
   ];
 }

@@ -11,17 +11,17 @@ import {
   whyInconclusive,
   type FuzzResult,
 } from "../../../experiments/index.ts";
-import { startUp, Ending, type Ended } from "../../cancellation.ts";
+import { startUp, Cancellation, type StopReason } from "../../cancellation.ts";
 import { EXIT, type ExitCode } from "../../exit-code.ts";
 import { describeFuzz } from "./format-fuzz.ts";
-import { readPositive } from "../../options/limits.ts";
+import { parseDurationFlag } from "../../options/limits.ts";
 import { openScenario } from "../../input/open-scenario.ts";
-import { wholeNumber, workersOption } from "../../options/precision-options.ts";
-import { printInputErrors, printJson, tell } from "../../output/print.ts";
+import { integerParser, workersOption } from "../../options/precision-options.ts";
+import { printInputErrors, printJson, printLine } from "../../output/print.ts";
 import { Progress } from "../../output/progress.ts";
 import { searchOnThreads } from "../../execution/search-on-threads.ts";
 import { settingsOption, type Settings } from "../../options/settings.ts";
-import { Target } from "../../output/atomic-file.ts";
+import { AtomicFile } from "../../output/atomic-file.ts";
 import { jsonOption, scenarioArgument } from "../../options/common.ts";
 import { withEngineComment, type Invoked } from "../../results/result-record.ts";
 
@@ -37,7 +37,7 @@ interface FuzzOptions extends Invoked {
 }
 
 /** Wall-clock limit when neither `--time-limit` nor `--max-runs` is set. */
-const USUAL_TIME = "60s";
+const DEFAULT_TIME_LIMIT = "60s";
 
 export function defineFuzz(command: Command, exit: (code: ExitCode) => void): void {
   command
@@ -49,7 +49,7 @@ export function defineFuzz(command: Command, exit: (code: ExitCode) => void): vo
     .option(
       "--max-runs <n>",
       "Maximum number of runs; the result does not depend on --workers",
-      wholeNumber(MOST_RUNS),
+      integerParser(MOST_RUNS),
     )
     .option("--seed <seed>", "Seed of the search", "1")
     .addOption(settingsOption())
@@ -72,18 +72,18 @@ async function fuzz(name: string, options: FuzzOptions): Promise<ExitCode> {
     }),
   );
   if (!opened.ok) return printInputErrors(opened.error, json);
-  const timeLimit = options.timeLimit ?? (runs === undefined ? USUAL_TIME : undefined);
-  const timeUs = timeLimit === undefined ? undefined : readPositive("--time-limit", timeLimit);
+  const timeLimit = options.timeLimit ?? (runs === undefined ? DEFAULT_TIME_LIMIT : undefined);
+  const timeUs = timeLimit === undefined ? undefined : parseDurationFlag("--time-limit", timeLimit);
   if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
-  const wrongSeed = validateSeed(seed);
-  if (wrongSeed !== undefined) return printInputErrors([flagError("--seed", wrongSeed)], json);
+  const seedError = validateSeed(seed);
+  if (seedError !== undefined) return printInputErrors([flagError("--seed", seedError)], json);
   const { scenario, source } = opened.value;
   const subject = fuzzTargetOf(scenario);
   const { spared } = subject;
   const properties = propertiesToFuzz(subject);
   if (!properties.ok) return printInputErrors([flagError(scenario.file, properties.error)], json);
   const judged = properties.value;
-  const target = out === undefined ? undefined : Target.open("--out", out);
+  const target = out === undefined ? undefined : AtomicFile.open("--out", out);
   if (target?.ok === false) return printInputErrors([target.error], json);
 
   const search = new Fuzzer({
@@ -92,24 +92,24 @@ async function fuzz(name: string, options: FuzzOptions): Promise<ExitCode> {
     keepsGoing: keepGoing,
     ...(runs === undefined ? {} : { runs }),
   });
-  const { ended, wallMs } = await conductSearch(search, workers, timeUs?.value, runs);
+  const { ended, wallMs } = await runFuzzer(search, workers, timeUs?.value, runs);
   const result = search.result();
   if (target !== undefined) saveFirst(target.value, result);
   const record = resultRecordOf(source, options, `derived from ${seed}`);
   if (json) printJson({ title: scenario.title, ...record, seed, ...result, judged, spared, ended, wallMs });
-  else tell(describeFuzz(result, { title: scenario.title, seed, judged, spared, ended, wallMs }), false);
+  else printLine(describeFuzz(result, { title: scenario.title, seed, judged, spared, ended, wallMs }), false);
   if (result.failures.length > 0 || result.unfinished !== undefined) return EXIT.invalid;
   return ended === "interrupted" || whyInconclusive(result, judged) !== undefined ? EXIT.unknown : EXIT.valid;
 }
 
-async function conductSearch(
+async function runFuzzer(
   search: Fuzzer,
   workers: number,
   timeUs: number | undefined,
   runs: number | undefined,
-): Promise<{ readonly ended: Ended | undefined; readonly wallMs: number }> {
+): Promise<{ readonly ended: StopReason | undefined; readonly wallMs: number }> {
   const startMs = performance.now();
-  const ending = new Ending(timeUs === undefined ? undefined : timeUs / 1_000);
+  const cancellation = new Cancellation(timeUs === undefined ? undefined : timeUs / 1_000);
   const progress = new Progress();
   const onResult = (): void => {
     const done = search.result().runs;
@@ -118,15 +118,15 @@ async function conductSearch(
     else progress.update(done, runs, "runs", done);
   };
   try {
-    await searchOnThreads(search, new URL("./fuzz.js", import.meta.url), workers, onResult, ending);
+    await searchOnThreads(search, new URL("./fuzz.js", import.meta.url), workers, onResult, cancellation);
   } finally {
     progress.end();
-    ending.forget();
+    cancellation.dispose();
   }
-  return { ended: ending.why, wallMs: Math.round(performance.now() - startMs) };
+  return { ended: cancellation.why, wallMs: Math.round(performance.now() - startMs) };
 }
 
-function saveFirst(target: Target, { failures, unfinished }: FuzzResult): void {
+function saveFirst(target: AtomicFile, { failures, unfinished }: FuzzResult): void {
   const first = failures[0] ?? unfinished;
   if (first === undefined) {
     target.abandon();

@@ -1,12 +1,12 @@
 import type { Command } from "commander";
 import { formatScenarioYaml, MOST_RUNS, resultRecordOf } from "../../../experiments/index.ts";
-import { ENDED_TEXT } from "../../cancellation.ts";
+import { STOP_REASON_TEXT } from "../../cancellation.ts";
 import { EXIT, type ExitCode } from "../../exit-code.ts";
 import { describeFailure } from "./format-fuzz.ts";
-import { wholeNumber } from "../../options/precision-options.ts";
-import { printInputErrors, printJson, tell } from "../../output/print.ts";
+import { integerParser } from "../../options/precision-options.ts";
+import { printInputErrors, printJson, printLine } from "../../output/print.ts";
 import { settingsOption, type Settings } from "../../options/settings.ts";
-import { Target } from "../../output/atomic-file.ts";
+import { AtomicFile } from "../../output/atomic-file.ts";
 import type { Shrunk } from "../../tasks/shrink.ts";
 import { withTaskThread } from "../../tasks/thread.ts";
 import { jsonOption, scenarioArgument } from "../../options/common.ts";
@@ -24,7 +24,7 @@ export function defineShrink(command: Command, exit: (code: ExitCode) => void): 
     .description("Reduce a scenario that violates a check to a smaller one that still violates it.")
     .addArgument(scenarioArgument())
     .addOption(settingsOption())
-    .option("--max-runs <n>", "Maximum number of candidates to run", wholeNumber(MOST_RUNS), 20_000)
+    .option("--max-runs <n>", "Maximum number of candidates to run", integerParser(MOST_RUNS), 20_000)
     .option("--out <file>", "Write the reduced scenario to a .yaml file, for use as a regression test")
     .addOption(jsonOption())
     .action(async (file: string, options: ShrinkOptions) => exit(await shrinkFile(file, options)));
@@ -32,7 +32,7 @@ export function defineShrink(command: Command, exit: (code: ExitCode) => void): 
 
 async function shrinkFile(file: string, options: ShrinkOptions): Promise<ExitCode> {
   const { set, maxRuns, out, json = false } = options;
-  const unwritable = out === undefined ? undefined : Target.check("--out", out);
+  const unwritable = out === undefined ? undefined : AtomicFile.check("--out", out);
   if (unwritable !== undefined) return printInputErrors([unwritable], json);
   let smallest: Shrunk | undefined;
   const finished = await withTaskThread((runTask) =>
@@ -43,14 +43,17 @@ async function shrinkFile(file: string, options: ShrinkOptions): Promise<ExitCod
   const shrunk = finished?.value ?? smallest;
   if (shrunk === undefined) {
     if (json) printJson({ verdict: "unknown", ended });
-    tell(`Stopped ${ENDED_TEXT.interrupted} before the violation was reproduced; nothing was written.`, json);
+    printLine(
+      `Stopped ${STOP_REASON_TEXT.interrupted} before the violation was reproduced; nothing was written.`,
+      json,
+    );
     return EXIT.unknown;
   }
   const { title, source, seed, failure } = shrunk;
-  if (out !== undefined) Target.save("--out", out, withEngineComment(formatScenarioYaml(failure.data)));
+  if (out !== undefined) AtomicFile.save("--out", out, withEngineComment(formatScenarioYaml(failure.data)));
   if (json) printJson({ ...resultRecordOf(source, options, seed), ...failure, ended });
-  else tell([title, ...describeFailure(failure)].join("\n"), false);
+  else printLine([title, ...describeFailure(failure)].join("\n"), false);
   if (ended !== undefined)
-    tell(`Stopped ${ENDED_TEXT.interrupted}: this is the smallest failing scenario so far.`, true);
+    printLine(`Stopped ${STOP_REASON_TEXT.interrupted}: this is the smallest failing scenario so far.`, true);
   return failure.isSmallest ? EXIT.valid : EXIT.unknown;
 }

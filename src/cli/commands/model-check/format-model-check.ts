@@ -1,15 +1,15 @@
 import { pluralize } from "../../../base/index.ts";
 import type { ModelCheckEnd, ModelCheckResult, Property } from "../../../experiments/index.ts";
 import type { Scenario } from "../../../scenario/index.ts";
-import { thousands } from "../../output/print.ts";
+import { formatThousands } from "../../output/print.ts";
 
-interface Surroundings {
+interface FormatContext {
   readonly wallMs: number;
   readonly counterExample: string | undefined;
   readonly out: string | undefined;
 }
 
-const ENDS: Readonly<Record<ModelCheckEnd, string>> = {
+const END_REASONS: Readonly<Record<ModelCheckEnd, string>> = {
   complete: "all states within the bounds were explored",
   violation: "the search stopped at the first violation",
   states: "the state limit was reached (--max-states)",
@@ -19,20 +19,20 @@ const ENDS: Readonly<Record<ModelCheckEnd, string>> = {
 };
 
 /** Formats a model-checking result for the terminal. */
-export function describeExploration(
+export function describeModelCheck(
   { title }: Scenario,
   result: ModelCheckResult,
-  { wallMs, counterExample, out }: Surroundings,
+  { wallMs, counterExample, out }: FormatContext,
 ): string {
   const { states, transitions, depth, bytes, ended, reached, properties, lucky, ignored } = result;
-  const perSecond = thousands((1_000 * states) / Math.max(1, wallMs));
+  const perSecond = formatThousands((1_000 * states) / Math.max(1, wallMs));
   return [
     title,
     "",
-    `  states       ${thousands(states)}, ${perSecond} per second, ${thousands(bytes / states)} bytes each`,
-    `  transitions  ${thousands(transitions)}`,
+    `  states       ${formatThousands(states)}, ${perSecond} per second, ${formatThousands(bytes / states)} bytes each`,
+    `  transitions  ${formatThousands(transitions)}`,
     `  depth        ${depth}`,
-    `  ended        ${ENDS[ended]}`,
+    `  ended        ${END_REASONS[ended]}`,
     ...(reached.length === 0
       ? []
       : [`  bounds met   ${reached.join(", ")}: higher bounds would reach more states`]),

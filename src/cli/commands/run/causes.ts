@@ -2,7 +2,10 @@ import { createRun, type CheckResult, type Run } from "../../../scenario/index.t
 import { storyOf } from "../../../session/index.ts";
 
 /** Formats the events that led to a violation, one per line in chronological order. The run must have a full trace. */
-export function causesOf({ cluster, scenario, seed }: Run, { event, witness }: CheckResult): string[] {
+export function formatViolationCauses(
+  { cluster, scenario, seed }: Run,
+  { event, witness }: CheckResult,
+): string[] {
   const lines = storyOf(
     { ...(event === undefined ? {} : { event }), ...(witness === undefined ? {} : { witness }) },
     {
@@ -10,9 +13,9 @@ export function causesOf({ cluster, scenario, seed }: Run, { event, witness }: C
       trace: cluster.kernel.trace,
       // Past states are not stored, so replay the run up to this event.
       at: (events) => {
-        const again = createRun(scenario, { seed });
-        again.advance({ maxEvents: events });
-        return again.cluster;
+        const replay = createRun(scenario, { seed });
+        replay.advance({ maxEvents: events });
+        return replay.cluster;
       },
     },
   );

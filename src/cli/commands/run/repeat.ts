@@ -12,20 +12,26 @@ import {
   type ReplicationResult,
 } from "../../../experiments/index.ts";
 import type { Scenario } from "../../../scenario/index.ts";
-import { conduct, type Conducted } from "../../execution/run-experiment.ts";
-import { startUp, ENDED_TEXT } from "../../cancellation.ts";
-import { EXIT, worse, type ExitCode } from "../../exit-code.ts";
-import { readLessonBeside } from "../../files.ts";
+import { runExperiment, type ExperimentOutcome } from "../../execution/run-experiment.ts";
+import { startUp, STOP_REASON_TEXT } from "../../cancellation.ts";
+import { EXIT, worstExitCode, type ExitCode } from "../../exit-code.ts";
+import { createLessonReader } from "../../files.ts";
 import {
   formatPrecision,
-  metricText,
-  shareText,
-  stoppedEarlyText,
-  table,
-  unattainableText,
+  formatMetricCells,
+  formatProportionCells,
+  formatStoppedRuns,
+  formatTable,
+  formatUnattainable,
 } from "../../output/format-interval.ts";
-import { readPositive } from "../../options/limits.ts";
-import { formatCondition, printInputErrors, printJson, tell, thousands } from "../../output/print.ts";
+import { parseDurationFlag } from "../../options/limits.ts";
+import {
+  formatCondition,
+  printInputErrors,
+  printJson,
+  printLine,
+  formatThousands,
+} from "../../output/print.ts";
 import type { Settings } from "../../options/settings.ts";
 import { readSource } from "../../input/sweep-source.ts";
 import { explainExitCode } from "../sweep/format-sweep.ts";
@@ -55,14 +61,14 @@ export async function repeatRun(name: string, options: RepeatOptions): Promise<E
     workers,
     json = false,
   } = options;
-  const asked = await startUp(() => withMetrics(readSource(name, options.set), metric));
-  if (!asked.ok) return printInputErrors(asMetricErrors(asked.error, metric), json);
-  const { file } = asked.value;
+  const loaded = await startUp(() => withMetrics(readSource(name, options.set), metric));
+  if (!loaded.ok) return printInputErrors(asMetricErrors(loaded.error, metric), json);
+  const { file } = loaded.value;
   const scenario = await startUp(() =>
-    parseCombination(asked.value, [], { readLesson: readLessonBeside(file) }),
+    parseCombination(loaded.value, [], { readLesson: createLessonReader(file) }),
   );
   if (!scenario.ok) return printInputErrors(asMetricErrors(scenario.error, metric), json);
-  const timeUs = timeLimit === undefined ? undefined : readPositive("--time-limit", timeLimit);
+  const timeUs = timeLimit === undefined ? undefined : parseDurationFlag("--time-limit", timeLimit);
   if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
   const columns = sweepColumns([], [scenario.value]);
   const replication = new Replication(columns.results, {
@@ -72,23 +78,23 @@ export async function repeatRun(name: string, options: RepeatOptions): Promise<E
     ...(metric.length === 0 ? {} : { metrics: metric }),
   });
   const forMs = timeUs === undefined ? undefined : timeUs.value / 1000;
-  const conducted = await conduct(replication, asked.value, { workers, forMs });
-  if (conducted.errors !== undefined) return printInputErrors(conducted.errors, json);
+  const outcome = await runExperiment(replication, loaded.value, { workers, forMs });
+  if (outcome.errors !== undefined) return printInputErrors(outcome.errors, json);
   const result = replication.result();
   if (json) {
-    const { ended, wallMs, missedFaultRuns } = conducted;
+    const { ended, wallMs, missedFaultRuns } = outcome;
     printJson({
       title: scenario.value.title,
-      ...resultRecordOf(asked.value, options, seedsOf(result)),
+      ...resultRecordOf(loaded.value, options, seedsOf(result)),
       units: unitsOf(columns),
       ...result,
       missedFaultRuns,
       ...(ended === undefined ? {} : { ended }),
       wallMs,
     });
-  } else tell(describe(scenario.value, result, conducted, maxRuns), false);
-  const isComplete = conducted.ended === undefined && result.isPrecise !== false;
-  return worse(conducted.code, isComplete ? EXIT.valid : EXIT.unknown);
+  } else printLine(describe(scenario.value, result, outcome, maxRuns), false);
+  const isComplete = outcome.ended === undefined && result.isPrecise !== false;
+  return worstExitCode(outcome.code, isComplete ? EXIT.valid : EXIT.unknown);
 }
 
 function seedsOf({ runs }: ReplicationResult): string {
@@ -98,12 +104,12 @@ function seedsOf({ runs }: ReplicationResult): string {
 function describe(
   { title, violations, claims: written }: Scenario,
   result: ReplicationResult,
-  { ended, wallMs }: Conducted,
+  { ended, wallMs }: ExperimentOutcome,
   maxRuns: number,
 ): string {
   const { runs, metrics, checks, claims, confidence } = result;
   if (runs === 0) {
-    const why = ended === undefined ? "" : ` (${ENDED_TEXT[ended]})`;
+    const why = ended === undefined ? "" : ` (${STOP_REASON_TEXT[ended]})`;
     return [
       title,
       "",
@@ -115,39 +121,50 @@ function describe(
       .filter(({ isForOtherSettings }) => isForOtherSettings)
       .map(({ description, expect }) => [description, formatCondition(expect, description)]),
   );
-  const shares = (all: ReplicationResult["checks"]): string[][] =>
+  const proportionRows = (all: ReplicationResult["checks"]): string[][] =>
     Object.entries(all)
-      .filter(([name, share]) => !isPassingSelfCheck(name, [share]))
-      .map(([name, share]) => [conditions.get(name) ?? name, ...shareText(share, runs)]);
+      .filter(([name, proportion]) => !isPassingSelfCheck(name, [proportion]))
+      .map(([name, proportion]) => [
+        conditions.get(name) ?? name,
+        ...formatProportionCells(proportion, runs),
+      ]);
   const interval = `${formatPercent(confidence)} interval`;
   return [
     title,
     "",
-    `  runs         ${thousands(runs)}, with the seeds ${seedsOf(result)}, in ${Math.round(wallMs / 100) / 10} s`,
-    ...(result.stoppedEarly === 0 ? [] : [`  incomplete   ${stoppedEarlyText(result.stoppedEarly, runs)}`]),
-    `  precision    ${precisionText(result, ended, maxRuns)}`,
+    `  runs         ${formatThousands(runs)}, with the seeds ${seedsOf(result)}, in ${Math.round(wallMs / 100) / 10} s`,
+    ...(result.stoppedEarly === 0 ? [] : [`  incomplete   ${formatStoppedRuns(result.stoppedEarly, runs)}`]),
+    `  precision    ${formatPrecisionStatus(result, ended, maxRuns)}`,
     ...section(
       `Metrics: mean over the runs, ${interval}`,
-      Object.entries(metrics).map(([name, mean]) => [name, ...metricText(name, mean, runs)]),
+      Object.entries(metrics).map(([name, mean]) => [name, ...formatMetricCells(name, mean, runs)]),
     ),
-    ...section(`Checks: fraction of runs in which they are valid, ${interval}`, shares(checks)),
-    ...section(`Claims: fraction of runs in which they hold, ${interval}`, shares(claims)),
+    ...section(`Checks: fraction of runs in which they are valid, ${interval}`, proportionRows(checks)),
+    ...section(`Claims: fraction of runs in which they hold, ${interval}`, proportionRows(claims)),
     ...explainExitCode(violations, [result]),
   ].join("\n");
 }
 
-function precisionText(result: ReplicationResult, ended: Conducted["ended"], maxRuns: number): string {
+function formatPrecisionStatus(
+  result: ReplicationResult,
+  ended: ExperimentOutcome["ended"],
+  maxRuns: number,
+): string {
   const { precision, isPrecise, slowest } = result;
-  const cut = ended === undefined ? "" : `stopped early: ${ENDED_TEXT[ended]}`;
+  const cut = ended === undefined ? "" : `stopped early: ${STOP_REASON_TEXT[ended]}`;
   if (precision === undefined) return cut === "" ? "all requested runs finished" : cut;
   if (Object.keys(result.metrics).length === 0)
     return `not applicable: the scenario names no metrics (see --metric)${cut === "" ? "" : `; ${cut}`}`;
   const wanted = formatPrecision(precision, Object.keys(result.metrics));
-  const most = slowest === undefined ? "" : `; ${slowest} needs the most runs`;
-  if (isPrecise === true) return `${wanted} reached${most}`;
+  const slowestNote = slowest === undefined ? "" : `; ${slowest} needs the most runs`;
+  if (isPrecise === true) return `${wanted} reached${slowestNote}`;
   const stopped =
-    cut !== "" ? `, ${cut}${most}` : result.runs >= maxRuns ? `, stopped at --max-runs${most}` : "";
-  const reasons = unattainableText(result);
+    cut !== ""
+      ? `, ${cut}${slowestNote}`
+      : result.runs >= maxRuns
+        ? `, stopped at --max-runs${slowestNote}`
+        : "";
+  const reasons = formatUnattainable(result);
   const unattainable =
     reasons.length === 0
       ? ""
@@ -156,5 +173,5 @@ function precisionText(result: ReplicationResult, ended: Conducted["ended"], max
 }
 
 function section(heading: string, rows: readonly (readonly string[])[]): string[] {
-  return rows.length === 0 ? [] : ["", heading, ...table(rows).map((line) => `  ${line}`)];
+  return rows.length === 0 ? [] : ["", heading, ...formatTable(rows).map((line) => `  ${line}`)];
 }

@@ -32,33 +32,33 @@ import {
   type UntriggeredSetting,
 } from "../../../scenario/index.ts";
 import { abridge, formatWarnings } from "../../output/abridge.ts";
-import { causesOf } from "./causes.ts";
-import { ENDED_TEXT, withEnding, type Ending } from "../../cancellation.ts";
+import { formatViolationCauses } from "./causes.ts";
+import { STOP_REASON_TEXT, withCancellation, type Cancellation } from "../../cancellation.ts";
 import { checkHeap } from "../../heap-limit.ts";
 import { advanceSlice } from "../../output/interrupted-run.ts";
-import { EXIT, exitCodeOf, worse, type ExitCode } from "../../exit-code.ts";
-import { digits } from "../../output/format-interval.ts";
+import { EXIT, exitCodeOf, worstExitCode, type ExitCode } from "../../exit-code.ts";
+import { formatEstimateValue } from "../../output/format-interval.ts";
 import { metricOption } from "../../options/metric-option.ts";
 import {
   checkMark,
   formatSummary,
   printInputErrors,
   printJson,
-  tell,
-  thousands,
+  printLine,
+  formatThousands,
   formatClaim,
 } from "../../output/print.ts";
 import { addRunFlags, openRun, type RunFlags } from "../../input/open-run.ts";
 import { Progress, RunProgress } from "../../output/progress.ts";
-import { describeSteady } from "./steady-state.ts";
+import { describeSteadyState } from "./steady-state.ts";
 import {
   confidenceOption,
   parsePrecision,
-  wholeNumber,
+  integerParser,
   workersOption,
 } from "../../options/precision-options.ts";
 import { repeatRun } from "./repeat.ts";
-import { warnOfOther } from "../../input/saved-fingerprint.ts";
+import { warnOnFingerprintMismatch } from "../../input/saved-fingerprint.ts";
 import { checkTraceFile, writeTrace } from "./trace-file.ts";
 import { unusedFlags } from "../../options/unused-flags.ts";
 import { jsonOption } from "../../options/common.ts";
@@ -78,7 +78,7 @@ interface RunOptions extends RunFlags {
 }
 
 /** Number of events between checks for a signal. */
-const SLICE = 4_000;
+const SLICE_EVENTS = 4_000;
 /** Wall-clock limit for one slice of events, in milliseconds. */
 const SLICE_MS = 50;
 
@@ -104,7 +104,7 @@ export function defineRun(command: Command, exit: (code: ExitCode) => void): voi
       "Estimate the steady-state mean latency with a confidence interval (batch means); adds a pilot run",
     )
     .option("--trace <file>", "Write every event to a .ndjson file, or to a .json file for Perfetto")
-    .option("--seeds <n>", "Run with the seeds 1 to n", wholeNumber(MOST_RUNS, 2))
+    .option("--seeds <n>", "Run with the seeds 1 to n", integerParser(MOST_RUNS, 2))
     .addOption(
       new Option(
         "--precision <percent>",
@@ -114,7 +114,7 @@ export function defineRun(command: Command, exit: (code: ExitCode) => void): voi
         .conflicts("seeds"),
     )
     .addOption(confidenceOption())
-    .option("--max-runs <n>", "Maximum number of runs with --precision", wholeNumber(MOST_RUNS), 10_000)
+    .option("--max-runs <n>", "Maximum number of runs with --precision", integerParser(MOST_RUNS), 10_000)
     .addOption(workersOption())
     .action(async (file: string, options: RunOptions) => exit(await runOrRepeat(file, options, command)));
 }
@@ -140,20 +140,20 @@ async function runOrRepeat(name: string, options: RunOptions, command: Command):
     explain: needsSingleRun,
   });
   if (unused.length > 0) return printInputErrors(unused, options.json === true);
-  if (!isRepeated) return withEnding((ending) => run(name, options, ending));
+  if (!isRepeated) return withCancellation((cancellation) => run(name, options, cancellation));
   const recorded = record === undefined ? set : [...set, ["run.record", record] as const];
   return repeatRun(name, { ...options, set: recorded });
 }
 
-async function run(name: string, options: RunOptions, ending: Ending): Promise<ExitCode> {
+async function run(name: string, options: RunOptions, cancellation: Cancellation): Promise<ExitCode> {
   const json = options.json === true;
-  const opened = await ending.startUp(() => openMeasured(name, options));
+  const opened = await cancellation.startUp(() => openRunWithMetrics(name, options));
   if (!opened.ok) return printInputErrors(opened.error, json);
   const { scenario, limits, record, saved } = opened.value;
   const traceProblem = options.trace === undefined ? undefined : checkTraceFile(options.trace);
   if (traceProblem !== undefined) return printInputErrors([traceProblem], json);
   // Compute the warnings first, because for a large scenario they take too long to compute after a signal.
-  const { warnings, simulation } = await ending.startUp(() => ({
+  const { warnings, simulation } = await cancellation.startUp(() => ({
     warnings: warningsOf(scenario),
     simulation: createRun(scenario, {
       ...limits,
@@ -161,26 +161,32 @@ async function run(name: string, options: RunOptions, ending: Ending): Promise<E
       trace: options.trace === undefined && options.explain !== true ? "off" : "full",
     }),
   }));
-  const { wallMs, outcome } = await complete(simulation, limits.shouldStop, ending);
+  const { wallMs, outcome } = await complete(simulation, limits.shouldStop, cancellation);
   // Track this separately, because `--time-limit` may stop an analysis without affecting any check or claim.
-  let isCutShort = false;
-  const shouldStop = (): boolean => (isCutShort ||= limits.shouldStop());
+  let isStoppedEarly = false;
+  const shouldStop = (): boolean => (isStoppedEarly ||= limits.shouldStop());
   const evaluationStartMs = performance.now();
-  const evaluated = await evaluate(simulation, { ...limits, shouldStop, countsDiscarded: true }, ending);
+  const evaluated = await evaluate(
+    simulation,
+    { ...limits, shouldStop, countsDiscarded: true },
+    cancellation,
+  );
   const evaluationMs = wallMsSince(evaluationStartMs);
-  const result = evaluated ?? totalsOf(simulation, outcome === "done");
+  const result = evaluated ?? interruptedResult(simulation, outcome === "done");
   const coversWholeRun = outcome === "done" && evaluated !== undefined;
-  const unwritten =
+  const writeError =
     options.trace === undefined
       ? undefined
-      : await writeTrace(options.trace, { run: simulation, outcome, record }, ending);
-  if (unwritten !== undefined) return printInputErrors([unwritten], json);
-  for (const line of formatWarnings(warnings)) tell(line, true);
+      : await writeTrace(options.trace, { run: simulation, outcome, record }, cancellation);
+  if (writeError !== undefined) return printInputErrors([writeError], json);
+  for (const line of formatWarnings(warnings)) printLine(line, true);
   const untriggered = coversWholeRun ? untriggeredSettings(scenario, simulation.cluster, warnings) : [];
   const confidence = options.confidence ?? CONFIDENCE;
   const steady =
     options.steadyState === true
-      ? await steadyLatencies(simulation, confidence, (pilot) => complete(pilot, limits.shouldStop, ending))
+      ? await steadyLatencies(simulation, confidence, (pilot) =>
+          complete(pilot, limits.shouldStop, cancellation),
+        )
       : undefined;
   if (json)
     printJson({
@@ -193,9 +199,9 @@ async function run(name: string, options: RunOptions, ending: Ending): Promise<E
     });
   else {
     const causes = (check: CheckResult): string[] =>
-      options.explain === true && check.verdict === "invalid" ? causesOf(simulation, check) : [];
-    const settled = steady === undefined ? [] : describeSteady(steady, confidence);
-    tell(
+      options.explain === true && check.verdict === "invalid" ? formatViolationCauses(simulation, check) : [];
+    const settled = steady === undefined ? [] : describeSteadyState(steady, confidence);
+    printLine(
       [
         describeResult(scenario, result, untriggered, { wallMs, evaluationMs, outcome }, causes),
         ...settled,
@@ -203,16 +209,16 @@ async function run(name: string, options: RunOptions, ending: Ending): Promise<E
       false,
     );
   }
-  if (saved !== undefined && coversWholeRun) warnOfOther(saved, result.fingerprint);
+  if (saved !== undefined && coversWholeRun) warnOnFingerprintMismatch(saved, result.fingerprint);
   const isInconclusive = Object.values(steady ?? {}).some(({ kind }) => kind === "inconclusive");
-  return worse(
+  return worstExitCode(
     exitCodeOf(result.verdict),
-    isInconclusive || isCutShort || ending.why !== undefined ? EXIT.unknown : EXIT.valid,
+    isInconclusive || isStoppedEarly || cancellation.why !== undefined ? EXIT.unknown : EXIT.valid,
   );
 }
 
 /** Returns the totals and the violated invariants of an interrupted run whose history is too large to evaluate within a second. */
-function totalsOf({ scenario, seed, cluster }: Run, isSimulated: boolean): RunResult {
+function interruptedResult({ scenario, seed, cluster }: Run, isSimulated: boolean): RunResult {
   const reachedUs = isSimulated ? cluster.spec.untilUs : cluster.nowUs;
   const hint = isSimulated ? "" : `; --until ${formatDuration(reachedUs)} reproduces the run`;
   const why = `not evaluated after the interruption${hint}`;
@@ -269,7 +275,7 @@ function recordingFor(
 }
 
 /** Opens a run with the `--record` level applied and the `--metric` metrics added. */
-function openMeasured(name: string, { record, ...others }: RunOptions): ReturnType<typeof openRun> {
+function openRunWithMetrics(name: string, { record, ...others }: RunOptions): ReturnType<typeof openRun> {
   const options =
     record === undefined ? others : { ...others, set: [...others.set, ["run.record", record] as const] };
   const opened = openRun(name, options);
@@ -287,16 +293,16 @@ function openMeasured(name: string, { record, ...others }: RunOptions): ReturnTy
 export async function complete(
   simulation: Run,
   shouldStop: () => boolean,
-  ending: Ending,
+  cancellation: Cancellation,
 ): Promise<{ readonly wallMs: number; readonly outcome: Advance }> {
   const progress = new RunProgress(simulation.scenario.limits.events);
   const startMs = performance.now();
   let outcome: Advance = "running";
   const { cluster } = simulation;
-  while (outcome === "running" && ending.why === undefined) {
+  while (outcome === "running" && cancellation.why === undefined) {
     checkHeap();
     const { events } = cluster;
-    const maxEvents = events - (events % SLICE) + SLICE;
+    const maxEvents = events - (events % SLICE_EVENTS) + SLICE_EVENTS;
     outcome = advanceSlice(simulation, maxEvents, performance.now() + SLICE_MS, shouldStop);
     if (cluster.events > events) progress.update(cluster);
     await setImmediate();
@@ -305,7 +311,7 @@ export async function complete(
     // Finish the events of this instant, so that `--until` can reproduce the run.
     outcome = advanceSlice(
       simulation,
-      cluster.events + 5 * SLICE,
+      cluster.events + 5 * SLICE_EVENTS,
       performance.now() + 2 * SLICE_MS,
       shouldStop,
       cluster.nowUs,
@@ -326,29 +332,29 @@ function wallMsSince(startMs: number): number {
 export async function evaluate(
   simulation: Run,
   options: EvaluateOptions,
-  ending: Ending,
+  cancellation: Cancellation,
 ): Promise<RunResult | undefined> {
   const progress = new Progress();
   const onProgress: EvaluateOptions["onProgress"] = (name, { nowUs, events }, untilUs) =>
-    progress.say(
-      `${name}  ${Math.floor(nowUs / 1e6)} s of ${Math.ceil(untilUs / 1e6)} s  ${thousands(events)} events`,
+    progress.showStatus(
+      `${name}  ${Math.floor(nowUs / 1e6)} s of ${Math.ceil(untilUs / 1e6)} s  ${formatThousands(events)} events`,
     );
   const shouldStop = (): boolean => {
     checkHeap();
     return options.shouldStop?.() === true;
   };
   const full =
-    ending.why === undefined
-      ? await ending.attempt(() => simulation.result({ ...options, shouldStop, onProgress }))
+    cancellation.why === undefined
+      ? await cancellation.runInterruptibly(() => simulation.result({ ...options, shouldStop, onProgress }))
       : undefined;
   progress.end();
   if (full !== undefined) return full;
-  const partial = await ending.attempt(() => simulation.result({ shouldStop: () => true }));
+  const partial = await cancellation.runInterruptibly(() => simulation.result({ shouldStop: () => true }));
   return partial && { ...partial, budget: INTERRUPTED };
 }
 
 /** Formats a skipped fault, such as `! a.yaml:7: crash leader for 3s, at 1ms: REASON`. */
-function describeMissed({ line, text, timeUs, why, count }: SkippedFault, file: string): string {
+function describeSkippedFault({ line, text, timeUs, why, count }: SkippedFault, file: string): string {
   const times = count === 1 ? "" : ` (${count} times)`;
   return `! ${file}:${line}: ${text}, at ${formatDuration(timeUs)}: ${why}${times}`;
 }
@@ -381,24 +387,24 @@ function describeResult(
     "",
     `  seed         ${result.seed}`,
     `  fingerprint  ${result.fingerprint}`,
-    `  events       ${thousands(result.events)} in ${result.virtualTimeUs / 1e6} s of virtual time, simulated in ${wallMs} ms, evaluated in ${evaluationMs} ms`,
-    `  operations   ${thousands(invoke)} invoked: ${thousands(ok)} ok, ${thousands(fail)} fail, ${thousands(info)} info${inFlight === 0 ? "" : ` (${thousands(inFlight)} still in flight)`}`,
+    `  events       ${formatThousands(result.events)} in ${result.virtualTimeUs / 1e6} s of virtual time, simulated in ${wallMs} ms, evaluated in ${evaluationMs} ms`,
+    `  operations   ${formatThousands(invoke)} invoked: ${formatThousands(ok)} ok, ${formatThousands(fail)} fail, ${formatThousands(info)} info${inFlight === 0 ? "" : ` (${formatThousands(inFlight)} still in flight)`}`,
     ...(result.discarded === undefined
       ? []
       : [
-          `  discarded    ${thousands(result.discarded)} acknowledged ${result.discarded === 1 ? "update" : "updates"}, including any that later writes replaced`,
+          `  discarded    ${formatThousands(result.discarded)} acknowledged ${result.discarded === 1 ? "update" : "updates"}, including any that later writes replaced`,
         ]),
     ...(settings.length === 0 ? [] : [`  untriggered  ${settings.map((text) => text.trim()).join(", ")}`]),
     ...(result.budget === undefined
       ? []
       : [
-          `  stopped      ${stoppedText(result.budget)}${outcome === "done" ? " during the evaluation; the simulation was complete" : ""}`,
+          `  stopped      ${formatStopCause(result.budget)}${outcome === "done" ? " during the evaluation; the simulation was complete" : ""}`,
         ]),
     ...section(
       "Faults without effect",
       abridge(
         result.missedFaults,
-        (fault) => describeMissed(fault, file),
+        (fault) => describeSkippedFault(fault, file),
         ({ why }) => why,
       ),
     ),
@@ -410,7 +416,7 @@ function describeResult(
       ]),
     ),
     ...section("Claims", result.claims.map(formatClaim)),
-    ...hintAtExpectation(result),
+    ...expectedViolationHint(result),
     ...(claimsElsewhere.length === 0
       ? []
       : [`  ${claimsElsewhere.length} more, with other settings: lightcone compare ${file}`]),
@@ -423,15 +429,15 @@ function describeResult(
         ]
           .filter((text) => text !== "")
           .join("; ");
-        return `${name.padEnd(24)} ${value === null ? "–" : metricText(name, value)}${note === "" ? "" : ` (${note})`}`;
+        return `${name.padEnd(24)} ${value === null ? "–" : formatRunMetric(name, value)}${note === "" ? "" : ` (${note})`}`;
       }),
     ),
   ].join("\n");
 }
 
 /** Describes the limit or signal that stopped a run. */
-export function stoppedText(budget: string): string {
-  if (budget === INTERRUPTED) return ENDED_TEXT.interrupted;
+export function formatStopCause(budget: string): string {
+  if (budget === INTERRUPTED) return STOP_REASON_TEXT.interrupted;
   if (budget === LIVELOCK_LIMIT)
     return `virtual time is not advancing: ${budget}. A repeating event requires a delay greater than 0`;
   return `the budget of ${budget} ran out (${budget === WALL_TIME ? "--time-limit" : "run.limits"})`;
@@ -440,14 +446,14 @@ export function stoppedText(budget: string): string {
 /**
  * Suggests marking a violation as expected if all claims hold. This turns a reproduced outage into a regression test.
  */
-function hintAtExpectation({ checks, claims }: RunResult): string[] {
+function expectedViolationHint({ checks, claims }: RunResult): string[] {
   const violated = checks.find(({ verdict, expected }) => verdict === "invalid" && expected === undefined);
   if (violated === undefined || claims.length === 0 || claims.some(({ verdict }) => verdict !== "valid"))
     return [];
   return [`  If the violation is expected, add { ${violated.name}: invalid } under checks.`];
 }
 
-export function metricText(name: string, value: number): string {
+export function formatRunMetric(name: string, value: number): string {
   const rounded = Math.round(value * 1000) / 1000;
   // The summary rounds an availability down, and both must show the same digits.
   const short = /^availability\b/.test(name)
@@ -455,7 +461,9 @@ export function metricText(name: string, value: number): string {
     : rounded;
   // Print more digits where rounding would mislead, such as 0.9999 to 1 or 0.00078 to 0.001.
   const text =
-    (Number.isInteger(rounded) || Math.abs(value) < 0.01) && rounded !== value ? digits(value, 0) : short;
+    (Number.isInteger(rounded) || Math.abs(value) < 0.01) && rounded !== value
+      ? formatEstimateValue(value, 0)
+      : short;
   return `${text} ${unitOfMetric(name)}`.trimEnd();
 }
 

@@ -1,15 +1,15 @@
 import { formatPercent } from "../../../base/index.ts";
 import type { SteadyLatency } from "../../../experiments/index.ts";
-import { digits, endsText, table } from "../../output/format-interval.ts";
-import { thousands } from "../../output/print.ts";
+import { formatEstimateValue, formatIntervalBounds, formatTable } from "../../output/format-interval.ts";
+import { formatThousands } from "../../output/print.ts";
 
 /** Formats the result of `run --steady-state`, one line per client group. */
-export function describeSteady(
+export function describeSteadyState(
   latencies: Readonly<Record<string, SteadyLatency>>,
   confidence: number,
 ): readonly string[] {
   const rows = Object.entries(latencies).map(([group, latency]) => [group, formatLatency(latency)]);
-  const lines = rows.length === 0 ? ["inconclusive: the scenario has no clients"] : table(rows);
+  const lines = rows.length === 0 ? ["inconclusive: the scenario has no clients"] : formatTable(rows);
   const caveats = new Set(
     Object.values(latencies).flatMap((one) => (one.kind === "found" ? (one.caveat ?? []) : [])),
   );
@@ -26,5 +26,5 @@ function formatLatency(latency: SteadyLatency): string {
   const half = (high - low) / 2;
   const failed =
     successRatio === 1 ? "" : `; ${formatPercent(1 - successRatio, 2, Math.ceil)} failed or did not complete`;
-  return `${digits(value, half)} ms  ${endsText(low, high)}  ${thousands(values)} requests, the first ${thousands(warmUp)} discarded as warm-up${failed}`;
+  return `${formatEstimateValue(value, half)} ms  ${formatIntervalBounds(low, high)}  ${formatThousands(values)} requests, the first ${formatThousands(warmUp)} discarded as warm-up${failed}`;
 }

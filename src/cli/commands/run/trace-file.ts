@@ -2,15 +2,15 @@ import type { InputError } from "../../../base/index.ts";
 import { EventKind } from "../../../runtime/index.ts";
 import { NO_CAUSE, NO_NODE } from "../../../kernel/index.ts";
 import { exportParts, joinIntoParts, type ExportInput } from "../../../session/index.ts";
-import type { Ending } from "../../cancellation.ts";
-import { Target } from "../../output/atomic-file.ts";
+import type { Cancellation } from "../../cancellation.ts";
+import { AtomicFile } from "../../output/atomic-file.ts";
 import { writeExport, type ExportedRun } from "../../output/write-export.ts";
 
 const KIND_NAMES = new Map<number, string>(Object.entries(EventKind).map(([name, kind]) => [kind, name]));
 
 /** Returns an error if the trace file has an unsupported extension or cannot be written. */
 export function checkTraceFile(file: string): InputError | undefined {
-  if (file.endsWith(".json") || file.endsWith(".ndjson")) return Target.check("--trace", file);
+  if (file.endsWith(".json") || file.endsWith(".ndjson")) return AtomicFile.check("--trace", file);
   const accepted = [
     "a name that ends in .ndjson: one event per line",
     "a name that ends in .json: for Perfetto",
@@ -29,13 +29,13 @@ export function checkTraceFile(file: string): InputError | undefined {
 export async function writeTrace(
   file: string,
   exported: ExportedRun,
-  ending: Ending,
+  cancellation: Cancellation,
 ): Promise<InputError | undefined> {
-  const target = Target.open("--trace", file);
+  const target = AtomicFile.open("--trace", file);
   if (!target.ok) return target.error;
   const partsOf = (facts: ExportInput): Generator<string> =>
     file.endsWith(".json") ? exportParts("perfetto", facts) : joinIntoParts(traceLines(facts));
-  await writeExport(target.value, partsOf, exported, ending);
+  await writeExport(target.value, partsOf, exported, cancellation);
   return undefined;
 }
 
@@ -49,7 +49,7 @@ function* traceLines(facts: ExportInput): Generator<string> {
       kind: KIND_NAMES.get(trace.kind(index)),
       node: nameOf(facts, trace.node(index)),
       from: nameOf(facts, trace.peer(index)),
-      what: wordFor(facts, index),
+      what: eventLabel(facts, index),
       cause: cause === NO_CAUSE ? null : cause,
       payload: trace.payload(index) ?? null,
     };
@@ -57,7 +57,7 @@ function* traceLines(facts: ExportInput): Generator<string> {
   }
 }
 
-function wordFor({ cluster, trace }: ExportInput, index: number): string {
+function eventLabel({ cluster, trace }: ExportInput, index: number): string {
   const kind = trace.kind(index);
   if (kind === EventKind.fault)
     return (trace.payload(index) as { text: string } | undefined)?.text ?? "fault";

@@ -10,21 +10,26 @@ import {
   type SensitivityResult,
 } from "../../../experiments/index.ts";
 import { unitOfMetric, type Scenario } from "../../../scenario/index.ts";
-import type { Conducted } from "../../execution/run-experiment.ts";
-import { ENDED_TEXT } from "../../cancellation.ts";
-import { digits, durationLines, endsText, table } from "../../output/format-interval.ts";
-import { thousands } from "../../output/print.ts";
+import type { ExperimentOutcome } from "../../execution/run-experiment.ts";
+import { STOP_REASON_TEXT } from "../../cancellation.ts";
+import {
+  formatEstimateValue,
+  durationLines,
+  formatIntervalBounds,
+  formatTable,
+} from "../../output/format-interval.ts";
+import { formatThousands } from "../../output/print.ts";
 
 export function describeSensitivity(
   scenario: Scenario,
   plan: SensitivityPlan,
   result: SensitivityResult,
-  { ended, wallMs }: Conducted,
+  { ended, wallMs }: ExperimentOutcome,
 ): string {
   return [
     scenario.title,
     "",
-    `  runs       ${thousands(result.runs)} in ${Math.round(wallMs / 100) / 10} s; each trajectory and sample has its own seeds`,
+    `  runs       ${formatThousands(result.runs)} in ${Math.round(wallMs / 100) / 10} s; each trajectory and sample has its own seeds`,
     ...durationLines(
       fixedDurationUs(
         scenario,
@@ -33,7 +38,7 @@ export function describeSensitivity(
     ),
     ...(ended === undefined
       ? []
-      : [`  status     stopped early: ${ENDED_TEXT[ended]}; the results are partial`]),
+      : [`  status     stopped early: ${STOP_REASON_TEXT[ended]}; the results are partial`]),
     ...Object.keys(result.metrics).flatMap((metric) => describeMetric(metric, plan, result)),
   ].join("\n");
 }
@@ -50,15 +55,20 @@ function describeMetric(
     if (size === undefined) return [name, "–", "", finding];
     // Do not print extra digits for a width that is only floating-point error.
     const half = halfWidth(size) > 1e-9 * size.value ? halfWidth(size) : 0;
-    return [name, withUnit(digits(size.value, half)), endsText(size.low, size.high), finding];
+    return [
+      name,
+      withUnit(formatEstimateValue(size.value, half)),
+      formatIntervalBounds(size.low, size.high),
+      finding,
+    ];
   });
-  const shares = ranked.flatMap(({ name, effect, alone, total }) =>
+  const sobolRows = ranked.flatMap(({ name, effect, alone, total }) =>
     alone && total
       ? [
           [
             name,
-            ...shareCells(alone),
-            ...shareCells(total),
+            ...sobolCells(alone),
+            ...sobolCells(total),
             effect.verdict === "not-detected" ? "not detected" : "",
           ],
         ]
@@ -68,27 +78,27 @@ function describeMetric(
     name,
     "",
     "",
-    ...shareCells(share),
+    ...sobolCells(share),
   ]);
   const notes = sensitivityNotes(factors, result, metric, format);
   const section = (heading: string, rows: readonly (readonly string[])[]): string[] => [
     "",
     `${metric}: ${heading}, ${formatPercent(confidence)} intervals`,
-    ...table(rows).map((line) => `  ${line}`),
+    ...formatTable(rows).map((line) => `  ${line}`),
   ];
   return [
     ...section("largest change over the values of each setting (Morris screening)", effects),
-    ...(shares.length === 0
+    ...(sobolRows.length === 0
       ? []
       : section("share of its variance (Sobol indices)", [
           ["", "alone", "", "with others"],
-          ...shares,
+          ...sobolRows,
           ...pairs,
         ])),
     ...(notes.length === 0 ? [] : ["", ...notes.map((note) => `  ${note}`)]),
   ];
 }
 
-function shareCells({ value, low, high }: Estimate): string[] {
+function sobolCells({ value, low, high }: Estimate): string[] {
   return [formatPercent(value, 0), `${toPercent(low, 0, Math.floor)} to ${toPercent(high, 0, Math.ceil)}`];
 }

@@ -12,13 +12,13 @@ import {
   type SensitivityResult,
 } from "../../../experiments/index.ts";
 import { unitOfMetric } from "../../../scenario/index.ts";
-import { conduct } from "../../execution/run-experiment.ts";
+import { runExperiment } from "../../execution/run-experiment.ts";
 import { startUp } from "../../cancellation.ts";
 import { EXIT, type ExitCode } from "../../exit-code.ts";
-import { factorsFor, factorsOption, readWallTime } from "../../options/experiment-options.ts";
+import { factorsFor, factorsOption, parseTimeLimit } from "../../options/experiment-options.ts";
 import { metricOption } from "../../options/metric-option.ts";
-import { confidenceOption, wholeNumber, workersOption } from "../../options/precision-options.ts";
-import { printInputErrors, printJson, tell } from "../../output/print.ts";
+import { confidenceOption, integerParser, workersOption } from "../../options/precision-options.ts";
+import { printInputErrors, printJson, printLine } from "../../output/print.ts";
 import { describeSensitivity } from "./format-sensitivity.ts";
 import { settingsOption, type Settings } from "../../options/settings.ts";
 import { readSource } from "../../input/sweep-source.ts";
@@ -47,13 +47,13 @@ export function defineSensitivity(command: Command, exit: (code: ExitCode) => vo
     .addOption(factorsOption())
     .addOption(settingsOption())
     .addOption(metricOption())
-    .option("--trajectories <n>", "Number of trajectories for Morris screening", wholeNumber(10_000), 50)
+    .option("--trajectories <n>", "Number of trajectories for Morris screening", integerParser(10_000), 50)
     .addOption(
       new Option("--samples <n>", "Number of base samples for Sobol indices; 0 skips them")
-        .argParser(wholeNumber(1_000_000, 0))
+        .argParser(integerParser(1_000_000, 0))
         .default(128),
     )
-    .option("--seeds <n>", "Number of runs to average at each point", wholeNumber(100_000), 1)
+    .option("--seeds <n>", "Number of runs to average at each point", integerParser(100_000), 1)
     .addOption(confidenceOption())
     .addOption(timeLimitOption())
     .addOption(workersOption())
@@ -81,10 +81,10 @@ async function sensitivity(name: string, options: SensitivityOptions): Promise<E
   if (!factors.ok) return printInputErrors(asMetricErrors(factors.error, metric), json);
   const scenario = await startUp(() => parseCombination(source.value, []));
   if (!scenario.ok) return printInputErrors(asMetricErrors(scenario.error, metric), json);
-  const forMs = readWallTime(options.timeLimit);
+  const forMs = parseTimeLimit(options.timeLimit);
   if (!forMs.ok) return printInputErrors([forMs.error], json);
   const metrics = metric.length > 0 ? metric : scenario.value.metrics.map(({ text }) => text);
-  if (metrics.length === 0) return printInputErrors([noMetric], json);
+  if (metrics.length === 0) return printInputErrors([NO_METRIC_ERROR], json);
   const plan: SensitivityPlan = {
     factors: factors.value,
     metrics,
@@ -94,8 +94,8 @@ async function sensitivity(name: string, options: SensitivityOptions): Promise<E
     confidence,
   };
   const search = new Sensitivity(plan);
-  const conducted = await conduct(search, source.value, { workers, forMs: forMs.value });
-  const { errors, ended, wallMs, missedFaultRuns } = conducted;
+  const outcome = await runExperiment(search, source.value, { workers, forMs: forMs.value });
+  const { errors, ended, wallMs, missedFaultRuns } = outcome;
   if (errors !== undefined) return printInputErrors(errors, json);
   const result = search.result();
   const { title } = scenario.value;
@@ -111,7 +111,7 @@ async function sensitivity(name: string, options: SensitivityOptions): Promise<E
       ...(ended === undefined ? {} : { ended }),
       wallMs,
     });
-  else tell(describeSensitivity(scenario.value, plan, result, conducted), false);
+  else printLine(describeSensitivity(scenario.value, plan, result, outcome), false);
   return ended === undefined && isConclusive(result) ? EXIT.valid : EXIT.unknown;
 }
 
@@ -126,7 +126,7 @@ function isConclusive({ stoppedEarly, metrics }: SensitivityResult): boolean {
   );
 }
 
-const noMetric: InputError = {
+const NO_METRIC_ERROR: InputError = {
   file: "--metric",
   line: 0,
   column: 0,

@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import { InvalidArgumentError, type Command } from "commander";
-import { withEnding, type Ending } from "../../cancellation.ts";
+import { withCancellation, type Cancellation } from "../../cancellation.ts";
 import { EXIT, type ExitCode } from "../../exit-code.ts";
 import { scenarioPath } from "../../files.ts";
 import { scenarioFolder } from "../../gallery.ts";
 import { openScenario } from "../../input/open-scenario.ts";
-import { printInputErrors, tell } from "../../output/print.ts";
+import { printInputErrors, printLine } from "../../output/print.ts";
 
 const DEFAULT_PORT = 4780;
 const MAX_PORT = 65_535;
@@ -16,22 +16,22 @@ export function defineServe(command: Command, exit: (code: ExitCode) => void): v
     .argument("[file]", "Scenario file, or name from `lightcone list`")
     .option("--port <number>", "Port to listen on; 0 selects a free port", parsePort, DEFAULT_PORT)
     .action(async (name: string | undefined, { port }: { port: number }) =>
-      exit(await withEnding((ending) => serve(name, port, ending))),
+      exit(await withCancellation((cancellation) => serve(name, port, cancellation))),
     );
 }
 
-async function serve(name: string | undefined, port: number, ending: Ending): Promise<ExitCode> {
+async function serve(name: string | undefined, port: number, cancellation: Cancellation): Promise<ExitCode> {
   const file = name === undefined ? undefined : scenarioPath(name);
   if (file !== undefined) {
-    const opened = await ending.startUp(() => openScenario(file, []));
+    const opened = await cancellation.startUp(() => openScenario(file, []));
     if (!opened.ok) return printInputErrors(opened.error, false);
   }
   const { startServer } = await import("./server.ts");
   const server = await startServer({ root: join(scenarioFolder, "../dist/page"), port, file });
   if (!server.ok) return printInputErrors([server.error], false);
-  tell(`Serving Lightcone at ${server.value.url}`, false);
-  tell(`${file === undefined ? "" : `Watching ${name} for changes. `}Press Ctrl+C to stop.`, false);
-  await ending.reached;
+  printLine(`Serving Lightcone at ${server.value.url}`, false);
+  printLine(`${file === undefined ? "" : `Watching ${name} for changes. `}Press Ctrl+C to stop.`, false);
+  await cancellation.reached;
   await server.value.close();
   return EXIT.valid;
 }

@@ -7,7 +7,7 @@ import { basename, dirname, join } from "node:path";
 import sirv from "sirv";
 import { err, formatInputError, ok, type InputError, type Result } from "../../../base/index.ts";
 import { dataOf, decodeScenarioFile } from "../../../scenario/index.ts";
-import { readInput, readLessonBeside } from "../../files.ts";
+import { readInput, createLessonReader } from "../../files.ts";
 
 const LOOPBACK = "127.0.0.1";
 /**
@@ -81,7 +81,7 @@ function streamScenario(file: string, response: ServerResponse): void {
     const text = bytes.ok ? decodeScenarioFile(bytes.value, file) : bytes;
     if (!text.ok) return emit({ error: text.error.map((error) => formatInputError(error)).join("\n") });
     const lessonPath = dataOf(text.value)["lesson"];
-    const lesson = typeof lessonPath === "string" ? readLessonBeside(file)(lessonPath) : undefined;
+    const lesson = typeof lessonPath === "string" ? createLessonReader(file)(lessonPath) : undefined;
     if (lesson !== undefined) watch(join(dirname(file), String(lessonPath)));
     emit({ file: basename(file), text: text.value, lesson });
   }

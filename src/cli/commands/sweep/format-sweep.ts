@@ -9,56 +9,58 @@ import {
   type SweepQuestion,
 } from "../../../experiments/index.ts";
 import { DEADLINE_ADVICE, isBooleanMetric, unitOfMetric } from "../../../scenario/index.ts";
-import type { Conducted } from "../../execution/run-experiment.ts";
-import { ENDED_TEXT } from "../../cancellation.ts";
+import type { ExperimentOutcome } from "../../execution/run-experiment.ts";
+import { STOP_REASON_TEXT } from "../../cancellation.ts";
 import {
-  digits,
+  formatEstimateValue,
   durationLines,
   formatPrecision,
-  endsText,
-  metricText,
-  shareText,
-  stoppedEarlyText,
-  table,
-  unattainableText,
+  formatIntervalBounds,
+  formatMetricCells,
+  formatProportionCells,
+  formatStoppedRuns,
+  formatTable,
+  formatUnattainable,
 } from "../../output/format-interval.ts";
-import { thousands } from "../../output/print.ts";
+import { formatThousands } from "../../output/print.ts";
 
 /** The outcome of a sweep. `wallMs` is absent when the result was merged from shards. */
-export type SweepCourse = Pick<Conducted, "code" | "ended" | "missedFaultRuns"> &
-  Partial<Pick<Conducted, "wallMs">>;
+export type SweepOutcome = Pick<ExperimentOutcome, "code" | "ended" | "missedFaultRuns"> &
+  Partial<Pick<ExperimentOutcome, "wallMs">>;
 
 /** Formats a sweep result as one table of means per metric, with one row per parameter combination. */
 export function describeSweep(
   { title, untilUs }: Pick<ReadySweep, "title" | "untilUs">,
   options: SweepQuestion,
   all: readonly CellResult[],
-  { ended, wallMs }: SweepCourse,
+  { ended, wallMs }: SweepOutcome,
 ): string {
   const runs = all.reduce((sum, cell) => sum + cell.runs, 0);
   const stoppedEarly = all.reduce((sum, cell) => sum + cell.stoppedEarly, 0);
   const cells = all.filter((cell) => cell.runs > 0);
   const interval = `${formatPercent(options.confidence ?? CONFIDENCE)} interval`;
   const timeText = wallMs === undefined ? "" : `, in ${Math.round(wallMs / 100) / 10} s`;
-  const cut = ended === undefined ? "" : ENDED_TEXT[ended];
+  const cut = ended === undefined ? "" : STOP_REASON_TEXT[ended];
   if (runs === 0)
     return [title, "", `  status     stopped early: ${cut}, before the first run ended`].join("\n");
-  const { steady, undecided, varied } = divideShares(cells);
+  const { steady, undecided, varied } = partitionByPassRate(cells);
   const hasMetrics = Object.keys(cells[0]!.metrics).length > 0;
   const baseline = options.baseline === undefined ? "" : `; difference from ${options.baseline.join("=")}`;
   return [
     title,
     "",
-    `  runs       ${thousands(runs)}, ${countsText(all)}${timeText}`,
+    `  runs       ${formatThousands(runs)}, ${formatRunCounts(all)}${timeText}`,
     ...durationLines(untilUs),
-    ...(stoppedEarly === 0 ? [] : [`  incomplete ${stoppedEarlyText(stoppedEarly, runs)}`]),
+    ...(stoppedEarly === 0 ? [] : [`  incomplete ${formatStoppedRuns(stoppedEarly, runs)}`]),
     ...describeCensoring(cells),
     ...(cells.length === all.length
       ? []
-      : [`  not run    ${pluralize(all.length - cells.length, "combination")} of ${thousands(all.length)}`]),
+      : [
+          `  not run    ${pluralize(all.length - cells.length, "combination")} of ${formatThousands(all.length)}`,
+        ]),
     ...(options.precision === undefined || !hasMetrics
       ? []
-      : [`  precision  ${precisionText(options.precision, all)}`]),
+      : [`  precision  ${formatPrecisionStatus(options.precision, all)}`]),
     ...(ended === undefined ? [] : [`  status     stopped early: ${cut}`]),
     ...(steady.length === 0
       ? []
@@ -68,19 +70,19 @@ export function describeSweep(
     ...(hasMetrics ? [] : ['  metrics    the scenario names none; --metric "latency mean" adds one']),
     ...(undecided.length === 0 ? [] : [`  undecided  no run could decide ${undecided.join("; ")}`]),
     ...Object.keys(cells[0]!.metrics).flatMap((name) => {
-      const only = onlyValue(name, cells);
+      const only = constantValue(name, cells);
       if (only !== undefined)
         return [
           "",
-          `${name}: ${digits(only, 0)} ${unitOfMetric(name)}`.trimEnd() +
-            ` in every run; ${differingText(name, cells)}`,
+          `${name}: ${formatEstimateValue(only, 0)} ${unitOfMetric(name)}`.trimEnd() +
+            ` in every run; ${formatDifferingBound(name, cells)}`,
         ];
       const what = isBooleanMetric(name) ? "fraction of runs" : "mean over the runs";
-      return section(`${name}: ${what}, ${interval}${baseline}`, cells, (cell) => cellText(name, cell));
+      return section(`${name}: ${what}, ${interval}${baseline}`, cells, (cell) => formatCell(name, cell));
     }),
     ...varied.flatMap((name) =>
       section(`${name.replace(/\.$/, "")}: fraction of runs in which it holds, ${interval}`, cells, (cell) =>
-        shareText(sharesOf(cell)[name]!, cell.runs),
+        formatProportionCells(passRatesOf(cell)[name]!, cell.runs),
       ),
     ),
   ].join("\n");
@@ -100,7 +102,7 @@ function describeCensoring(cells: readonly CellResult[]): string[] {
 }
 
 /** Returns the value of a metric if it is the same in every run of every combination. */
-function onlyValue(name: string, cells: readonly CellResult[]): number | undefined {
+function constantValue(name: string, cells: readonly CellResult[]): number | undefined {
   const first = cells[0]!.metrics[name]!.value;
   const isSame = cells.every(({ metrics, runs }) => {
     const mean = metrics[name]!;
@@ -116,7 +118,7 @@ function onlyValue(name: string, cells: readonly CellResult[]): number | undefin
   return isSame ? first : undefined;
 }
 
-function differingText(name: string, cells: readonly CellResult[]): string {
+function formatDifferingBound(name: string, cells: readonly CellResult[]): string {
   const fraction = cells.reduce((max, { metrics }) => Math.max(max, metrics[name]!.maxDifferingFraction!), 0);
   return `up to ${formatPercent(fraction)} of a combination's runs may differ`;
 }
@@ -127,24 +129,24 @@ function section(
   textOf: (cell: CellResult) => readonly string[],
 ): string[] {
   const rows = cells.map((cell) => [nameOf(cell), ...textOf(cell)]);
-  return ["", heading, ...table(rows).map((line) => `  ${line}`)];
+  return ["", heading, ...formatTable(rows).map((line) => `  ${line}`)];
 }
 
 function nameOf({ set }: CellResult): string {
   return set.length === 0 ? "unmodified" : set.map(([path, value]) => `${path}=${value}`).join("  ");
 }
 
-function cellText(name: string, { metrics, runs, difference }: CellResult): readonly string[] {
-  const cells = metricText(name, metrics[name]!, runs);
+function formatCell(name: string, { metrics, runs, difference }: CellResult): readonly string[] {
+  const cells = formatMetricCells(name, metrics[name]!, runs);
   const found = difference?.[name];
-  return found === undefined ? cells : [...cells, differenceText(name, found, runs)];
+  return found === undefined ? cells : [...cells, formatDifference(name, found, runs)];
 }
 
 /**
  * Formats a difference from the baseline, such as `+15.9 ms, +10.1 to +21.7`. An interval that includes zero is
  * reported as "no clear difference".
  */
-function differenceText(
+function formatDifference(
   name: string,
   { value, low, high, pairs, isCensored, bounded }: MeanDifference,
   runs: number,
@@ -155,33 +157,33 @@ function differenceText(
   if (value === undefined || pairs < 2)
     return `too few to compare: ${pluralize(pairs, "seed")} gave a value in both`;
   if (low === undefined || high === undefined) {
-    const size = `${value > 0 ? "+" : ""}${digits(value, 0)} ${unitOfMetric(name)}`.trimEnd();
-    return `${value === 0 ? "no difference" : size} with each of ${thousands(pairs)} seeds`;
+    const size = `${value > 0 ? "+" : ""}${formatEstimateValue(value, 0)} ${unitOfMetric(name)}`.trimEnd();
+    return `${value === 0 ? "no difference" : size} with each of ${formatThousands(pairs)} seeds`;
   }
   const [scale, unit] = isBooleanMetric(name) ? [100, " points"] : [1, ` ${unitOfMetric(name)}`.trimEnd()];
   const signed = (number: number): string =>
-    `${number > 0 ? "+" : ""}${digits(scale * number, (scale * (high - low)) / 2)}`;
-  const ends = endsText(scale * low, scale * high, (end) => (Number(end) > 0 ? `+${end}` : end));
+    `${number > 0 ? "+" : ""}${formatEstimateValue(scale * number, (scale * (high - low)) / 2)}`;
+  const ends = formatIntervalBounds(scale * low, scale * high, (end) => (Number(end) > 0 ? `+${end}` : end));
   const range = `${ends}${unit}${pairs < runs ? `, from ${pairs} of ${runs} seeds` : ""}`;
   return low <= 0 && high >= 0 ? `no clear difference: ${range}` : `${signed(value)}${unit}, ${range}`;
 }
 
-function countsText(cells: readonly CellResult[]): string {
+function formatRunCounts(cells: readonly CellResult[]): string {
   const counts = cells.map(({ runs }) => runs);
-  const [least, most] = [Math.min(...counts), Math.max(...counts)];
-  if (least === 0) return `up to ${most} for a combination`;
+  const [minRuns, maxRuns] = [Math.min(...counts), Math.max(...counts)];
+  if (minRuns === 0) return `up to ${maxRuns} for a combination`;
   const each = cells.length === 1 ? "" : " for each combination";
-  if (most === 1) return `with the seed 1${each}`;
-  return least === most
-    ? `with the seeds 1 to ${most}${each}`
-    : `with the seeds 1 to ${least}, or up to ${most}${each}`;
+  if (maxRuns === 1) return `with the seed 1${each}`;
+  return minRuns === maxRuns
+    ? `with the seeds 1 to ${maxRuns}${each}`
+    : `with the seeds 1 to ${minRuns}, or up to ${maxRuns}${each}`;
 }
 
-function precisionText(precision: number, cells: readonly CellResult[]): string {
+function formatPrecisionStatus(precision: number, cells: readonly CellResult[]): string {
   const wanted = formatPrecision(precision, Object.keys(cells[0]?.metrics ?? {}));
   const missing = cells.filter(({ isPrecise }) => isPrecise === false);
   if (missing.length === 0) return `${wanted} reached`;
-  return `${wanted} not reached by ${missing.map((cell) => `${nameOf(cell)} (${unattainableText(cell).join(", ") || (cell.slowest ?? "no run")})`).join(", ")}`;
+  return `${wanted} not reached by ${missing.map((cell) => `${nameOf(cell)} (${formatUnattainable(cell).join(", ") || (cell.slowest ?? "no run")})`).join(", ")}`;
 }
 
 /**
@@ -202,11 +204,11 @@ export function explainExitCode(
     ? missing
     : [
         ...missing,
-        `? No verdict in ${thousands(vacuous)} of ${pluralize(runs, "run")}: no request was sent, or no check applied`,
+        `? No verdict in ${formatThousands(vacuous)} of ${pluralize(runs, "run")}: no request was sent, or no check applied`,
       ];
 }
 
-function sharesOf({ checks, claims }: CellResult): Readonly<Record<string, ProportionOfRuns>> {
+function passRatesOf({ checks, claims }: CellResult): Readonly<Record<string, ProportionOfRuns>> {
   return { ...checks, ...claims };
 }
 
@@ -214,7 +216,7 @@ function sharesOf({ checks, claims }: CellResult): Readonly<Record<string, Propo
  * Partitions checks and claims into those that pass in every run, those that no run can decide, and those that are
  * reported per combination.
  */
-function divideShares(
+function partitionByPassRate(
   cells: readonly CellResult[],
 ): Readonly<Record<"steady" | "undecided" | "varied", readonly string[]>> {
   const groups: Record<"steady" | "undecided" | "varied", string[]> = {
@@ -222,13 +224,13 @@ function divideShares(
     undecided: [],
     varied: [],
   };
-  for (const name of Object.keys(sharesOf(cells[0]!))) {
-    const shares = cells.map((cell) => sharesOf(cell)[name]!);
-    const isSteady = shares.every(
+  for (const name of Object.keys(passRatesOf(cells[0]!))) {
+    const passRates = cells.map((cell) => passRatesOf(cell)[name]!);
+    const isSteady = passRates.every(
       ({ passed, runs }, index) => passed === runs && runs === cells[index]!.runs,
     );
-    const kind = isSteady ? "steady" : shares.every(({ runs }) => runs === 0) ? "undecided" : "varied";
-    if (!isPassingSelfCheck(name, shares)) groups[kind].push(name);
+    const kind = isSteady ? "steady" : passRates.every(({ runs }) => runs === 0) ? "undecided" : "varied";
+    if (!isPassingSelfCheck(name, passRates)) groups[kind].push(name);
   }
   return groups;
 }

@@ -1,16 +1,16 @@
 import { Option, type Command } from "commander";
 import { readySweep, ROWS_PER_BATCH, RunWarnings, type SweepRow } from "../../../experiments/index.ts";
 import { formatWarnings } from "../../output/abridge.ts";
-import { ENDED_TEXT, pollSignals, withEnding, type Ending } from "../../cancellation.ts";
-import { EXIT, exitCodeOf, worse, type ExitCode } from "../../exit-code.ts";
+import { STOP_REASON_TEXT, pollSignals, withCancellation, type Cancellation } from "../../cancellation.ts";
+import { EXIT, exitCodeOf, worstExitCode, type ExitCode } from "../../exit-code.ts";
 import { takeRows } from "../../results/known-rows.ts";
-import { printInputErrors, printJson, tell } from "../../output/print.ts";
+import { printInputErrors, printJson, printLine } from "../../output/print.ts";
 import { reportSweep } from "./report-sweep.ts";
 import { RowSink } from "../../results/row-sink.ts";
 import { ShardFiles } from "../../results/shard-files.ts";
 import { checkTableName, writeTable } from "../../results/write-table.ts";
 import { jsonOption } from "../../options/common.ts";
-import { recordOf } from "../../results/rows-head.ts";
+import { recordOf } from "../../results/rows-header.ts";
 
 interface MergeOptions {
   readonly out?: string;
@@ -28,30 +28,33 @@ export function defineMerge(command: Command, exit: (code: ExitCode) => void): v
     .addOption(new Option("--rows", "Print one row per run as CSV, or as JSON with --json").conflicts("out"))
     .addOption(jsonOption())
     .action(async (files: string[], options: MergeOptions) =>
-      exit(await withEnding((ending) => merge(files, options, ending))),
+      exit(await withCancellation((cancellation) => merge(files, options, cancellation))),
     );
 }
 
 async function merge(
   files: readonly string[],
   { out, rows = false, json = false }: MergeOptions,
-  ending: Ending,
+  cancellation: Cancellation,
 ): Promise<ExitCode> {
-  const misnamed = out === undefined ? undefined : checkTableName(out);
-  if (misnamed !== undefined) return printInputErrors([misnamed], json);
-  const shards = await ending.startUp(() => ShardFiles.open(files));
+  const nameError = out === undefined ? undefined : checkTableName(out);
+  if (nameError !== undefined) return printInputErrors([nameError], json);
+  const shards = await cancellation.startUp(() => ShardFiles.open(files));
   if (!shards.ok) return printInputErrors(shards.error, json);
   const { source, question } = shards.value.head;
   const record = recordOf(shards.value.head);
-  const prepared = await ending.startUp(() => readySweep(source, question));
+  const prepared = await cancellation.startUp(() => readySweep(source, question));
   if (!prepared.ok) return printInputErrors(prepared.error, json);
   const { columns, cells } = prepared.value;
   const sink = rows ? new RowSink(columns, record, json) : undefined;
   const known = shards.value.rows();
   const stop = (): ExitCode => {
     sink?.close();
-    tell(`Stopped ${ENDED_TEXT.interrupted}: the merge is incomplete, and no file was changed.`, true);
-    if (json && !rows) printJson({ verdict: "unknown", ended: ending.why });
+    printLine(
+      `Stopped ${STOP_REASON_TEXT.interrupted}: the merge is incomplete, and no file was changed.`,
+      true,
+    );
+    if (json && !rows) printJson({ verdict: "unknown", ended: cancellation.why });
     return EXIT.unknown;
   };
   const found = new RunWarnings();
@@ -63,19 +66,25 @@ async function merge(
       sink?.write(batch);
       computed.push(...batch);
       await pollSignals();
-      if (ending.why !== undefined) return stop();
+      if (cancellation.why !== undefined) return stop();
     }
     cells.take(computed);
     found.take(computed);
-    for (const { verdict } of computed) code = worse(code, exitCodeOf(verdict));
+    for (const { verdict } of computed) code = worstExitCode(code, exitCodeOf(verdict));
   }
   sink?.close();
   if (
     out !== undefined &&
-    !(await writeTable(out, prepared.value, record, shards.value.rows(), () => ending.why !== undefined))
+    !(await writeTable(
+      out,
+      prepared.value,
+      record,
+      shards.value.rows(),
+      () => cancellation.why !== undefined,
+    ))
   )
     return stop();
-  for (const line of formatWarnings(found.warnings())) tell(line, true);
+  for (const line of formatWarnings(found.warnings())) printLine(line, true);
   return reportSweep(
     prepared.value,
     question,

@@ -7,16 +7,16 @@ import {
   type SweepColumns,
   type SweepQuestion,
 } from "../../../experiments/index.ts";
-import { EXIT, worse, type ExitCode } from "../../exit-code.ts";
-import { printJson, tell } from "../../output/print.ts";
-import { explainExitCode, describeSweep, type SweepCourse } from "./format-sweep.ts";
+import { EXIT, worstExitCode, type ExitCode } from "../../exit-code.ts";
+import { printJson, printLine } from "../../output/print.ts";
+import { explainExitCode, describeSweep, type SweepOutcome } from "./format-sweep.ts";
 
 /** Prints the sweep result as text or JSON, unless its rows were already printed, and returns the exit code. */
 export function reportSweep(
   { title, untilUs, violations, cells, columns }: ReadySweep,
   question: SweepQuestion,
   record: ResultRecord,
-  course: SweepCourse,
+  outcome: SweepOutcome,
   as: { readonly json?: boolean; readonly rows?: boolean },
 ): ExitCode {
   const results = cells.result();
@@ -24,19 +24,20 @@ export function reportSweep(
     printJson({
       title,
       ...record,
-      ...toJson(question, columns, results, course),
+      ...toJson(question, columns, results, outcome),
     });
-  else if (as.rows !== true) tell(describeSweep({ title, untilUs }, question, results, course), false);
-  for (const line of explainExitCode(violations, results)) tell(line, as.rows === true || as.json === true);
-  const isComplete = course.ended === undefined && results.every(({ isPrecise }) => isPrecise !== false);
-  return worse(course.code, isComplete ? EXIT.valid : EXIT.unknown);
+  else if (as.rows !== true) printLine(describeSweep({ title, untilUs }, question, results, outcome), false);
+  for (const line of explainExitCode(violations, results))
+    printLine(line, as.rows === true || as.json === true);
+  const isComplete = outcome.ended === undefined && results.every(({ isPrecise }) => isPrecise !== false);
+  return worstExitCode(outcome.code, isComplete ? EXIT.valid : EXIT.unknown);
 }
 
 function toJson(
   { vary, baseline }: SweepQuestion,
   columns: SweepColumns,
   cells: readonly CellResult[],
-  { ended, wallMs, missedFaultRuns }: SweepCourse,
+  { ended, wallMs, missedFaultRuns }: SweepOutcome,
 ): object {
   return {
     vary: Object.fromEntries(vary),

@@ -9,31 +9,35 @@ import {
   type Shard,
   type SweepQuestion,
 } from "../../../experiments/index.ts";
-import { conduct, type Conducted, type Means } from "../../execution/run-experiment.ts";
-import { startUp, withEnding } from "../../cancellation.ts";
+import {
+  runExperiment,
+  type ExperimentOutcome,
+  type ExecutionOptions,
+} from "../../execution/run-experiment.ts";
+import { startUp, withCancellation } from "../../cancellation.ts";
 import { EXIT, type ExitCode } from "../../exit-code.ts";
-import { readLessonBeside } from "../../files.ts";
-import { readPositive } from "../../options/limits.ts";
+import { createLessonReader } from "../../files.ts";
+import { parseDurationFlag } from "../../options/limits.ts";
 import { metricOption } from "../../options/metric-option.ts";
 import {
   confidenceOption,
   parsePrecision,
-  wholeNumber,
+  integerParser,
   workersOption,
 } from "../../options/precision-options.ts";
-import { printInputErrors, printJson, tell } from "../../output/print.ts";
-import { Recording } from "./recording.ts";
+import { printInputErrors, printJson, printLine } from "../../output/print.ts";
+import { SweepCheckpoint } from "./checkpoint.ts";
 import { connectPool } from "../../redis/pool.ts";
 import { redisOption } from "../../redis/redis-option.ts";
 import { reportSweep } from "./report-sweep.ts";
 import { DamagedRowsError } from "../../results/rows-file.ts";
-import { headOf, recordOf } from "../../results/rows-head.ts";
+import { createRowsHeader, recordOf } from "../../results/rows-header.ts";
 import { RowSink } from "../../results/row-sink.ts";
 import { parseSetting, settingsOption } from "../../options/settings.ts";
 import { shardOption } from "../../options/shard-option.ts";
 import { readSource } from "../../input/sweep-source.ts";
 import { unusedFlags } from "../../options/unused-flags.ts";
-import { readVaried, sampleOption, varyOption, type VariedText } from "../../options/vary-option.ts";
+import { parseVaryFlags, sampleOption, varyOption, type VariedText } from "../../options/vary-option.ts";
 import { checkTableName } from "../../results/write-table.ts";
 import { jsonOption, scenarioArgument, timeLimitOption } from "../../options/common.ts";
 import type { Invoked } from "../../results/result-record.ts";
@@ -48,7 +52,7 @@ export function defineSweep(command: Command, exit: (code: ExitCode) => void): v
     .addOption(sampleOption())
     .addOption(settingsOption())
     .addOption(metricOption())
-    .option("--seeds <n>", "Run each combination with the seeds 1 to n", wholeNumber(MOST_RUNS), 10)
+    .option("--seeds <n>", "Run each combination with the seeds 1 to n", integerParser(MOST_RUNS), 10)
     .addOption(
       new Option(
         "--precision <percent>",
@@ -60,7 +64,7 @@ export function defineSweep(command: Command, exit: (code: ExitCode) => void): v
     .option(
       "--max-runs <n>",
       "Maximum number of runs per combination with --precision",
-      wholeNumber(MOST_RUNS),
+      integerParser(MOST_RUNS),
       10_000,
     )
     .addOption(confidenceOption())
@@ -106,7 +110,7 @@ async function sweep(name: string, flags: SweepFlags, command: Command): Promise
     confidence: flags.rows === true && flags.precision === undefined && "--rows prints runs, not intervals",
   });
   if (unused.length > 0) return printInputErrors(unused, json);
-  const timeUs = timeLimit === undefined ? undefined : readPositive("--time-limit", timeLimit);
+  const timeUs = timeLimit === undefined ? undefined : parseDurationFlag("--time-limit", timeLimit);
   if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
   const deadlineMs = timeUs && performance.now() + timeUs.value / 1000;
   const source = await startUp(
@@ -114,25 +118,27 @@ async function sweep(name: string, flags: SweepFlags, command: Command): Promise
     deadlineMs,
   );
   if (!source.ok) return printInputErrors(source.error, json);
-  const vary = await startUp(() => readVaried(source.value, flags), deadlineMs);
+  const vary = await startUp(() => parseVaryFlags(source.value, flags), deadlineMs);
   if (!vary.ok) return printInputErrors(vary.error, json);
   const options: SweepOptions = { ...flags, vary: vary.value };
-  const misused = checkOut(options);
-  if (misused !== undefined) return printInputErrors([misused], json);
+  const outError = checkOut(options);
+  if (outError !== undefined) return printInputErrors([outError], json);
   const prepared = await startUp(
-    () => readySweep(source.value, options, readLessonBeside(source.value.file)),
+    () => readySweep(source.value, options, createLessonReader(source.value.file)),
     deadlineMs,
   );
   if (!prepared.ok) return printInputErrors(prepared.error, json);
-  const head = headOf(source.value, options, shard);
-  const recording = out === undefined ? undefined : Recording.open(out, head, resume);
-  if (recording?.ok === false) return printInputErrors(recording.error, json);
+  const head = createRowsHeader(source.value, options, shard);
+  const checkpoint = out === undefined ? undefined : SweepCheckpoint.open(out, head, resume);
+  if (checkpoint?.ok === false) return printInputErrors(checkpoint.error, json);
   const leftMs = (): number | undefined => deadlineMs && Math.max(0, deadlineMs - performance.now());
   const executor =
-    redis === undefined ? undefined : await withEnding((ending) => connectPool(redis, ending), leftMs());
+    redis === undefined
+      ? undefined
+      : await withCancellation((cancellation) => connectPool(redis, cancellation), leftMs());
   if (executor?.ok === false) return printInputErrors([executor.error], json);
   try {
-    return await carryOut(prepared.value, options, recordOf(head), recording?.value, {
+    return await executeSweep(prepared.value, options, recordOf(head), checkpoint?.value, {
       executor: executor?.value,
       forMs: leftMs(),
     });
@@ -142,45 +148,49 @@ async function sweep(name: string, flags: SweepFlags, command: Command): Promise
   }
 }
 
-async function carryOut(
+async function executeSweep(
   prepared: ReadySweep,
   options: SweepOptions,
   record: ResultRecord,
-  recording: Recording | undefined,
-  means: Pick<Means, "executor" | "forMs">,
+  checkpoint: SweepCheckpoint | undefined,
+  execution: Pick<ExecutionOptions, "executor" | "forMs">,
 ): Promise<ExitCode> {
   const { json = false, rows, shard, vary, seeds, workers } = options;
   const { cells, columns, source } = prepared;
   const sink = rows === true ? new RowSink(columns, record, json) : undefined;
-  const conducted = await conduct(shard === undefined ? cells : new ShardRuns(vary, seeds, shard), source, {
-    ...means,
-    workers,
-    known: recording?.known,
-    onRows: (more) => (recording ?? sink)?.write(more),
-  });
-  const { errors } = conducted;
+  const outcome = await runExperiment(
+    shard === undefined ? cells : new ShardRuns(vary, seeds, shard),
+    source,
+    {
+      ...execution,
+      workers,
+      known: checkpoint?.known,
+      onRows: (more) => (checkpoint ?? sink)?.write(more),
+    },
+  );
+  const { errors } = outcome;
   if (errors !== undefined) {
-    if (recording !== undefined && recording.runs > 0 && shard === undefined)
-      tell(await recording.tabulatePartial(prepared), true);
-    recording?.remove();
-    const isTold = sink?.fail(errors) ?? false;
-    return printInputErrors(errors, json && !isTold);
+    if (checkpoint !== undefined && checkpoint.runs > 0 && shard === undefined)
+      printLine(await checkpoint.tabulatePartial(prepared), true);
+    checkpoint?.remove();
+    const isReported = sink?.fail(errors) ?? false;
+    return printInputErrors(errors, json && !isReported);
   }
   sink?.close();
-  if (shard !== undefined) return endShard(options, conducted, recording!);
-  const notice = await (conducted.ended === undefined
-    ? recording?.tabulate(prepared)
-    : recording?.tabulatePartial(prepared));
-  if (notice !== undefined) tell(notice, true);
-  const ended = conducted.ended ?? (notice === undefined ? undefined : "interrupted");
-  if (ended === undefined) recording?.remove();
-  if (ended === "time") recording?.end();
-  if (ended !== undefined && recording?.left !== undefined) tell(recording.left, true);
+  if (shard !== undefined) return endShard(options, outcome, checkpoint!);
+  const notice = await (outcome.ended === undefined
+    ? checkpoint?.tabulate(prepared)
+    : checkpoint?.tabulatePartial(prepared));
+  if (notice !== undefined) printLine(notice, true);
+  const ended = outcome.ended ?? (notice === undefined ? undefined : "interrupted");
+  if (ended === undefined) checkpoint?.remove();
+  if (ended === "time") checkpoint?.end();
+  if (ended !== undefined && checkpoint?.left !== undefined) printLine(checkpoint.left, true);
   return reportSweep(
     prepared,
     options,
     record,
-    ended === undefined ? conducted : { ...conducted, ended },
+    ended === undefined ? outcome : { ...outcome, ended },
     options,
   );
 }
@@ -191,28 +201,28 @@ async function carryOut(
  */
 function endShard(
   { shard, out, json = false }: SweepOptions,
-  { ended, wallMs }: Conducted,
-  recording: Recording,
+  { ended, wallMs }: ExperimentOutcome,
+  checkpoint: SweepCheckpoint,
 ): ExitCode {
-  const { runs } = recording;
-  if (ended === undefined) recording.finish();
+  const { runs } = checkpoint;
+  if (ended === undefined) checkpoint.finish();
   const what = `shard ${shard!.number} of ${shard!.of}`;
   if (json) printJson({ shard, runs, ...(ended === undefined ? { out } : { ended }), wallMs });
-  else if (ended === undefined) tell(`${out!}: ${what}, ${pluralize(runs, "run")}`, false);
+  else if (ended === undefined) printLine(`${out!}: ${what}, ${pluralize(runs, "run")}`, false);
   if (ended === undefined) return EXIT.valid;
-  tell(recording.left ?? `${what} has no runs yet`, true);
+  printLine(checkpoint.left ?? `${what} has no runs yet`, true);
   return EXIT.unknown;
 }
 
 /** Validates `--out` against `--shard` and `--resume`. */
 function checkOut({ out, shard, resume }: SweepOptions): InputError | undefined {
-  const place = { file: "--out", line: 0, column: 0 };
+  const location = { file: "--out", line: 0, column: 0 };
   if (out === undefined && (shard !== undefined || resume === true)) {
     const flag = shard === undefined ? "--resume" : "--shard";
-    return { ...place, problem: `${flag} requires an output file`, accepted: [`${flag} with --out FILE`] };
+    return { ...location, problem: `${flag} requires an output file`, accepted: [`${flag} with --out FILE`] };
   }
   if (out === undefined || shard === undefined) return out === undefined ? undefined : checkTableName(out);
   if (out.endsWith(".json")) return undefined;
   const problem = "a shard must be written as JSON, for `lightcone merge`";
-  return { ...place, problem, found: out, accepted: ["a name that ends in .json"] };
+  return { ...location, problem, found: out, accepted: ["a name that ends in .json"] };
 }

@@ -15,24 +15,24 @@ import {
   type Trials,
 } from "../../../experiments/index.ts";
 import type { Scenario } from "../../../scenario/index.ts";
-import type { BoundaryOptions } from "./threshold.ts";
-import { ENDED_TEXT, type Ended } from "../../cancellation.ts";
-import { table } from "../../output/format-interval.ts";
-import { thousands } from "../../output/print.ts";
+import type { ThresholdFlags } from "./threshold.ts";
+import { STOP_REASON_TEXT, type StopReason } from "../../cancellation.ts";
+import { formatTable } from "../../output/format-interval.ts";
+import { formatThousands } from "../../output/print.ts";
 
-interface Circumstances {
+interface FormatContext {
   readonly scenario: Pick<Scenario, "title">;
   /** Whether the parameter takes only integers. */
   readonly isWhole: boolean;
-  readonly ended: Ended | undefined;
+  readonly ended: StopReason | undefined;
   readonly wallMs: number;
   readonly command: string;
 }
 
-export function describeBoundary(
-  options: BoundaryOptions,
+export function describeThresholdResult(
+  options: ThresholdFlags,
   result: ThresholdResult,
-  { scenario, isWhole, ended, wallMs, command }: Circumstances,
+  { scenario, isWhole, ended, wallMs, command }: FormatContext,
 ): string {
   const { trials, runs, undecided, undecidedReason, extended } = result;
   return [
@@ -49,14 +49,14 @@ export function describeBoundary(
     ].map((line) => `  ${line}`),
     "",
     `  condition  ${options.condition}`,
-    `  runs       ${thousands(runs)}, each with its own seed, in ${Math.round(wallMs / 100) / 10} s`,
+    `  runs       ${formatThousands(runs)}, each with its own seed, in ${Math.round(wallMs / 100) / 10} s`,
     ...(parseSearchCondition(options.condition).kind === "expression"
       ? [`  counting   ${COUNTING_NOTE}`]
       : []),
     ...(undecided === 0
       ? []
       : [
-          `  undecided  ${thousands(undecided)} ${undecided === 1 ? "run counts" : "runs count"} as neither passed nor failed: ${undecidedReason}`,
+          `  undecided  ${formatThousands(undecided)} ${undecided === 1 ? "run counts" : "runs count"} as neither passed nor failed: ${undecidedReason}`,
         ]),
     ...(extended === 0
       ? []
@@ -65,7 +65,7 @@ export function describeBoundary(
         ]),
     ...(ended === undefined
       ? []
-      : [`  status     stopped early: ${ENDED_TEXT[ended]}; the results are partial`]),
+      : [`  status     stopped early: ${STOP_REASON_TEXT[ended]}; the results are partial`]),
     "",
     `${options.vary[0]}: runs in which it passed`,
     ...trialLines(options, trials).map((line) => `  ${line}`),
@@ -75,7 +75,7 @@ export function describeBoundary(
 }
 
 function safeFinding(
-  { vary: [parameter, range], probability = DEFAULT_THRESHOLD_PROBABILITY }: BoundaryOptions,
+  { vary: [parameter, range], probability = DEFAULT_THRESHOLD_PROBABILITY }: ThresholdFlags,
   result: ThresholdResult,
 ): string[] {
   const { safe, noSafeValue, holds, confidence, untilUs } = result;
@@ -97,7 +97,7 @@ function safeFinding(
 }
 
 function backlogWarning(
-  { vary: [parameter, range] }: BoundaryOptions,
+  { vary: [parameter, range] }: ThresholdFlags,
   { growingBacklog }: ThresholdResult,
 ): string[] {
   if (growingBacklog === undefined) return [];
@@ -105,7 +105,7 @@ function backlogWarning(
   return [formatBacklogWarning(`${parameter} = ${rangeValue(range, at)}`, description)];
 }
 
-function contradictions({ vary: [parameter, range] }: BoundaryOptions, result: ThresholdResult): string[] {
+function contradictions({ vary: [parameter, range] }: ThresholdFlags, result: ThresholdResult): string[] {
   // Of several rejected safe values, the one nearest to the safe side is the most informative.
   const fromSafeSide = result.holds === "up-to" ? result.contradictions : result.contradictions.toReversed();
   const shown = ["fails-later", "fails-early"].flatMap(
@@ -116,7 +116,7 @@ function contradictions({ vary: [parameter, range] }: BoundaryOptions, result: T
 
 /** Formats the conclusion of the search in a few sentences. */
 function findings(
-  { vary, probability = DEFAULT_THRESHOLD_PROBABILITY, precision }: BoundaryOptions,
+  { vary, probability = DEFAULT_THRESHOLD_PROBABILITY, precision }: ThresholdFlags,
   result: ThresholdResult,
   isWhole: boolean,
 ): string[] {
@@ -146,8 +146,8 @@ function findings(
       ];
     case "not-monotone":
       return [
-        `The condition is not monotonic: ${placeOf(reversal!.lower, show)} it passed in ${formatPassed(reversal!.lower)} runs,`,
-        `${placeOf(reversal!.higher, show)} in ${formatPassed(reversal!.higher)}. Search narrower ranges to find each threshold.`,
+        `The condition is not monotonic: ${formatTrialRange(reversal!.lower, show)} it passed in ${formatPassed(reversal!.lower)} runs,`,
+        `${formatTrialRange(reversal!.higher, show)} in ${formatPassed(reversal!.higher)}. Search narrower ranges to find each threshold.`,
       ];
     case "found": {
       const from = low === undefined ? undefined : rounded(low, Math.floor);
@@ -155,9 +155,9 @@ function findings(
       const fraction = `${formatPercent(1 - probability)} of runs`;
       const interval = `${formatBounds(from, to)} with ${formatPercent(confidence)} confidence`;
       // Omit the point estimate for an integer parameter, because it may fall between two valid values.
-      const place = isWhole ? interval : `at about ${rounded(point!)} (${interval})`;
+      const location = isWhole ? interval : `at about ${rounded(point!)} (${interval})`;
       const isOpen = low === undefined || high === undefined;
-      const threshold = `as ${parameter} ${result.holds === "up-to" ? "rises" : "falls"}, it starts to fail in more than ${fraction} ${place}`;
+      const threshold = `as ${parameter} ${result.holds === "up-to" ? "rises" : "falls"}, it starts to fail in more than ${fraction} ${location}`;
       return [
         `${probability === DEFAULT_THRESHOLD_PROBABILITY ? "Median threshold" : "Threshold"}${scope}: ${threshold}.`,
         ...(isOpen ? ["The runs do not rule out that there is no threshold in the range."] : []),
@@ -174,13 +174,13 @@ function findings(
   }
 }
 
-function placeOf(trials: readonly Trials[], show: (value: number) => string): string {
+function formatTrialRange(trials: readonly Trials[], show: (value: number) => string): string {
   const [first, last] = [trials[0]!.at, trials.at(-1)!.at];
   return first === last ? `at ${show(first)}` : `from ${show(first)} to ${show(last)}`;
 }
 
-function trialLines({ vary: [, range] }: BoundaryOptions, trials: readonly Trials[]): string[] {
-  return table(
+function trialLines({ vary: [, range] }: ThresholdFlags, trials: readonly Trials[]): string[] {
+  return formatTable(
     trials.map(({ at, passed, runs, undecided }) => {
       const [full, open] = [passed, passed + undecided].map((count) =>
         Math.round((20 * count) / (runs + undecided)),

@@ -20,27 +20,27 @@ import {
   type ResultRecord,
   type ValueRange,
 } from "../../../experiments/index.ts";
-import { describeBoundary } from "./format-threshold.ts";
-import { conduct } from "../../execution/run-experiment.ts";
+import { describeThresholdResult } from "./format-threshold.ts";
+import { runExperiment } from "../../execution/run-experiment.ts";
 import { startUp } from "../../cancellation.ts";
 import { EXIT, type ExitCode } from "../../exit-code.ts";
-import { readPositive } from "../../options/limits.ts";
-import { markPartial, refusePartial, unmarkPartial } from "../../output/partial-result.ts";
+import { parseDurationFlag } from "../../options/limits.ts";
+import { markPartial, checkPartialOverwrite, unmarkPartial } from "../../output/partial-result.ts";
 import {
   confidenceOption,
   parsePrecision,
-  parseShare,
-  wholeNumber,
+  parseProbabilityFlag,
+  integerParser,
   workersOption,
 } from "../../options/precision-options.ts";
-import { printInputErrors, printJson, tell } from "../../output/print.ts";
+import { printInputErrors, printJson, printLine } from "../../output/print.ts";
 import { settingsOption } from "../../options/settings.ts";
 import { readSource } from "../../input/sweep-source.ts";
-import { Target } from "../../output/atomic-file.ts";
+import { AtomicFile } from "../../output/atomic-file.ts";
 import { jsonOption, scenarioArgument, timeLimitOption } from "../../options/common.ts";
 import { writeSidecar, type Invoked } from "../../results/result-record.ts";
 
-export interface BoundaryOptions extends ThresholdArguments, Invoked {
+export interface ThresholdFlags extends ThresholdArguments, Invoked {
   readonly timeLimit?: string;
   readonly workers: number;
   readonly json?: boolean;
@@ -68,7 +68,7 @@ export function defineThreshold(command: Command, exit: (code: ExitCode) => void
     .addOption(settingsOption())
     .addOption(
       new Option("--probability <percent>", "Fraction of runs in which the condition holds at the threshold")
-        .argParser(parseShare)
+        .argParser(parseProbabilityFlag)
         .default(DEFAULT_THRESHOLD_PROBABILITY, "50%"),
     )
     .addOption(
@@ -80,36 +80,36 @@ export function defineThreshold(command: Command, exit: (code: ExitCode) => void
         .default(DEFAULT_THRESHOLD_PRECISION, "2%"),
     )
     .addOption(confidenceOption())
-    .option("--max-runs <n>", "Maximum number of runs", wholeNumber(MOST_RUNS), DEFAULT_THRESHOLD_RUNS)
+    .option("--max-runs <n>", "Maximum number of runs", integerParser(MOST_RUNS), DEFAULT_THRESHOLD_RUNS)
     .addOption(timeLimitOption())
     .addOption(workersOption())
     .option("--out <file>", "Write the number of passing runs at each value to a .csv file")
     .addOption(jsonOption())
-    .action(async (file: string, options: BoundaryOptions) => exit(await boundary(file, options)));
+    .action(async (file: string, options: ThresholdFlags) => exit(await runThreshold(file, options)));
 }
 
-async function boundary(name: string, options: BoundaryOptions): Promise<ExitCode> {
+async function runThreshold(name: string, options: ThresholdFlags): Promise<ExitCode> {
   const { json = false, out, timeLimit, workers } = options;
-  const asked = await startUp(() =>
+  const loaded = await startUp(() =>
     readSource(name, options.set, { varied: [options.vary[0]], reserved: RESERVED_BY_CONDITION }),
   );
-  if (!asked.ok) return printInputErrors(asked.error, json);
+  if (!loaded.ok) return printInputErrors(loaded.error, json);
   const condition = parseSearchCondition(options.condition);
-  const source = { ...asked.value, set: [...options.set, ...conditionSettings(condition)] };
+  const source = { ...loaded.value, set: [...options.set, ...conditionSettings(condition)] };
   const plan = await startUp(() => planThreshold(source, condition, options));
   if (!plan.ok) return printInputErrors(asThresholdErrors(plan.error, options, condition), json);
-  const timeUs = timeLimit === undefined ? undefined : readPositive("--time-limit", timeLimit);
+  const timeUs = timeLimit === undefined ? undefined : parseDurationFlag("--time-limit", timeLimit);
   if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
   const unwritable = out === undefined ? undefined : checkTable(out);
   if (unwritable !== undefined) return printInputErrors([unwritable], json);
   const search = new ThresholdSearch(plan.value.plan);
   const forMs = timeUs === undefined ? undefined : timeUs.value / 1000;
-  const { errors, ended, wallMs, missedFaultRuns } = await conduct(search, source, { workers, forMs });
+  const { errors, ended, wallMs, missedFaultRuns } = await runExperiment(search, source, { workers, forMs });
   if (errors !== undefined) return printInputErrors(asThresholdErrors(errors, options, condition), json);
   const result = search.result();
-  const record = resultRecordOf(asked.value, options, `1 to ${result.runs}, each used once`);
+  const record = resultRecordOf(loaded.value, options, `1 to ${result.runs}, each used once`);
   const command = formatThresholdCommand(name, options);
-  if (out !== undefined && result.runs === 0) tell(`No run finished; ${out} was not written.`, true);
+  if (out !== undefined && result.runs === 0) printLine(`No run finished; ${out} was not written.`, true);
   else if (out !== undefined)
     saveTable(out, formatThresholdCsv(options.vary, result), record, ended === undefined);
   const { scenario } = plan.value;
@@ -129,8 +129,8 @@ async function boundary(name: string, options: BoundaryOptions): Promise<ExitCod
       command,
     });
   else
-    tell(
-      describeBoundary(options, result, {
+    printLine(
+      describeThresholdResult(options, result, {
         scenario,
         isWhole: plan.value.plan.isWhole,
         ended,
@@ -145,13 +145,13 @@ async function boundary(name: string, options: BoundaryOptions): Promise<ExitCod
 }
 
 function saveTable(out: string, table: string, record: ResultRecord, isComplete: boolean): void {
-  const refusal = isComplete ? undefined : refusePartial(out);
-  if (refusal !== undefined) return tell(refusal, true);
-  Target.save("--out", out, table);
+  const refusal = isComplete ? undefined : checkPartialOverwrite(out);
+  if (refusal !== undefined) return printLine(refusal, true);
+  AtomicFile.save("--out", out, table);
   writeSidecar(out, record);
   if (isComplete) return unmarkPartial(out);
   markPartial(out);
-  tell(`${out} has only the runs that finished.`, true);
+  printLine(`${out} has only the runs that finished.`, true);
 }
 
 function checkTable(out: string): InputError | undefined {
@@ -160,7 +160,7 @@ function checkTable(out: string): InputError | undefined {
     const accepted = ["a name that ends in .csv"];
     return { file: "--out", line: 0, column: 0, problem, found: out, accepted };
   }
-  return Target.check("--out", out);
+  return AtomicFile.check("--out", out);
 }
 
 function parseVaried(text: string): readonly [string, ValueRange] {

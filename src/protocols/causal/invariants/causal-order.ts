@@ -12,7 +12,7 @@ type Ghost = number[][];
 
 export const causalOrder: Invariant<CausalState, Ghost> = {
   name: "causal-order",
-  says: "If a write is visible at a replica, so are all of its dependencies.",
+  description: "If a write is visible at a replica, so are all of its dependencies.",
   source: "Ladin et al., TOCS 1992; Lloyd et al., SOSP 2011, §3",
   ghost: (nodes, replicas) => Array.from({ length: nodes }, () => new Array<number>(replicas).fill(0)),
   check(ghost, state, node, names) {

@@ -12,7 +12,7 @@ interface Ghost {
 
 export const logMatching: Invariant<CausalState, Ghost> = {
   name: "log-matching",
-  says: "Writes on disk with the same origin and sequence number are identical on all replicas.",
+  description: "Writes on disk with the same origin and sequence number are identical on all replicas.",
   source: "Ladin et al., TOCS 1992: a timestamp names one update",
   ghost: (nodes, replicas) => ({
     first: Array.from({ length: replicas }, () => createAppendList<Write>()),

@@ -19,7 +19,8 @@ interface Ghost {
 
 export const durability: Invariant<ChainState, Ghost> = {
   name: "durability",
-  says: "Every server that has caught up with its chain has every update acknowledged in that chain or an earlier one.",
+  description:
+    "Every server that has caught up with its chain has every update acknowledged in that chain or an earlier one.",
   source: "van Renesse & Schneider 2004, §3, §4",
   ghost: (nodes) => ({
     acknowledged: createAppendList(),

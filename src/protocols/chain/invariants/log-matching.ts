@@ -9,7 +9,8 @@ const NO_LOG = { cuts: 0, cutFrom: 0 };
 export const logMatching = createLogMatching<ChainState, Entry>(
   {
     name: "log-matching",
-    says: "If two servers have an update at the same index from the same chain's head, their logs are identical up to that index.",
+    description:
+      "If two servers have an update at the same index from the same chain's head, their logs are identical up to that index.",
     source: "van Renesse & Schneider 2004, §3",
   },
   {

@@ -30,7 +30,7 @@ interface Ghost {
  */
 export const updatePropagation: Invariant<ChainState, Ghost> = {
   name: "update-propagation",
-  says: "The updates that a server has processed are a prefix of those of each of its predecessors.",
+  description: "The updates that a server has processed are a prefix of those of each of its predecessors.",
   source: "van Renesse & Schneider 2004, §3, Update Propagation Invariant",
   ghost: (nodes) => ({
     scan: createLogScan(nodes),

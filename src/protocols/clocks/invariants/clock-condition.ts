@@ -11,7 +11,7 @@ type Ghost = number[];
  */
 export const clockCondition: Invariant<ClocksState, Ghost> = {
   name: "clock-condition",
-  says: "An event that happened before another has a smaller timestamp.",
+  description: "An event that happened before another has a smaller timestamp.",
   source: "Lamport, CACM 1978",
   ghost: (nodes) => new Array<number>(nodes).fill(0),
   check(seen, state, node, names) {

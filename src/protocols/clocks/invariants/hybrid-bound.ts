@@ -14,9 +14,10 @@ interface Ghost {
  */
 export const hybridBound: Invariant<ClocksState, Ghost, ClocksState["options"]> = {
   name: "hybrid-bound",
-  says: "A hybrid clock is never behind its node's physical clock, nor ahead of the fastest one that was read.",
+  description:
+    "A hybrid clock is never behind its node's physical clock, nor ahead of the fastest one that was read.",
   source: "Kulkarni et al., OPODIS 2014, Theorems 2 and 3, Corollary 1",
-  doesNotApply: ({ clock }) => (clock === "hybrid" ? undefined : `the clocks are ${clock}, not hybrid`),
+  inapplicableReason: ({ clock }) => (clock === "hybrid" ? undefined : `the clocks are ${clock}, not hybrid`),
   ghost: () => ({ greatestUs: Number.MIN_SAFE_INTEGER }),
   check(ghost, { stamp, physicalUs, greatestUs }, node, names) {
     ghost.greatestUs = Math.max(ghost.greatestUs, greatestUs);

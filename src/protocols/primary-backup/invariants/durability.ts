@@ -30,9 +30,10 @@ interface Ghost {
  */
 export const durability: Invariant<PrimaryBackupState, Ghost, PrimaryBackupOptions> = {
   name: "durability",
-  says: "With fencing and acknowledgments from at least a majority, an acknowledged write is in the log of every later primary.",
+  description:
+    "With fencing and acknowledgments from at least a majority, an acknowledged write is in the log of every later primary.",
   source: "Liskov & Cowling 2012, §4.2, §8.1",
-  doesNotApply: unmetCondition,
+  inapplicableReason: unmetCondition,
   ghost: (nodes) => ({
     acknowledged: createAppendList(),
     epoch: new Array<number>(nodes).fill(-1),

@@ -6,7 +6,8 @@ import type { PrimaryBackupState } from "../state.ts";
 export const logMatching = createLogMatching<PrimaryBackupState, Entry>(
   {
     name: "log-matching",
-    says: "If two logs have an entry with the same index and epoch, they are identical up to and including it.",
+    description:
+      "If two logs have an entry with the same index and epoch, they are identical up to and including it.",
     source: "Liskov & Cowling 2012, §8.1",
   },
   {

@@ -8,7 +8,7 @@ interface Ghost {
 
 export const onePrimaryPerEpoch: Invariant<PrimaryBackupState, Ghost> = {
   name: "one-primary-per-epoch",
-  says: "No two replicas ever lead the same epoch.",
+  description: "No two replicas ever lead the same epoch.",
   source: "Liskov & Cowling 2012, §4.2",
   ghost: () => ({ primaries: new Map() }),
   check({ primaries }, { role, epoch }, node, names) {

@@ -18,7 +18,7 @@ interface Ghost {
 
 export const electionSafety: Invariant<RaftState, Ghost> = {
   name: "election-safety",
-  says: "At most one leader can be elected in a term.",
+  description: "At most one leader can be elected in a term.",
   source: "Ongaro & Ousterhout 2014, Figure 3, §5.2",
   ghost: (nodes) => ({ leaders: createAppendList(), seen: new Array<number>(nodes).fill(-1) }),
   check({ leaders, seen }, state, node, names) {

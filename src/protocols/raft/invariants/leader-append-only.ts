@@ -14,7 +14,7 @@ interface Ghost {
 
 export const leaderAppendOnly: Invariant<RaftState, Ghost> = {
   name: "leader-append-only",
-  says: "A leader never overwrites or deletes entries in its log; it only appends new entries.",
+  description: "A leader never overwrites or deletes entries in its log; it only appends new entries.",
   source: "Ongaro & Ousterhout 2014, Figure 3, §5.3",
   ghost: (nodes) => ({
     term: new Array<number>(nodes).fill(-1),

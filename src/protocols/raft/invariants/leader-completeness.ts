@@ -26,7 +26,7 @@ interface Ghost {
  */
 export const leaderCompleteness: Invariant<RaftState, Ghost> = {
   name: "leader-completeness",
-  says: "An entry committed in a term is in the logs of the leaders of all later terms.",
+  description: "An entry committed in a term is in the logs of the leaders of all later terms.",
   source: "Ongaro & Ousterhout 2014, Figure 3, §5.4.3",
   ghost: (nodes) => ({
     committed: createAppendList(),

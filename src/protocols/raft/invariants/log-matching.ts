@@ -6,7 +6,8 @@ import { isSameEntry } from "./same-entry.ts";
 export const logMatching = createLogMatching<RaftState, Entry>(
   {
     name: "log-matching",
-    says: "If two logs have an entry with the same index and term, they are identical up to and including it.",
+    description:
+      "If two logs have an entry with the same index and term, they are identical up to and including it.",
     source: "Ongaro & Ousterhout 2014, Figure 3, §5.3",
   },
   {

@@ -13,7 +13,7 @@ interface Ghost {
 
 export const stateMachineSafety: Invariant<RaftState, Ghost> = {
   name: "state-machine-safety",
-  says: "If a node has applied an entry at an index, no other ever applies a different one there.",
+  description: "If a node has applied an entry at an index, no other ever applies a different one there.",
   source: "Ongaro & Ousterhout 2014, Figure 3, §5.4.3",
   ghost: (nodes) => ({ applied: createAppendList(), compared: new Array<number>(nodes).fill(0) }),
   check(ghost, state, node, names) {

@@ -10,7 +10,8 @@ interface Ghost {
 /** Checks only votes that were sent. A vote lost in a crash before its fsync was never sent, so it may be forgotten. */
 export const voteDurability: Invariant<RaftState, Ghost> = {
   name: "vote-durability",
-  says: "A vote, once cast in a term, is durable: the node never votes for another candidate in that term or returns to an earlier term.",
+  description:
+    "A vote, once cast in a term, is durable: the node never votes for another candidate in that term or returns to an earlier term.",
   source: "Ongaro & Ousterhout 2014, Figure 2, §5.1, §5.2",
   ghost: (nodes) => ({
     term: new Array<number>(nodes).fill(0),

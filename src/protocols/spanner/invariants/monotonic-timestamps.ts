@@ -10,7 +10,7 @@ interface Ghost {
 
 export const monotonicTimestamps: Invariant<SpannerState, Ghost> = {
   name: "monotonic-timestamps",
-  says: "The versions of a key have timestamps that increase in commit order.",
+  description: "The versions of a key have timestamps that increase in commit order.",
   source: "Corbett et al., OSDI 2012, §4.1.2 (monotonicity), §4.2.1",
   ghost: (nodes) => ({
     newest: Array.from({ length: nodes }, () => new PersistentMap<string, number>()),

@@ -8,7 +8,7 @@ interface Ghost {
 
 export const onePreparedWriter: Invariant<SpannerState, Ghost> = {
   name: "one-prepared-writer",
-  says: "No two transactions that are prepared at a shard write the same key.",
+  description: "No two transactions that are prepared at a shard write the same key.",
   source: "Corbett et al., OSDI 2012, §4.2.1 (two-phase locking)",
   ghost: (nodes) => ({ given: new Array<number>(nodes).fill(0) }),
   check({ given }, { shard }, node, names) {

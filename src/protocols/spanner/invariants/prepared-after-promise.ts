@@ -16,7 +16,8 @@ interface Ghost {
  */
 export const preparedAfterPromise: Invariant<SpannerState, Ghost> = {
   name: "prepared-after-promise",
-  says: "Once a shard has admitted a read at a timestamp, it never assigns a prepare timestamp at or below it, even after a crash.",
+  description:
+    "Once a shard has admitted a read at a timestamp, it never assigns a prepare timestamp at or below it, even after a crash.",
   source: "Corbett et al., OSDI 2012, §4.1.3 (safe time)",
   ghost: (nodes) => ({
     promised: new Array<number>(nodes).fill(0),

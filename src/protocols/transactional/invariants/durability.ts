@@ -8,7 +8,8 @@ interface Ghost {
 
 export const commitDurability: Invariant<TransactionalState, Ghost> = {
   name: "durability",
-  says: "Commit timestamps only increase, even across crashes: no commit is lost or ordered before an older one.",
+  description:
+    "Commit timestamps only increase, even across crashes: no commit is lost or ordered before an older one.",
   source:
     "Gray & Reuter, Transaction Processing, 1993, §1.2 (durability); Adya, MIT 1999, §4.1 (version order)",
   ghost: () => ({ timestamp: 0 }),

@@ -12,9 +12,10 @@ interface Ghost {
 
 export const firstCommitterWins: Invariant<TransactionalState, Ghost, TransactionalOptions> = {
   name: "first-committer-wins",
-  says: "Under snapshot isolation, of two transactions that overlap in time and write the same key only one commits.",
+  description:
+    "Under snapshot isolation, of two transactions that overlap in time and write the same key only one commits.",
   source: "Berenson et al., SIGMOD 1995, §4.2",
-  doesNotApply: ({ isolation }) =>
+  inapplicableReason: ({ isolation }) =>
     isolation === "snapshot-isolation" ? undefined : `the isolation is ${isolation}, not snapshot-isolation`,
   ghost: () => ({ seen: 0, written: new PersistentMap() }),
   check(ghost, { newest }) {

@@ -467,7 +467,7 @@ function changeSteps({ nodes }: Cluster, notes: readonly Note[]): Step[] {
     if (fault.do !== "reconfigure") return [];
     return targets.flatMap((node) =>
       Object.entries(fault.settings)
-        .filter(([setting]) => nodes[node]!.program.changes?.includes(setting))
+        .filter(([setting]) => nodes[node]!.program.reconfigurable?.includes(setting))
         .map(([setting, value]) => ({
           cause: `${id}`,
           id,

@@ -41,7 +41,7 @@ export function findOutages(
   };
   const searchFor = (kind: Call["only"]) => {
     const applies = ({ only = kind }: Call): boolean => only === kind;
-    const isCertain = (call: Call): boolean => applies(call) && (call.share ?? 1) === 1;
+    const isCertain = (call: Call): boolean => applies(call) && (call.probability ?? 1) === 1;
     return {
       reachable: search(true, applies),
       uncached: search(false, applies),
@@ -127,7 +127,7 @@ export function isIn(node: Node, names: ReadonlySet<string> | undefined): boolea
 }
 
 function outgoingCalls(node: Node, nodes: readonly Node[]): readonly Call[] {
-  if (node.isReplica) return callsOf(node).filter(({ share }) => share !== 0);
+  if (node.isReplica) return callsOf(node).filter(({ probability }) => probability !== 0);
   const directory = (node.spec.options as ClientOptions | undefined)?.directory?.[0];
   const call = { system: node.spec.calls ?? "" };
   return directory === undefined ? [call] : [call, { system: nameOf(nodes[directory]!) }];

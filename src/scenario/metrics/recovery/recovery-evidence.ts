@@ -244,7 +244,7 @@ function collectEvidence(
     cycleUs: nodesIn(cluster.nodes, names)
       .flatMap((node) => cooldownsAt(node, cluster.spec.untilUs))
       .reduce((maxUs, { isPeriodic, durationUs }) => (isPeriodic ? Math.max(maxUs, durationUs) : maxUs), 0),
-    delayUs: totalDelayUs(latentCooldowns(cluster, names).filter(({ node }) => node.program.answersFirst)),
+    delayUs: totalDelayUs(latentCooldowns(cluster, names).filter(({ node }) => node.program.isAsync)),
     pendingAction:
       next === undefined
         ? (pendingReaction(cluster, faultEndUs, names) ?? endingLoad(cluster, names, unpooled, faultEndUs))
@@ -690,7 +690,7 @@ export function discardsOf(view: RunView): Discards[] {
   const byName = new Map<string, Discards>();
   for (const node of cluster.nodes) {
     const { program, spec } = node;
-    if (program.answersFirst !== true && program.defersWrites?.(spec.options) !== true) continue;
+    if (program.isAsync !== true && program.defersWrites?.(spec.options) !== true) continue;
     const name = spec.group ?? node.name;
     const consumerGroups = program.consumerGroups?.(spec.options) ?? 1;
     const counts = {
@@ -701,7 +701,7 @@ export function discardsOf(view: RunView): Discards[] {
       ...byName.get(name),
       name,
       consumerGroups,
-      isBroker: program.answersFirst === true,
+      isBroker: program.isAsync === true,
       hasStore: byName.get(name)?.hasStore ?? reachableStores(spec.group, cluster).length > 0,
     };
     const fates = { ...byName.get(name)?.fates };
@@ -735,7 +735,7 @@ function abandonedReplicas(cluster: Cluster): Map<number, number> {
   for (const { kind, node, timeUs } of valuesOf(notes)) {
     if (kind !== "status") continue;
     const { status, program, spec } = nodes[node]!;
-    if (status === "paused" && program.answersFirst !== true && running.has(spec.group))
+    if (status === "paused" && program.isAsync !== true && running.has(spec.group))
       rows.set(
         node,
         countLeading(timesUs.length, (row) => timesUs[row]! < timeUs),
@@ -773,7 +773,7 @@ function collectSystemEvidence(
     if (!isReplica && !hasSignal && !waits.has(id)) continue;
     ids.add(id);
     const name = nameOf({ isReplica, spec });
-    const isAsync = program.answersFirst === true;
+    const isAsync = program.isAsync === true;
     if (!byName.has(name))
       byName.set(name, {
         name,
@@ -1279,7 +1279,7 @@ function deferredFlush(cluster: Cluster, names: ReadonlySet<string>, faultEndUs:
     (sinceUs, _, { program, spec, state }) =>
       sinceUs <= (faultEndUs + untilUs) / 2 &&
       (program.defersWrites?.(spec.options) ??
-        (program.answersFirst !== true &&
+        (program.isAsync !== true &&
           state !== undefined &&
           (program.undelivered?.(state, untilUs).count ?? 0) > 0)),
   );

@@ -16,7 +16,7 @@ export function describeDownStore(replicas: readonly Node[]): string | undefined
 /** Describes a store among `replicas` that does not expose a log of its updates, if any. */
 export function describeUnloggedStore(replicas: readonly Node[]): string | undefined {
   const unlogged = replicas.find(
-    ({ program }) => program.contents !== undefined && program.commands === undefined,
+    ({ program }) => program.contents !== undefined && program.log === undefined,
   );
   if (unlogged === undefined) return undefined;
   const { spec, program } = unlogged;

@@ -50,7 +50,7 @@ export function requestedSuccessors({ nodes }: Cluster, { kind, value, fault: no
   if (kind === "transfer") return [value];
   if (note?.fault.do !== "admin") return [];
   const { request } = note.fault;
-  return (note.commands ?? []).flatMap(([id]) => (nodes[id]!.program.takeoverRequest === request ? id : []));
+  return (note.commands ?? []).flatMap(([id]) => (nodes[id]!.program.takeoverCommand === request ? id : []));
 }
 
 /**

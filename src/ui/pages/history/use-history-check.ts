@@ -2,7 +2,7 @@ import { useEffect, useState } from "react";
 // Vite resolves this import to the URL of the built worker.
 // oxlint-disable-next-line import/default
 import workerAddress from "../../../../workers/history.worker.ts?worker&url";
-import type { JudgeHistory } from "../../../../workers/history.worker.ts";
+import type { HistoryWorkerApi } from "../../../../workers/history.worker.ts";
 import type { InputError } from "../../../base/index.ts";
 import type { CheckReport } from "../../../checkers/report/index.ts";
 import { startRemote } from "../../run/engine/remote.ts";
@@ -37,7 +37,7 @@ export function useHistoryCheck(asked: LinkedHistory): HistoryCheckState {
   const isCancelled = cancelled === asked;
   useEffect(() => {
     if (isCancelled) return;
-    const worker = startRemote<JudgeHistory>(workerAddress, "judge");
+    const worker = startRemote<HistoryWorkerApi>(workerAddress, "judge");
     const { source, question } = asked;
     let isCurrent = true;
     const finish = (patch: Partial<CheckOutcome>): void => {

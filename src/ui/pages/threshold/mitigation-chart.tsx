@@ -16,7 +16,7 @@ const HEADROOM = 1.35;
 
 interface Props {
   readonly run: MitigationRun;
-  readonly remedy: Mitigation;
+  readonly mitigation: Mitigation;
   /** Request rate, per second. */
   readonly load: number;
 }
@@ -32,7 +32,7 @@ export function MitigationChart(props: Props): ReactNode {
   );
 }
 
-function Curve({ run, remedy: { atUs }, load, width }: Props & { readonly width: number }): ReactNode {
+function Curve({ run, mitigation: { atUs }, load, width }: Props & { readonly width: number }): ReactNode {
   const { answered, untilUs, recovery } = run;
   const fromUs = Math.max(0, atUs - BEFORE_US);
   const x = linearScale([fromUs, untilUs], [0, width]);

@@ -10,12 +10,12 @@ import { NO_MITIGATION, type MitigationResults } from "./run-mitigations.ts";
 
 /** Shows a small chart per mitigation, with whether the system recovers, how quickly, and at what cost. */
 export function MitigationList({ tried }: { readonly tried: MitigationResults }): ReactNode {
-  const { remedies, runs } = tried;
-  const { list, load } = remedies;
+  const { mitigations, runs } = tried;
+  const { list, load } = mitigations;
   const times = new Set(list.map(({ atUs }) => atUs));
   const baseline = runs.get(NO_MITIGATION);
   return (
-    <section className="remedies">
+    <section className="mitigations">
       <h2>
         {list.length === 1 ? "One mitigation" : `${spellNumber(list.length)} mitigations`} at{" "}
         {formatRequestRate(load)} requests per second
@@ -33,10 +33,10 @@ export function MitigationList({ tried }: { readonly tried: MitigationResults })
           ` Without mitigation, ${formatInteger(baseline.errors)} of ${formatInteger(baseline.asked)} requests end in an error, after ${formatInteger(baseline.retries)} retries.`}
       </p>
       <ol>
-        {list.map((remedy) => (
-          <li key={remedy.description}>
-            <h3>{titleOf(remedy)}</h3>
-            <Outcome {...{ tried, remedy }} run={runs.get(remedy.description)} />
+        {list.map((mitigation) => (
+          <li key={mitigation.description}>
+            <h3>{titleOf(mitigation)}</h3>
+            <Outcome {...{ tried, mitigation }} run={runs.get(mitigation.description)} />
           </li>
         ))}
       </ol>
@@ -46,32 +46,32 @@ export function MitigationList({ tried }: { readonly tried: MitigationResults })
 
 interface OutcomeProps {
   readonly tried: MitigationResults;
-  readonly remedy: Mitigation;
+  readonly mitigation: Mitigation;
   readonly run: MitigationRun | undefined;
 }
 
 const VERDICTS = { recovered: "valid", "not-recovered": "invalid", inconclusive: "unknown" } as const;
 
-function Outcome({ tried: { from, remedies, seed }, remedy, run }: OutcomeProps): ReactNode {
-  if (run === undefined) return <p className="remedy-waiting">…</p>;
+function Outcome({ tried: { from, mitigations, seed }, mitigation, run }: OutcomeProps): ReactNode {
+  if (run === undefined) return <p className="mitigation-waiting">…</p>;
   const { recovery, errors, retries } = run;
   const verdict = VERDICTS[recovery?.kind ?? "inconclusive"];
-  const open = (): void => void from.hashOf(remedy.set, seed).then(goTo);
+  const open = (): void => void from.hashOf(mitigation.set, seed).then(goTo);
   return (
     <>
-      <p className={`remedy-verdict ${verdict}`}>
+      <p className={`mitigation-verdict ${verdict}`}>
         <VerdictShape verdict={verdict} />
         <b>{recovery === undefined ? "No fault to recover from" : formatRecovery(recovery).title}</b>
       </p>
-      <MitigationChart {...{ run, remedy }} load={remedies.load} />
-      <p className="remedy-costs">
+      <MitigationChart {...{ run, mitigation }} load={mitigations.load} />
+      <p className="mitigation-costs">
         <span>
           errors <b>{formatInteger(errors)}</b>
         </span>
         <span>
           retries <b>{formatInteger(retries)}</b>
         </span>
-        <button type="button" className="textual" aria-label={`Open: ${titleOf(remedy)}`} onClick={open}>
+        <button type="button" className="textual" aria-label={`Open: ${titleOf(mitigation)}`} onClick={open}>
           Open
         </button>
       </p>

@@ -6,10 +6,10 @@ import { loadRunSource, type RunSource } from "../../run/worker-pool/run-source.
 
 /** Results of the mitigation runs, which all use the same seed. */
 export interface MitigationResults {
-  readonly remedies: MitigationSet;
+  readonly mitigations: MitigationSet;
   readonly seed: string;
   readonly from: RunSource;
-  /** Completed runs, keyed by `Remedy.say`. The baseline run without a mitigation has the key `NO_MITIGATION`. */
+  /** Completed runs, keyed by `Mitigation.description`. The baseline run without a mitigation has the key `NO_MITIGATION`. */
   readonly runs: ReadonlyMap<string, MitigationRun>;
 }
 
@@ -30,15 +30,15 @@ export async function runMitigations(
   const following = head && (await readNext(head));
   const next = following && (await loadRunSource({ of: following.name }));
   const nextSource = next?.ok === true ? next.value : undefined;
-  const [remedies] = await pool.doAll([own.source], async (api, one): Promise<MitigationSet | undefined> =>
-    api.remedies(one, nextSource?.source),
+  const [mitigations] = await pool.doAll([own.source], async (api, one): Promise<MitigationSet | undefined> =>
+    api.mitigations(one, nextSource?.source),
   );
-  if (remedies === undefined) return;
-  const { list, source, isNext } = remedies;
-  const seed = requestedSeed ?? remedies.seed;
+  if (mitigations === undefined) return;
+  const { list, source, isNext } = mitigations;
+  const seed = requestedSeed ?? mitigations.seed;
   const from = isNext ? nextSource! : own;
   let runs: MitigationResults["runs"] = new Map();
-  onProgress({ remedies, seed, from, runs });
+  onProgress({ mitigations, seed, from, runs });
   const baseline: Mitigation = {
     description: NO_MITIGATION,
     set: [],
@@ -48,13 +48,13 @@ export async function runMitigations(
     [baseline, ...list],
     async (api, mitigation) => {
       const key = JSON.stringify([source.set, mitigation.set, seed]);
-      const run = cache.get(key) ?? (await api.remedyRun(source, mitigation, seed));
+      const run = cache.get(key) ?? (await api.mitigationRun(source, mitigation, seed));
       cache.set(key, run);
       return run;
     },
     (run, { description }) => {
       runs = new Map(runs).set(description, run);
-      onProgress({ remedies, seed, from, runs });
+      onProgress({ mitigations, seed, from, runs });
     },
   );
 }

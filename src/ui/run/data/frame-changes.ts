@@ -17,19 +17,19 @@ export interface NodeChanges {
 export function frameChanges(
   before: Frame,
   after: Frame,
-  termWords: readonly (string | undefined)[] = [],
+  termLabels: readonly (string | undefined)[] = [],
 ): NodeChanges[] {
   return after.nodes
     .map((now, node): NodeChanges => {
       const then = before.nodes[node];
-      return { node, changes: then === undefined ? [] : nodeChanges(then, now, termWords[node]) };
+      return { node, changes: then === undefined ? [] : nodeChanges(then, now, termLabels[node]) };
     })
     .filter(({ changes }) => changes.length > 0);
 }
 
-function nodeChanges(before: NodeFrame, after: NodeFrame, termWord = "term"): Change[] {
-  const was = nodeProperties(before, termWord);
-  const is = nodeProperties(after, termWord);
+function nodeChanges(before: NodeFrame, after: NodeFrame, termLabel = "term"): Change[] {
+  const was = nodeProperties(before, termLabel);
+  const is = nodeProperties(after, termLabel);
   const labels = new Set([...was.keys(), ...is.keys()]);
   return Array.from(labels, (what): Change => ({
     what,
@@ -41,14 +41,14 @@ function nodeChanges(before: NodeFrame, after: NodeFrame, termWord = "term"): Ch
 /** Returns a node's properties by unique label. The clock is omitted because it always changes. */
 function nodeProperties(
   { status, role, term, rows, log, disk, timers }: NodeFrame,
-  termWord: string,
+  termLabel: string,
 ): Map<string, string> {
   const properties = new Map<string, string>([["status", status]]);
-  if (role !== undefined) properties.set("role", term === undefined ? role : `${role}, ${termWord} ${term}`);
+  if (role !== undefined) properties.set("role", term === undefined ? role : `${role}, ${termLabel} ${term}`);
   for (const [label, value] of rows) properties.set(label, value);
   const last = log?.[log.length - 1];
   if (last !== undefined)
-    properties.set("last entry", `${last.index}: ${last.label}, ${termWord} ${last.term}`);
+    properties.set("last entry", `${last.index}: ${last.label}, ${termLabel} ${last.term}`);
   for (const [cell, value] of disk.cells) properties.set(`disk: ${cell}`, value);
   for (const [file, length] of disk.files) properties.set(`disk: ${file}`, `length ${length}`);
   if (disk.pendingWrites > 0) properties.set("disk: not synced", String(disk.pendingWrites));

@@ -11,7 +11,7 @@ export interface NodePhase {
   readonly term: number;
   readonly status: NodeStatus;
   /** The protocol's name for a term. Default: "term". */
-  readonly termWord?: string | undefined;
+  readonly termLabel?: string | undefined;
 }
 
 const UNKNOWN: NodePhase = { event: -1, timeUs: 0, role: "", term: 0, status: "up" };
@@ -19,10 +19,10 @@ const UNKNOWN: NodePhase = { event: -1, timeUs: 0, role: "", term: 0, status: "u
 /** The sequence of phases of every node, built from `role` notes (whose value is the term) and `status` notes. */
 export class NodeHistory {
   readonly #phases: NodePhase[][];
-  readonly #termWords: readonly (string | undefined)[];
+  readonly #termLabels: readonly (string | undefined)[];
 
-  constructor(nodes: number, termWords: readonly (string | undefined)[] = []) {
-    this.#termWords = termWords;
+  constructor(nodes: number, termLabels: readonly (string | undefined)[] = []) {
+    this.#termLabels = termLabels;
     this.#phases = Array.from({ length: nodes }, () => []);
   }
 
@@ -30,8 +30,8 @@ export class NodeHistory {
     const phases = this.#phases[note.node];
     if (phases === undefined || (note.kind !== "role" && note.kind !== "status")) return;
     const last = phases[phases.length - 1] ?? UNKNOWN;
-    const termWord = this.#termWords[note.node];
-    const at = { ...last, event: note.event, timeUs: note.timeUs, termWord };
+    const termLabel = this.#termLabels[note.node];
+    const at = { ...last, event: note.event, timeUs: note.timeUs, termLabel };
     if (note.kind === "role") phases.push({ ...at, role: firstWord(note.text), term: note.value });
     else phases.push({ ...at, status: note.text as NodeStatus });
   }

@@ -62,7 +62,7 @@ export class RunData {
     this.classes = new EventClasses(names.length, info.tags.length);
     this.nodes = new NodeHistory(
       names.length,
-      info.nodes.map((node) => node.termWord),
+      info.nodes.map((node) => node.termLabel),
     );
     this.samples = info.measures.length > 0 ? new Samples() : undefined;
     const soleBySystem = new Map<string | undefined, number>();

@@ -29,8 +29,8 @@ function statusLabel(status: NodeStatus): string {
 export function formatPhase(phase: NodePhase, isShort = false): string {
   const word = statusLabel(phase.status);
   if (phase.status === "down") return word;
-  const termWord = phase.termWord ?? "term";
-  const term = phase.term > 0 ? `, ${isShort ? termWord[0] : `${termWord} `}${phase.term}` : "";
+  const termLabel = phase.termLabel ?? "term";
+  const term = phase.term > 0 ? `, ${isShort ? termLabel[0] : `${termLabel} `}${phase.term}` : "";
   const role = phase.role === "" ? "" : `${phase.role}${term}`;
   if (word === "") return role;
   return role === "" || isShort ? word : `${word} ${phase.role}`;

@@ -6,8 +6,8 @@ import { goToEntry, useEntryTrail } from "./entry-trail.ts";
 export function EntryTrailNote({ event }: { readonly event: number }): ReactNode {
   const trail = useEntryTrail((state) => state.trail);
   const name = useRun((state) => (trail === undefined ? "" : state.info?.nodes[trail.entry.node]?.name));
-  const termWord = useRun((state) =>
-    trail === undefined ? undefined : state.info?.nodes[trail.entry.node]?.termWord,
+  const termLabel = useRun((state) =>
+    trail === undefined ? undefined : state.info?.nodes[trail.entry.node]?.termLabel,
   );
   if (trail?.event !== event) return null;
   const { entry, state, seenAt } = trail;
@@ -15,7 +15,7 @@ export function EntryTrailNote({ event }: { readonly event: number }): ReactNode
   return (
     <p className="entry-trail">
       {name} {state === "held" ? "appends" : "learns of the commit of"} entry {entry.index} of{" "}
-      {termWord ?? "term"} {entry.term} here.{" "}
+      {termLabel ?? "term"} {entry.term} here.{" "}
       <button type="button" className="textual" onClick={() => void goToEntry(entry, other, seenAt)}>
         {other === "committed" ? "To its commit" : "To its append"}
       </button>

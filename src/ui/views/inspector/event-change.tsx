@@ -66,6 +66,6 @@ async function effectOf(event: number): Promise<Effect | undefined> {
   const after = await frameAt(event);
   if (before === undefined || after === undefined) return undefined;
   const sent = after.messages.filter(({ cause }) => cause === event);
-  const termWords = useRun.getState().info?.nodes.map(({ termWord }) => termWord);
-  return { event, nodes: frameChanges(before, after, termWords), sent };
+  const termLabels = useRun.getState().info?.nodes.map(({ termLabel }) => termLabel);
+  return { event, nodes: frameChanges(before, after, termLabels), sent };
 }

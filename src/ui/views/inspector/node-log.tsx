@@ -15,14 +15,14 @@ type Cell = NonNullable<NodeFrame["log"]>[number];
 
 /** Shows the newest entries of a node's log. Each links to the event at which the node appended it. */
 export function NodeLog({ node, log }: { readonly node: number; readonly log: readonly Cell[] }): ReactNode {
-  const termWord = useRun((state) => state.info?.nodes[node]?.termWord) ?? "term";
+  const termLabel = useRun((state) => state.info?.nodes[node]?.termLabel) ?? "term";
   const open = log.filter((cell) => !cell.committed).length;
   const newest = log.slice(-SHORT_CELLS);
   const isLong = newest.some(({ index, label }) => Math.max(`${index}`.length, label.length) > SHORT_TEXT);
   return (
     <>
       <h3>
-        <span>Log: {termWord} of each entry</span>
+        <span>Log: {termLabel} of each entry</span>
         <span>{open === 0 ? "all committed" : `${formatInteger(open)} not committed`}</span>
       </h3>
       <ol className={isLong ? "log long" : "log"}>
@@ -35,7 +35,7 @@ export function NodeLog({ node, log }: { readonly node: number; readonly log: re
             >
               <span className="visually-hidden">Entry </span>
               <span className="log-index">{cell.index}</span>
-              <span className="visually-hidden">, {termWord} </span>
+              <span className="visually-hidden">, {termLabel} </span>
               <b style={styleOf(cell)}>{cell.term}</b>
               <span className="visually-hidden">: </span>
               <span>{cell.label}</span>

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { ChoiceSolver, type Choice } from "../../../../src/checkers/transactions/order/choice-solver.ts";
 import { IncrementalOrder } from "../../../../src/checkers/transactions/order/incremental-order.ts";
 import { createDraw, type Draw } from "../../random-history.ts";
-import { isThorough, tries } from "../../../thorough.ts";
+import { isThorough, scaledRuns } from "../../../thorough.ts";
 
 type Edge = readonly [from: number, to: number];
 
@@ -33,7 +33,7 @@ function solve(nodes: number, known: readonly Edge[], choices: readonly Choice[]
 
 it("finds a solution exactly when some set of choices leaves the graph acyclic", () => {
   const counts = { solved: 0, unsolved: 0 };
-  for (let seed = 0; seed < tries(150); seed++) {
+  for (let seed = 0; seed < scaledRuns(150); seed++) {
     const draw = createDraw(seed);
     const nodes = 5 + draw(4);
     const known = drawEdges(nodes, 3, draw);
@@ -56,7 +56,7 @@ it("finds a solution exactly when some set of choices leaves the graph acyclic",
     expect(known.every(isKept)).toBe(true);
     expect(filled.every((both) => both.some((edges) => edges.every(isKept)))).toBe(true);
   }
-  expect(Math.min(counts.solved, counts.unsolved)).toBeGreaterThan(tries(15));
+  expect(Math.min(counts.solved, counts.unsolved)).toBeGreaterThan(scaledRuns(15));
 });
 
 it("finds a solution when an order is planted among thousands of choices", () => {

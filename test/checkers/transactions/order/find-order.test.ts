@@ -9,7 +9,7 @@ import { toOperations } from "../../../../src/history/index.ts";
 import { createDraw } from "../../random-history.ts";
 import { allows } from "../axioms.ts";
 import { randomTransactions } from "../random-transactions.ts";
-import { tries } from "../../../thorough.ts";
+import { scaledRuns } from "../../../thorough.ts";
 
 const SHAPE = {
   style: "rw-register",
@@ -22,7 +22,7 @@ const SHAPE = {
   fail: 5,
 } as const;
 
-const cases = Array.from({ length: Math.max(30, tries(150)) }, (_, seed) => {
+const cases = Array.from({ length: Math.max(30, scaledRuns(150)) }, (_, seed) => {
   const draw = createDraw(seed + 5000);
   const shape = { ...SHAPE, transactions: 3 + draw(3), keys: 1 + draw(3) };
   return { seed, operations: toOperations(randomTransactions(shape, draw)) };

@@ -16,7 +16,7 @@ test.each(
     "CAP, PACELC, Dynamo, DynamoDB, Cassandra, etcd, Consul, Kubernetes, CockroachDB, Redis, Postgres, MongoDB, ZooKeeper, Spanner, " +
     "eventual, sequential, linearizable, strong consistency, split-brain, split brain, stale read, retry, outage, two-phase commit"
   ).split(", "),
-)("has a result for \"%s\"", (search) => {
+)('has a result for "%s"', (search) => {
   const found = shownEntries.filter((entry) => matches(entry, search)).length + findPairs(search).length;
   expect(found).toBeGreaterThan(0);
 });

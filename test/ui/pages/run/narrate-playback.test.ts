@@ -3,7 +3,7 @@ import { narratePlayback } from "../../../../src/ui/pages/run/narrate-playback.t
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
 import { startOfRun, usePlayhead } from "../../../../src/ui/run/state/playhead-store.ts";
 import { useRun } from "../../../../src/ui/run/state/run-store.ts";
-import { infoOf } from "../../run/data/infos.ts";
+import { infoOf } from "../../run/data/run-info.ts";
 import { chunkOf } from "../../run/data/records.ts";
 
 let nowMs = 0;

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { Frame } from "../../../../src/session/index.ts";
 import { findEntryTransition, type LogEntry } from "../../../../src/ui/run/data/entry-search.ts";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
-import { infoOf } from "./infos.ts";
+import { infoOf } from "./run-info.ts";
 import { chunkOf } from "./records.ts";
 
 const RECORDS = 4_000;

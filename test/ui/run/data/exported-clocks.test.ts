@@ -2,11 +2,11 @@ import { expect, it } from "vitest";
 import { VectorClocks } from "../../../../src/session/exports/vector-clocks.ts";
 import { LogicalTime } from "../../../../src/ui/run/data/logical-time.ts";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
-import { factsOf } from "../../../session/exports/facts-of.ts";
-import { infoOf } from "./infos.ts";
+import { createExportInput } from "../../../session/exports/export-input.ts";
+import { infoOf } from "./run-info.ts";
 
 it("exports the same vector clocks to ShiViz as the UI shows, plus an entry for faults", () => {
-  const { cluster, trace } = factsOf();
+  const { cluster, trace } = createExportInput();
   const names = cluster.nodes.map(({ name }) => name);
   const data = new RunData(infoOf(names));
   data.append({ columns: trace.columns(0), notes: [], history: [], violations: [] });

@@ -3,9 +3,9 @@ import { expect, test } from "vitest";
 import { flightsAt, progressOf } from "../../../../src/ui/run/data/in-flight.ts";
 import { EventKind, NO_CAUSE } from "../../../../src/ui/run/data/kinds.ts";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
-import { infoOf } from "./infos.ts";
+import { infoOf } from "./run-info.ts";
 import { chunkOf, type TestRecord } from "./records.ts";
-import { tries } from "../../../thorough.ts";
+import { scaledRuns } from "../../../thorough.ts";
 
 function dataOf(records: readonly TestRecord[]): RunData {
   const data = new RunData(infoOf(["n0", "n1", "n2"]));
@@ -57,7 +57,7 @@ test("finds every in-flight message in a long run with flights of all lengths", 
         expect(inFlight(long, event).toSorted((a, b) => a - b)).toEqual(expected);
       }
     }),
-    { numRuns: tries(5) },
+    { numRuns: scaledRuns(5) },
   );
 });
 

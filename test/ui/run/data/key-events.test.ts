@@ -53,7 +53,7 @@ test("formats each kind of key event", () => {
   ]);
 });
 
-test("describes a resource manager's states with \"is\" rather than \"becomes\"", () => {
+test('describes a resource manager\'s states with "is" rather than "becomes"', () => {
   const moments = create();
   moments.addNote(note(1, "role", "prepared"));
   moments.addNote(note(2, "role", "committed"));

@@ -5,7 +5,7 @@ import { EventKind, isDrop, NO_CAUSE, NO_NODE } from "../../../../src/ui/run/dat
 import { coneOf, extendCone, extendPast } from "../../../../src/ui/run/data/light-cone.ts";
 import { LogicalTime } from "../../../../src/ui/run/data/logical-time.ts";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
-import { infoOf } from "./infos.ts";
+import { infoOf } from "./run-info.ts";
 import { chunkOf, columnsOf, type TestRecord } from "./records.ts";
 
 const NAMES = ["n1", "n2", "n3", "c1"];

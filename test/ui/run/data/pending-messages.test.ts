@@ -3,7 +3,7 @@ import { createSession } from "../../../../src/session/index.ts";
 import { RunBins } from "../../../../src/ui/views/charts/run-bins.ts";
 import { flightsAt, progressOf } from "../../../../src/ui/run/data/in-flight.ts";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
-import { exportText, factsOf } from "../../../session/exports/facts-of.ts";
+import { exportText, createExportInput } from "../../../session/exports/export-input.ts";
 
 const REQUESTS = 10;
 
@@ -87,7 +87,9 @@ describe.each([
   });
 
   it("are in Perfetto's counter", () => {
-    const counts = exportText("perfetto", factsOf("1", text)).matchAll(/"args":\{"messages":(\d+)\}/g);
+    const counts = exportText("perfetto", createExportInput("1", text)).matchAll(
+      /"args":\{"messages":(\d+)\}/g,
+    );
     expect(Array.from(counts, ([, count]) => Number(count))).toEqual(
       Array.from({ length: REQUESTS }, (_count, index) => index + 1),
     );

@@ -6,7 +6,7 @@ import { NARRATED_KINDS } from "../../../../src/ui/run/data/key-events.ts";
 import { Operations, formatClientOperation, outcomeAt } from "../../../../src/ui/run/data/operations.ts";
 import { NO_NODE } from "../../../../src/ui/run/data/kinds.ts";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
-import { infoOf } from "./infos.ts";
+import { infoOf } from "./run-info.ts";
 import { chunkOf } from "./records.ts";
 
 const info = infoOf(["n1", "n2", "n3", "c1"]);

@@ -3,7 +3,7 @@ import { createStore } from "zustand";
 import { frameLoop } from "../../../../src/ui/run/engine/frames.ts";
 import * as link from "../../../../src/ui/run/engine/connection.ts";
 import { emptyRun, type RunState } from "../../../../src/ui/run/state/run-store.ts";
-import { infoOf } from "../data/infos.ts";
+import { infoOf } from "../data/run-info.ts";
 
 const worker = { latencyMs: 0 };
 const api = {
@@ -61,9 +61,12 @@ test("marks a frame as stale while the playhead is ahead of the computed run", a
 test.each([
   [40, []],
   [400, [true, false]],
-])("does not flicker the stale indicator during playback with a latency of %d ms", async (latencyMs, expected) => {
-  const { seek, marks } = await setUp(latencyMs);
-  for (let event = 51; event < 250; event++) await seek(event, 16);
-  await vi.advanceTimersByTimeAsync(2000);
-  expect(marks).toEqual(expected);
-});
+])(
+  "does not flicker the stale indicator during playback with a latency of %d ms",
+  async (latencyMs, expected) => {
+    const { seek, marks } = await setUp(latencyMs);
+    for (let event = 51; event < 250; event++) await seek(event, 16);
+    await vi.advanceTimersByTimeAsync(2000);
+    expect(marks).toEqual(expected);
+  },
+);

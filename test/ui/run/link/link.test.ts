@@ -10,7 +10,7 @@ import { readLink, readState } from "../../../../src/ui/run/link/read-link.ts";
 import { savedFileName } from "../../../../src/ui/run/link/run-file.ts";
 import { linkHash } from "../../../../src/ui/run/link/write-link.ts";
 import { anyText } from "../../../any-text.ts";
-import { tries } from "../../../thorough.ts";
+import { scaledRuns } from "../../../thorough.ts";
 
 const file = "scenarios/consensus/first-election.yaml";
 const text = readFileSync(file, "utf8");
@@ -145,7 +145,7 @@ test("returns an error message instead of throwing for any corrupted link", asyn
       if (read.ok) expect(read.value.state.run.file).toBe(file);
       else expect(read.error).toMatch(/^This link cannot be (read|opened): /);
     }),
-    { numRuns: tries(500) },
+    { numRuns: scaledRuns(500) },
   );
 });
 
@@ -169,7 +169,7 @@ test("returns an error message for JSON of any invalid shape", async () => {
       const read = await readState(json, "run.json", gallery);
       expect(read.ok ? "" : read.error).toMatch(/^(run\.json cannot be opened: \S|$)/);
     }),
-    { numRuns: tries(500) },
+    { numRuns: scaledRuns(500) },
   );
 });
 

@@ -16,7 +16,7 @@ import {
 import { useRun } from "../../../../src/ui/run/state/run-store.ts";
 import { setView } from "../../../../src/ui/run/state/view-store.ts";
 import { KEY_EVENT_KINDS } from "../../../../src/ui/run/data/key-events.ts";
-import { infoOf } from "../data/infos.ts";
+import { infoOf } from "../data/run-info.ts";
 import { chunkOf } from "../data/records.ts";
 
 /** The fake wall clock, in milliseconds. */
@@ -93,24 +93,21 @@ test("stops at the end of the run, and restarts from the beginning when played a
   expect(playheadNow()).toMatchObject({ timeUs: 30_000, event: 3 });
 });
 
-test.for([1, -1] as const)(
-  "stops at each key event if that option is on (direction %i)",
-  (direction) => {
-    setView({ stopsAtMoments: true });
-    seek(direction > 0 ? 0 : 990_000);
-    const stops: number[] = [];
-    for (let round = 0; round < 3; round++) {
-      const from = playheadNow().timeUs;
-      play(direction);
-      // Playback continues between key events.
-      pictures(5);
-      expect(playheadNow()).toMatchObject({ timeUs: from + direction * 50_000, isPlaying: true });
-      pictures(200);
-      stops.push(playheadNow().event);
-    }
-    expect(stops).toEqual(direction > 0 ? [20, 60, 99] : [60, 20, -1]);
-  },
-);
+test.for([1, -1] as const)("stops at each key event if that option is on (direction %i)", (direction) => {
+  setView({ stopsAtMoments: true });
+  seek(direction > 0 ? 0 : 990_000);
+  const stops: number[] = [];
+  for (let round = 0; round < 3; round++) {
+    const from = playheadNow().timeUs;
+    play(direction);
+    // Playback continues between key events.
+    pictures(5);
+    expect(playheadNow()).toMatchObject({ timeUs: from + direction * 50_000, isPlaying: true });
+    pictures(200);
+    stops.push(playheadNow().event);
+  }
+  expect(stops).toEqual(direction > 0 ? [20, 60, 99] : [60, 20, -1]);
+});
 
 test("stops at a question when playing forward, but not backward", () => {
   usePlayhead.setState({ gateUs: 300_000 });

@@ -4,7 +4,7 @@ import { RunBins } from "../../../../src/ui/views/charts/run-bins.ts";
 import { binOf, isolatedBins, timeBins } from "../../../../src/ui/views/charts/time-bins.ts";
 import { EventKind, isDrop, isMessage, NO_CAUSE } from "../../../../src/ui/run/data/kinds.ts";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
-import { infoOf } from "../../run/data/infos.ts";
+import { infoOf } from "../../run/data/run-info.ts";
 import { chunkOf, type TestRecord } from "../../run/data/records.ts";
 
 const info = infoOf(["n1", "n2", "c1"], {

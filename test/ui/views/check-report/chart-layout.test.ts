@@ -4,12 +4,12 @@ import { createAxis, defaultAxisKind } from "../../../../src/ui/views/check-repo
 import { layoutChart } from "../../../../src/ui/views/check-report/chart-layout.ts";
 import { drawnOperations } from "../../../../src/ui/views/check-report/drawn-operations.ts";
 import { zoomRange } from "../../../../src/ui/views/check-report/axis-range.ts";
-import { judged, violated, withoutTimes } from "./recorded.ts";
+import { staleReadReport, violatedLevel, withoutTimes } from "./fixtures.ts";
 
 const room = { width: 800, textSize: 12, widthOf: (words: string) => words.length * 6, hasWords: false };
-const witness = violated.witness!;
+const witness = violatedLevel.witness!;
 const drawn = drawnOperations(witness, witness.around);
-const axis = createAxis("time", drawn, judged.read.startUs);
+const axis = createAxis("time", drawn, staleReadReport.read.startUs);
 
 test("puts the witness's clients above the others and orders operations by time", () => {
   const { lanes, bars } = layoutChart(drawn, [], axis, axis.whole, room);

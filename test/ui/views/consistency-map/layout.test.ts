@@ -26,21 +26,18 @@ function layoutAt(size: number, width: number): MapLayout {
   return layoutMap({ width: Math.max(width, least), pitch: size * 4, modelHeight: size * 2.2, widthOf });
 }
 
-test.each(layouts)(
-  "draws every model once, within bounds and without overlap, %s",
-  (_, layout) => {
-    expect(layout.models.map(({ model }) => model.id)).toEqual(MAP_MODELS.map(({ id }) => id));
-    for (const one of layout.models) {
-      expect(one.left, one.model.id).toBeGreaterThanOrEqual(0);
-      expect(one.left + one.width, one.model.id).toBeLessThanOrEqual(layout.width);
-      expect(one.top + one.height, one.model.id).toBeLessThanOrEqual(layout.height);
-      for (const other of layout.models.filter((model) => model !== one)) {
-        const isBeside = one.left + one.width + 8 <= other.left || other.left + other.width + 8 <= one.left;
-        expect(isBeside || one.top !== other.top, `${one.model.id} and ${other.model.id}`).toBe(true);
-      }
+test.each(layouts)("draws every model once, within bounds and without overlap, %s", (_, layout) => {
+  expect(layout.models.map(({ model }) => model.id)).toEqual(MAP_MODELS.map(({ id }) => id));
+  for (const one of layout.models) {
+    expect(one.left, one.model.id).toBeGreaterThanOrEqual(0);
+    expect(one.left + one.width, one.model.id).toBeLessThanOrEqual(layout.width);
+    expect(one.top + one.height, one.model.id).toBeLessThanOrEqual(layout.height);
+    for (const other of layout.models.filter((model) => model !== one)) {
+      const isBeside = one.left + one.width + 8 <= other.left || other.left + other.width + 8 <= one.left;
+      expect(isBeside || one.top !== other.top, `${one.model.id} and ${other.model.id}`).toBe(true);
     }
-  },
-);
+  }
+});
 
 test.each(layouts)("draws every edge monotonically downward %s", (_, layout) => {
   expect(layout.edges.map(({ stronger, weaker }) => ({ stronger, weaker }))).toEqual(MAP_EDGES);

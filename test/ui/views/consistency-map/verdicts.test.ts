@@ -29,17 +29,20 @@ function judged(family: (typeof families)[number], holds: (name: string) => bool
   return [results, asked];
 }
 
-test.each(families)("determines every level of %s correctly, whichever is the strongest that holds", (family) => {
-  const levels = mapLevelsOf(family);
-  for (const { name: held } of levels) {
-    const holds = (name: string): boolean => name === held || weakerThan(levels, held).includes(name);
-    const [results] = judged(family, holds);
-    expect(Object.keys(results).toSorted()).toEqual(levels.map(({ name }) => name).toSorted());
-    for (const { name } of levels)
-      expect(results[name]!.verdict, name).toBe(holds(name) ? "valid" : "invalid");
-    expect(strongestHeld(family, results)).toEqual([held]);
-  }
-});
+test.each(families)(
+  "determines every level of %s correctly, whichever is the strongest that holds",
+  (family) => {
+    const levels = mapLevelsOf(family);
+    for (const { name: held } of levels) {
+      const holds = (name: string): boolean => name === held || weakerThan(levels, held).includes(name);
+      const [results] = judged(family, holds);
+      expect(Object.keys(results).toSorted()).toEqual(levels.map(({ name }) => name).toSorted());
+      for (const { name } of levels)
+        expect(results[name]!.verdict, name).toBe(holds(name) ? "valid" : "invalid");
+      expect(strongestHeld(family, results)).toEqual([held]);
+    }
+  },
+);
 
 test("checks nothing else if the strongest level holds", () => {
   const [results, asked] = judged("objects", () => true);

@@ -9,7 +9,7 @@ import { EventClasses } from "../../../../src/ui/run/data/event-classes.ts";
 import { EventKind, isDrop, isMessage, NO_NODE } from "../../../../src/ui/run/data/kinds.ts";
 import { coneOf, extendCone } from "../../../../src/ui/run/data/light-cone.ts";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
-import { infoOf } from "../../run/data/infos.ts";
+import { infoOf } from "../../run/data/run-info.ts";
 import { chunkOf, columnsOf, type TestRecord } from "../../run/data/records.ts";
 
 const tags = [

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { drawLaneNames, drawTimeLabels } from "../../../../src/ui/views/diagram/drawing/draw-labels.ts";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
-import { infoOf } from "../../run/data/infos.ts";
+import { infoOf } from "../../run/data/run-info.ts";
 import { chunkOf } from "../../run/data/records.ts";
-import { sceneFor } from "./drawn.ts";
+import { sceneFor } from "./scene-fixture.ts";
 
 const info = infoOf(["n1"]);
 const data = new RunData(info);

@@ -3,9 +3,9 @@ import { drawMessages } from "../../../../src/ui/views/diagram/drawing/draw-mess
 import { SvgPath } from "../../../../src/ui/views/image-export/svg-path.ts";
 import { EventKind } from "../../../../src/ui/run/data/kinds.ts";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
-import { infoOf } from "../../run/data/infos.ts";
+import { infoOf } from "../../run/data/run-info.ts";
 import { chunkOf } from "../../run/data/records.ts";
-import { sceneFor } from "./drawn.ts";
+import { sceneFor } from "./scene-fixture.ts";
 
 const info = infoOf(["n1", "n2"], { tags: [{ name: "Write", family: "append", reply: false }] });
 const lanes = [100, 200].map((y, node) => ({

@@ -4,7 +4,7 @@ import { Search } from "../../../../src/ui/views/diagram/search.ts";
 import { EventKind, NO_NODE } from "../../../../src/ui/run/data/kinds.ts";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
 import { eventFilter } from "../../../../src/ui/views/tables/event-filter.ts";
-import { infoOf } from "../../run/data/infos.ts";
+import { infoOf } from "../../run/data/run-info.ts";
 import { chunkOf, type TestRecord } from "../../run/data/records.ts";
 
 const info = infoOf(["n1", "n2", "c1"], {

@@ -75,7 +75,8 @@ describe("key completion", () => {
 describe("value completion", () => {
   test("offers programs", () =>
     expect(offered("cluster: { program: | }")).toEqual(expect.arrayContaining(["raft", "ping"])));
-  test("offers booleans", () => expect(offered(`${cluster}  options: { preVote: | }`)).toEqual(["true", "false"]));
+  test("offers booleans", () =>
+    expect(offered(`${cluster}  options: { preVote: | }`)).toEqual(["true", "false"]));
   test("offers enum values", () =>
     expect(offered(`${cluster}  options: { reads: l| }`)).toEqual(["read-index", "lease", "log", "local"]));
   test("offers distributions", () =>
@@ -126,8 +127,7 @@ describe("explanations", () => {
     ));
   test("describe a check", () =>
     expect(explained(`${cluster}checks: [raft/election-sa|fety]`)?.says).toMatch(/leader/));
-  test("are absent for an unknown key", () =>
-    expect(explained("netwrk|: {}")).toBeUndefined());
+  test("are absent for an unknown key", () => expect(explained("netwrk|: {}")).toBeUndefined());
 });
 
 test("offers the same node selectors as the engine accepts", () => {

@@ -43,7 +43,7 @@ test.each([
   ["Network partitions stall a stream partition.", ["partition", "stream partition"]],
   ["The stream is unreachable until the partition heals.", []],
   ["Partitions make the upstream server unreachable.", ["partition"]],
-])("explains \"partition\" only if its meaning is unambiguous: %s", (lesson, names) => {
+])('explains "partition" only if its meaning is unambiguous: %s', (lesson, names) => {
   const pieces = findTerms(lesson, new Set());
   expect(pieces.flatMap((piece) => (typeof piece === "string" ? [] : piece.term.names[0]))).toEqual(names);
 });

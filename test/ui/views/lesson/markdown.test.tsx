@@ -21,7 +21,7 @@ test("does not render raw HTML, scripts or unsafe URLs", () => {
   );
 });
 
-test("makes inline code clickable only in the \"Try it\" paragraph", () => {
+test('makes inline code clickable only in the "Try it" paragraph', () => {
   const codeToTry = (code: string): string | undefined => (code === "local" ? "[local]" : undefined);
   const text = "A `local` read.\n\n**Try it.** Set `reads` to `local`.\n\nNo `local` one.";
   const html = renderToStaticMarkup(createElement(Markdown, { text, codeToTry }));

@@ -3,7 +3,7 @@ import { findAlertFirings, priorRateOf } from "../../../../src/metrics/index.ts"
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
 import { incidentTimeline } from "../../../../src/ui/views/services/incident-timeline.ts";
 import { RunLoad } from "../../../../src/ui/views/services/data/run-load.ts";
-import { CLOSED_LOOP, loadInfo, samplesOf } from "./load-infos.ts";
+import { CLOSED_LOOP, loadInfo, samplesOf } from "./load-info.ts";
 
 const info = loadInfo([
   { name: "shop", kind: "service" },

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { abridgeGroups, callGraphOf } from "../../../../src/ui/views/services/data/call-graph.ts";
-import { infoOf } from "../../run/data/infos.ts";
-import { loadInfo } from "./load-infos.ts";
+import { infoOf } from "../../run/data/run-info.ts";
+import { loadInfo } from "./load-info.ts";
 
 test("puts a system in the layer of its longest call path", () => {
   const graph = callGraphOf(

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
 import { createLoadChart } from "../../../../src/ui/views/services/charts/binned-chart.ts";
 import { RunLoad } from "../../../../src/ui/views/services/data/run-load.ts";
-import { loadInfo, samplesOf } from "./load-infos.ts";
+import { loadInfo, samplesOf } from "./load-info.ts";
 
 const info = loadInfo([
   { name: "shop", kind: "service" },

@@ -3,7 +3,7 @@ import { RunData } from "../../../../src/ui/run/data/run-data.ts";
 import { exchangeOf } from "../../../../src/ui/views/services/exchange.ts";
 import { GroupSeries } from "../../../../src/ui/views/services/data/group-series.ts";
 import { RunLoad } from "../../../../src/ui/views/services/data/run-load.ts";
-import { loadInfo, samplesOf } from "./load-infos.ts";
+import { loadInfo, samplesOf } from "./load-info.ts";
 
 const info = loadInfo([
   { name: "shop", kind: "service", nodes: 2 },
@@ -115,12 +115,15 @@ function capacities(completedPerSlot: (seconds: number) => number): (number | un
   return Array.from({ length: 1_200 }, (_, row) => load.service("workers", row).capacity);
 }
 
-test.each([0.7, 2.012, 5])("estimates capacity as concurrency / service time for requests of %d s", (serviceSeconds) => {
-  const found = capacities((seconds) => seconds / serviceSeconds);
-  expect(found.slice(600)).not.toContain(undefined);
-  for (const capacity of found.filter((one) => one !== undefined))
-    expect(Math.abs((capacity * serviceSeconds) / 4 - 1)).toBeLessThanOrEqual(0.1);
-});
+test.each([0.7, 2.012, 5])(
+  "estimates capacity as concurrency / service time for requests of %d s",
+  (serviceSeconds) => {
+    const found = capacities((seconds) => seconds / serviceSeconds);
+    expect(found.slice(600)).not.toContain(undefined);
+    for (const capacity of found.filter((one) => one !== undefined))
+      expect(Math.abs((capacity * serviceSeconds) / 4 - 1)).toBeLessThanOrEqual(0.1);
+  },
+);
 
 test("does not show the capacity from before a slowdown after it", () => {
   const found = capacities((seconds) => (seconds < 60 ? seconds * 10 : 600 + (seconds - 60) / 2));

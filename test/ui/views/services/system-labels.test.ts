@@ -6,7 +6,7 @@ import { formatForScreenReader } from "../../../../src/ui/views/services/graph/p
 import { queueFullScale, queueLoad } from "../../../../src/ui/views/services/data/queue-load.ts";
 import { RunLoad } from "../../../../src/ui/views/services/data/run-load.ts";
 import { formatSystemLabels } from "../../../../src/ui/views/services/system-labels.ts";
-import { loadInfo, samplesOf } from "./load-infos.ts";
+import { loadInfo, samplesOf } from "./load-info.ts";
 
 const ROWS = 100;
 

@@ -1,7 +1,7 @@
 import { assert, describe, expect, test } from "vitest";
 import { createSession, type Change } from "../../../../src/session/index.ts";
 import { onlyShownBranch } from "../../../../src/ui/views/share/shown-branch.ts";
-import { edited, finish, openSmall, smallText } from "../../../session/small-run.ts";
+import { applyValidEdit, finish, openSmallSession, smallText } from "../../../session/small-run.ts";
 
 const QUESTION = "predict: { question: Why?, choices: [A, B], answer: 2 }\n";
 const OTHER = `lightcone: 2
@@ -16,19 +16,24 @@ const pause: Change = { do: "inject", atUs: 500_000, yaml: "{ pause: n2, for: 10
 test.each([
   ["a pasted scenario", OTHER, 2],
   ["an edited lesson", smallText, 3],
-])("shares only the selected run of %s and the run that its question was written for", async (_, text, branches) => {
-  const { session } = await openSmall();
-  await edited(session, { do: "seed", seed: "3" });
-  await edited(session, typed(text + QUESTION));
-  const info = await edited(session, pause);
-  expect(info.hasOwnQuestion).toBe(true);
-  expect(info.faults.filter(({ byHand }) => byHand).map(({ atUs }) => atUs)).toEqual([500_000]);
-  const { last } = await finish(session);
+])(
+  "shares only the selected run of %s and the run that its question was written for",
+  async (_, text, branches) => {
+    const { session } = await openSmallSession();
+    await applyValidEdit(session, { do: "seed", seed: "3" });
+    await applyValidEdit(session, typed(text + QUESTION));
+    const info = await applyValidEdit(session, pause);
+    expect(info.hasOwnQuestion).toBe(true);
+    expect(info.faults.filter(({ byHand }) => byHand).map(({ atUs }) => atUs)).toEqual([500_000]);
+    const { last } = await finish(session);
 
-  const restored = await session.restore(onlyShownBranch(await session.save(), info, true));
-  expect(restored).toMatchObject({ value: { predict: { question: "Why?" }, branches: { length: branches } } });
-  expect((await finish(session)).last.fingerprint).toBe(last.fingerprint);
-});
+    const restored = await session.restore(onlyShownBranch(await session.save(), info, true));
+    expect(restored).toMatchObject({
+      value: { predict: { question: "Why?" }, branches: { length: branches } },
+    });
+    expect((await finish(session)).last.fingerprint).toBe(last.fingerprint);
+  },
+);
 
 const OWN = `lightcone: 2
 title: Backlog
@@ -61,8 +66,8 @@ describe.each([
   ])("is graded the same way as the teacher's run after %s", async (_what, changes, isGraded) => {
     const session = createSession(() => performance.now());
     await session.open({ file: "backlog.yaml", text: OWN });
-    for (const change of changes.slice(0, -1)) await edited(session, change);
-    const teacher = await edited(session, changes.at(-1)!);
+    for (const change of changes.slice(0, -1)) await applyValidEdit(session, change);
+    const teacher = await applyValidEdit(session, changes.at(-1)!);
     expect(teacher.questionWrittenFor === undefined).toBe(isGraded);
 
     const shared = onlyShownBranch(await session.save(), teacher, hasGalleryLesson);

@@ -8,7 +8,7 @@ import {
 } from "../../../../src/ui/views/topology/layout/group-layout.ts";
 import { partitionSides } from "../../../../src/ui/views/topology/partition-sides.ts";
 import { groupInfos } from "../../run/data/group-infos.ts";
-import { tries } from "../../../thorough.ts";
+import { scaledRuns } from "../../../thorough.ts";
 
 type Systems = Parameters<typeof groupInfos>[0];
 
@@ -55,7 +55,7 @@ test("lays out up to six systems of nine nodes without overlap, at any size and 
         expectApart(layoutOf(systems, size, partition));
       },
     ),
-    { numRuns: tries(150) },
+    { numRuns: scaledRuns(150) },
   );
 });
 

@@ -172,7 +172,7 @@ export function SweepForm({
           {...asked}
           example={vary[0]![0]}
           isReady={isReady && sample === undefined}
-          onAsk={onCheapest}
+          onSubmit={onCheapest}
         />
       )}
     </form>

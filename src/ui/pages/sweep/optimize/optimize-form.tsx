@@ -5,11 +5,11 @@ interface Props extends Pick<SweepUrl, "keep" | "cost"> {
   /** Name of a varied parameter, shown as an example of a cost. */
   readonly example: string;
   readonly isReady: boolean;
-  readonly onAsk: (question: { readonly keep: string; readonly cost: string }) => void;
+  readonly onSubmit: (question: { readonly keep: string; readonly cost: string }) => void;
 }
 
 /** Form for finding the lowest-cost combination that meets a constraint. */
-export function OptimizeForm({ example, isReady, onAsk, ...first }: Props): ReactNode {
+export function OptimizeForm({ example, isReady, onSubmit, ...first }: Props): ReactNode {
   const [keep, setKeep] = useState(first.keep ?? "");
   const [cost, setCost] = useState(first.cost ?? "");
   const isComplete = keep.trim() !== "" && cost.trim() !== "";
@@ -42,7 +42,7 @@ export function OptimizeForm({ example, isReady, onAsk, ...first }: Props): Reac
         type="button"
         className="outline"
         disabled={!isReady || !isComplete}
-        onClick={() => onAsk({ keep: keep.trim(), cost: cost.trim() })}
+        onClick={() => onSubmit({ keep: keep.trim(), cost: cost.trim() })}
       >
         Optimize
       </button>

@@ -121,7 +121,7 @@ function Cells({ x, width, height, busy, slots }: CellsProps): ReactNode {
   );
 }
 
-/** Sums adjacent values so that at most `MOST_ROWS` remain. */
+/** Sums adjacent values so that at most `MAX_ROWS` remain. */
 export function mergeReplicaRows(values: readonly number[]): readonly number[] {
   const each = Math.ceil(values.length / MAX_ROWS);
   const rows: number[] = [];

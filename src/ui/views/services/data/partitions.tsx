@@ -28,7 +28,7 @@ export function Partitions({ group: { nodes } }: { readonly group: CallGroup }):
             // oxlint-disable-next-line react/no-array-index-key
             <tr key={partition}>
               <th scope="row">
-                {partition} <small className="second">{consumer ?? "nobody"}</small>
+                {partition} <small className="second">{consumer ?? "none"}</small>
               </th>
               <td>{formatInteger(committed)}</td>
               <td>{formatInteger(end)}</td>

@@ -7,7 +7,7 @@ import { EventKind } from "../../../../../src/ui/run/data/kinds.ts";
 import { RunData } from "../../../../../src/ui/run/data/run-data.ts";
 import { usePlayhead } from "../../../../../src/ui/run/state/playhead-store.ts";
 import { useRun } from "../../../../../src/ui/run/state/run-store.ts";
-import { infoOf } from "../../../run/data/infos.ts";
+import { infoOf } from "../../../run/data/run-info.ts";
 import { chunkOf } from "../../../run/data/records.ts";
 import { FakeWorker } from "../../../run/engine/fake-worker.ts";
 

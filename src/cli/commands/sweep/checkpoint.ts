@@ -1,0 +1,167 @@
+import { existsSync, renameSync, rmSync } from "node:fs";
+import { pluralize, err, ok, type InputError, type Result } from "../../../base/index.ts";
+import { ROWS_PER_BATCH, type ReadySweep, type SweepRow } from "../../../experiments/index.ts";
+import { STOP_REASON_TEXT, Cancellation } from "../../cancellation.ts";
+import { markPartial, checkPartialOverwrite, unmarkPartial } from "../../output/partial-result.ts";
+import { isHeaderTruncated, isWrittenToEnd, RowsReader, RowsWriter } from "../../results/rows-file.ts";
+import { differencesOf, recordOf, type RowsHeader } from "../../results/rows-header.ts";
+import { writeTable } from "../../results/write-table.ts";
+import { IoError, toWriteError } from "../../io-error.ts";
+import { AtomicFile } from "../../output/atomic-file.ts";
+
+/**
+ * Stores the rows of a running sweep in `NAME.resume`, next to its output file. The rows survive any interruption, and
+ * `--resume` continues after the last one.
+ */
+export class SweepCheckpoint {
+  readonly #out: string;
+  readonly #head: RowsHeader;
+  readonly #before: RowsReader | undefined;
+  #writer: RowsWriter | undefined;
+
+  private constructor(out: string, head: RowsHeader, before?: RowsReader) {
+    this.#out = out;
+    this.#head = head;
+    this.#before = before;
+  }
+
+  /**
+   * Opens the checkpoint for the output file `out`. With `resume`, continues from an existing checkpoint if there is
+   * one.
+   */
+  static open(
+    out: string,
+    head: RowsHeader,
+    resume: boolean,
+  ): Result<SweepCheckpoint, readonly InputError[]> {
+    const problem = AtomicFile.check("--out", out);
+    if (problem !== undefined) return err([problem]);
+    const file = checkpointPath(out);
+    if (resume && existsSync(file) && isHeaderTruncated(file)) rmSync(file);
+    if (!existsSync(file)) return ok(new SweepCheckpoint(out, head));
+    if (!resume)
+      return isWrittenToEnd(file) ? ok(new SweepCheckpoint(out, head)) : err([unfinishedSweepError(file)]);
+    const before = RowsReader.open(file);
+    if (!before.ok) return err([before.error]);
+    const differences = differencesOf(before.value.head, head);
+    const { number } = before.value.head.shard;
+    if (number !== head.shard.number) differences.push(`shard ${number} instead of ${head.shard.number}`);
+    if (differences.length > 0) return err([differentSweepError(file, differences)]);
+    return ok(new SweepCheckpoint(out, head, before.value));
+  }
+
+  /** The rows of the sweep that is being resumed. */
+  get known(): RowsReader | undefined {
+    return this.#before;
+  }
+
+  write(rows: readonly SweepRow[]): void {
+    this.#try(() => this.#open().write(rows));
+  }
+
+  /** Completes the checkpoint and renames it to the output file, which is the result format for a shard. */
+  finish(): void {
+    this.#try(() => {
+      this.#open().close(true);
+      renameSync(checkpointPath(this.#out), this.#out);
+    });
+  }
+
+  /**
+   * Closes the checkpoint after the sweep reaches its time limit. `--resume` can continue from it, and a new sweep may
+   * overwrite it.
+   */
+  end(): void {
+    if (this.runs > 0) this.#try(() => this.#open().close(true));
+  }
+
+  /**
+   * Writes all recorded rows as a table. After a signal, a table with several batches is abandoned when the grace period ends.
+   *
+   * @returns A message if the table was abandoned; undefined if it was written.
+   * @throws DamagedRowsError if the file has lost rows, which leaves the table unchanged.
+   */
+  async tabulate(sweep: ReadySweep): Promise<string | undefined> {
+    const file = checkpointPath(this.#out);
+    const rows = this.runs === 0 ? undefined : RowsReader.open(file, this.runs);
+    if (rows?.ok === false) throw new IoError(rows.error);
+    const shouldStop = (batchSize: number): boolean =>
+      batchSize === ROWS_PER_BATCH && Cancellation.abandonIfOverdue();
+    if (await writeTable(this.#out, sweep, recordOf(this.#head), rows?.value, shouldStop)) return undefined;
+    return `Stopped ${STOP_REASON_TEXT.interrupted}: ${this.#out} was not written, because the table is too large to finish in time.`;
+  }
+
+  /**
+   * Writes the rows of an unfinished sweep as a table and marks it with `NAME.incomplete`. Replaces an existing file
+   * only if it has that marker, because any other file may be a complete result.
+   *
+   * @returns A message that describes the contents of the file.
+   */
+  async tabulatePartial(sweep: ReadySweep): Promise<string> {
+    const out = this.#out;
+    if (this.runs === 0) return `No run finished; ${out} was not written.`;
+    const refusal = checkPartialOverwrite(out) ?? (await this.tabulate(sweep));
+    if (refusal !== undefined) return refusal;
+    markPartial(out);
+    return `${out} has the rows of the ${pluralize(this.runs, "run")} that finished.`;
+  }
+
+  /**
+   * Deletes the checkpoint, unless this sweep has neither written nor resumed it. In that case it belongs to another
+   * sweep.
+   */
+  remove(): void {
+    if (this.#writer === undefined && this.#before === undefined) return;
+    rmSync(checkpointPath(this.#out), { force: true });
+    unmarkPartial(this.#out);
+  }
+
+  /** A message that explains how to resume the sweep, or undefined if no rows are stored. */
+  get left(): string | undefined {
+    const rows = this.runs;
+    if (rows === 0) return undefined;
+    return `${checkpointPath(this.#out)} contains ${pluralize(rows, "run")}; repeat the command with --resume to continue`;
+  }
+
+  /** The number of stored rows. */
+  get runs(): number {
+    return this.#writer?.rows ?? this.#before?.rows ?? 0;
+  }
+
+  #open(): RowsWriter {
+    this.#writer ??= new RowsWriter(checkpointPath(this.#out), this.#head, this.#before);
+    return this.#writer;
+  }
+
+  #try(work: () => void): void {
+    try {
+      work();
+    } catch (error) {
+      if (error instanceof IoError) throw error;
+      const problem = toWriteError("--out", checkpointPath(this.#out), error as NodeJS.ErrnoException);
+      const accepted = [
+        "the same command with --resume, once the file is writable, to continue after the last row",
+      ];
+      throw new IoError({ ...problem, accepted });
+    }
+  }
+}
+
+function checkpointPath(out: string): string {
+  return `${out}.resume`;
+}
+
+function unfinishedSweepError(file: string): InputError {
+  const accepted = [
+    "--resume, to continue after its last row",
+    "another name",
+    "the same name, after deleting that file",
+  ];
+  const problem = "another sweep that writes to this file was interrupted or is still running";
+  return { file: "--out", line: 0, column: 0, problem, found: file, accepted };
+}
+
+function differentSweepError(file: string, differences: readonly string[]): InputError {
+  const problem = `${file} belongs to a different sweep: ${differences.join(", ")}`;
+  return { file: "--resume", line: 0, column: 0, problem };
+}

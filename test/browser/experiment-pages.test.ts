@@ -1,0 +1,63 @@
+import { expect } from "vitest";
+import { MATRIX_FAULTS, MATRIX_STORES, runCell } from "../../src/experiments/index.ts";
+import { isThorough } from "../thorough.ts";
+import { browserTest, screenshot } from "./browser.ts";
+import { clickWhenPresent, waitForRun, until } from "./run-page-steps.ts";
+
+browserTest("the matrix computes the same result as Node, and a cell opens its run", async ({ visit }) => {
+  const { page, problems } = await visit("#/matrix");
+  const all = MATRIX_STORES.length * MATRIX_FAULTS.length;
+  if (isThorough) await page.getByText(`${all} of ${all} runs, all computed`).waitFor();
+  const raft = MATRIX_STORES.find(({ id }) => id === "raft")!;
+  const crash = MATRIX_FAULTS.find(({ id }) => id === "crash")!;
+  const cell = runCell(raft, crash);
+  const share = `${Math.floor(cell.answeredDuring * 100)}% available`;
+  const button = page.getByRole("button", { name: /^Raft, Crash of one: / });
+  await until("the cell is computed", async () => ((await button.textContent()) ?? "").includes("%"));
+  expect(await button.textContent()).toContain(share);
+  expect(await button.textContent()).toContain("Linearizable");
+  await screenshot(page, "matrix-light");
+  await button.press("Enter");
+  await waitForRun(page);
+  await until("the run is the one that was judged", async () =>
+    ((await page.getByTestId("fingerprint").textContent()) ?? "").includes(cell.fingerprint),
+  );
+  expect(problems).toEqual([]);
+});
+
+browserTest(
+  "the matrix can be canceled and restarted with another seed, which is stored in the URL",
+  async ({ visit }) => {
+    const { page, problems } = await visit("#/matrix?seed=3");
+    await clickWhenPresent(page, "Cancel");
+    await page.getByText(/^Cancelled after/).waitFor();
+    await page.getByLabel("Seed").fill("2");
+    await page.getByRole("button", { name: "Run all again" }).click();
+    await clickWhenPresent(page, "Cancel");
+    expect(page.url()).toContain("#/matrix?seed=2");
+    expect(problems).toEqual([]);
+  },
+);
+
+browserTest(
+  "finds, draws and explains a history, and hides the answer in an exam question",
+  async ({ visit }) => {
+    const { page, problems } = await visit("#/find");
+    const drawing = page.getByRole("img", { name: /^Witness: / });
+    await drawing.waitFor();
+    expect(await drawing.getAttribute("aria-label")).toContain("p2 read x");
+    await page.getByText("violates", { exact: true }).waitFor();
+    await page.getByRole("link", { name: "As an exam question" }).click();
+    await page.getByText(/Is this history linearizable\? Is it sequentially consistent\?/).waitFor();
+    expect(await page.getByText("violates", { exact: true }).count()).toBe(0);
+    expect(page.url()).not.toContain("linearizable");
+    expect(await page.getByRole("combobox").count()).toBe(0);
+    await page.getByRole("link", { name: "Show the answer" }).click();
+    await page.getByRole("combobox", { name: "and violates" }).selectOption("causal");
+    await page.getByText(/every history that satisfies sequential satisfies causal as well/).waitFor();
+    expect(page.url()).toContain("holds=sequential&broken=causal");
+    await page.getByRole("button", { name: "Swap" }).click();
+    await drawing.waitFor();
+    expect(problems).toEqual([]);
+  },
+);

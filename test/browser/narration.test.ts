@@ -1,0 +1,42 @@
+import { expect } from "vitest";
+import { axeFindings, browserTest } from "./browser.ts";
+import { clock, waitForRun, predict, timeline, until } from "./run-page-steps.ts";
+
+browserTest(
+  "narrates the run during playback, and accepts remote keys after the speed is set",
+  async ({ visit }) => {
+    const { page, problems } = await visit("#/run/consensus/leader-partition?select=n1&at=1.9s");
+    await waitForRun(page);
+    await predict(page);
+    await page.getByRole("slider", { name: "Speed" }).fill("0");
+    await page.keyboard.press("PageDown");
+    await until("it goes to the partition", async () => (await clock(page)) === 2);
+    await timeline(page).focus();
+    await page.keyboard.press("l");
+    const story = page.getByRole("log", { name: "Story of the run" });
+    await until("n4's election is told", async () => /n4 leads/.test((await story.textContent()) ?? ""));
+    await page.keyboard.press("k");
+    expect(problems).toEqual([]);
+  },
+);
+
+browserTest(
+  "shows replicated text in the topology view, and turns the lesson's suggested settings into buttons",
+  async ({ visit }) => {
+    const { page, problems } = await visit("#/run/replication/text-merge?at=1.95s");
+    await waitForRun(page);
+    const stage = page.locator(".stage-drawing");
+    await until("each side has its own text", async () => {
+      const words = (await stage.textContent()) ?? "";
+      return words.includes('"Hello my dear!"') && words.includes('"Hello old');
+    });
+    await predict(page);
+    const state = page
+      .getByRole("complementary", { name: "Lesson" })
+      .getByRole("button", { name: "state", exact: true });
+    await state.click();
+    await until("the run has it", async () => (await state.getAttribute("aria-pressed")) === "true");
+    expect(await axeFindings(page.getByRole("complementary", { name: "Lesson" }))).toEqual([]);
+    expect(problems).toEqual([]);
+  },
+);

@@ -1,0 +1,225 @@
+import type { Locator, Page } from "playwright-core";
+
+/** Returns the time on the clock above the topology view, in seconds. */
+export const clock = (page: Page): Promise<number> =>
+  page
+    .getByTestId("clock")
+    .textContent()
+    .then((text) => Number(text?.replace(" ", "")));
+
+/** Timeout that guards against hangs. It is generous because a busy machine can be very slow. */
+export const MAX_WAIT_MS = 180_000;
+
+const POLL_MS = 50;
+
+/** The landing page's run at its start, without the intro. */
+export const landing = "#/run/consensus/leader-partition?select=n1";
+
+/**
+ * Polls until `holds` returns true, and throws on timeout. The interval backs off, because each poll costs time in both
+ * the test and the browser.
+ */
+export async function until(what: string, holds: () => Promise<boolean>): Promise<void> {
+  const endMs = performance.now() + MAX_WAIT_MS;
+  for (let pauseMs = POLL_MS; !(await holds()); pauseMs = Math.min(pauseMs * 1.2, 500)) {
+    if (performance.now() > endMs) throw new Error(`did not happen: ${what}`);
+    await new Promise((resolve) => setTimeout(resolve, pauseMs));
+  }
+}
+
+/** Returns whether an element has focus. Poll this, because a closing dialog restores focus asynchronously. */
+export function isFocused(element: Locator): Promise<boolean> {
+  return element.evaluate((one) => one === document.activeElement);
+}
+
+/**
+ * Closes a dialog or menu and waits for the task that restores focus. Otherwise the next key could go to the wrong
+ * element.
+ */
+export async function escape(page: Page): Promise<void> {
+  await page.keyboard.press("Escape");
+  await page.evaluate(() => new Promise((resolve) => setTimeout(resolve)));
+}
+
+/**
+ * Navigates to the gallery and waits for it to render. Otherwise a file could be passed to the input of the outgoing
+ * page.
+ */
+export async function toGallery(page: Page): Promise<void> {
+  await page.goto(page.url().replace(/#.*|$/, "#/gallery"));
+  await page.getByRole("link", { name: "Run it" }).waitFor();
+}
+
+/**
+ * Clicks a button if it exists. Runs inside the page, because the work that the button stops may finish before a click
+ * from the driver arrives.
+ */
+export function clickIfPresent(page: Page, words: string): Promise<boolean> {
+  return page.evaluate((wanted) => {
+    const found = [...document.querySelectorAll("button")].find(({ textContent }) => textContent === wanted);
+    found?.click();
+    return found !== undefined;
+  }, words);
+}
+
+/** Clicks a button as soon as it appears. */
+export const clickWhenPresent = (page: Page, words: string): Promise<void> =>
+  until(`${words} is clicked`, () => clickIfPresent(page, words));
+
+/**
+ * Sets playback to a thousandth of real time, so that it cannot reach the end during a test, even on a slow machine.
+ */
+export async function playSlowly(page: Page): Promise<void> {
+  await page.getByRole("slider", { name: "Speed" }).press("Home");
+}
+
+/** Waits until the run is fully computed. Before that, navigation is limited to the computed part. */
+export async function waitForRun(page: Page): Promise<void> {
+  await waitForFingerprint(page);
+}
+
+/**
+ * Waits until the run is computed and returns its fingerprint. If `not` is given, waits for a different fingerprint.
+ */
+export async function waitForFingerprint(page: Page, not = ""): Promise<string> {
+  const shown = await page.waitForFunction(
+    (other) => {
+      const text = document.querySelector("[data-testid=fingerprint]")?.textContent ?? "";
+      return /^[0-9a-f]{16}$/.test(text) && text !== other && text;
+    },
+    not,
+    { polling: POLL_MS },
+  );
+  return (await shown.jsonValue()) as string;
+}
+
+/** Clicks the timeline at a fraction of the run, retrying if the layout shifts under the pointer. */
+export async function scrubTo(page: Page, share: number): Promise<void> {
+  await until(`the playhead is at ${share} of the run`, async () => {
+    const at = await page.evaluate(placeOnTimeline, share);
+    if (at === undefined) return false;
+    await page.mouse.click(...at);
+    return page.evaluate((wanted) => {
+      const slider = document.querySelector(".timeline")!;
+      const [now, end] = ["aria-valuenow", "aria-valuemax"].map((name) => Number(slider.getAttribute(name)));
+      return Math.abs(now! / end! - wanted) < 0.02;
+    }, share);
+  });
+}
+
+/**
+ * Runs in the page. Returns the timeline coordinates for a fraction of the run, or undefined if the timeline is not
+ * rendered yet.
+ */
+function placeOnTimeline(share: number): [x: number, y: number] | undefined {
+  const timeline = document.querySelector(".timeline");
+  const [from, to] = [".computed", ".to-compute"].map((name) => timeline?.querySelector(`line${name}`));
+  if (!timeline || !from || !to) return undefined;
+  const { x, y } = timeline.getBoundingClientRect();
+  const [left, right, line] = [from, to, from].map((one, index) =>
+    Number(one.getAttribute(["x1", "x2", "y1"][index]!)),
+  );
+  return [x + left! + (right! - left!) * share, y + line!];
+}
+
+/** Waits until pointer input is rendered. Browsers and React defer move events until the next frame. */
+export async function waitForFrame(page: Page): Promise<void> {
+  await page.evaluate(
+    () => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))),
+  );
+}
+
+/**
+ * Submits the first prediction, or skips a later question, because verdicts are hidden until then. Then pauses the run
+ * and shows the explanation; otherwise playback would continue to redraw for a minute.
+ */
+export async function predict(page: Page): Promise<void> {
+  await until("the lesson's panel is fetched", async () => (await page.locator("p.lesson").count()) === 0);
+  const skip = page.getByRole("button", { name: /^(Read the lesson now|Skip the question)$/ });
+  if ((await skip.count()) > 0) return skip.click();
+  const commit = page.getByRole("button", { name: "Commit and watch" });
+  if ((await commit.count()) === 0) return;
+  await page.locator(".predict input[type=radio]").first().check();
+  await commit.click();
+  await commit.waitFor({ state: "detached" });
+  await page.evaluate(() => document.querySelector<HTMLElement>("[aria-label=Pause]")?.click());
+  await clickIfPresent(page, "Explain it now");
+}
+
+/** Returns the inspector's button that selects a node. */
+export function nodeButton(page: Page, name: string): Locator {
+  return page
+    .getByRole("group", { name: "Nodes", exact: true })
+    .getByRole("button", { name: new RegExp(`^${name}\\b`) });
+}
+
+/**
+ * Returns the run details from the share dialog (command, seed, fingerprint and state hash at the playhead), then
+ * closes the dialog.
+ */
+export async function readShareDetails(page: Page): Promise<string> {
+  await waitForFingerprint(page);
+  const dialog = await openShare(page);
+  const facts = (await dialog.locator("dl").textContent()) ?? "";
+  await escape(page);
+  return facts;
+}
+
+/** Selects an item from the header's More menu. */
+export async function selectFromMoreMenu(page: Page, name: string): Promise<void> {
+  await page.getByRole("button", { name: "More", exact: true }).click();
+  await page.getByRole("button", { name, exact: true }).click();
+}
+
+/** Opens the share dialog and waits until it shows a link or explains why there is none. */
+export async function openShare(page: Page): Promise<Locator> {
+  await page.getByRole("button", { name: "Share" }).click();
+  const dialog = page.getByRole("dialog", { name: "Share and save this run" });
+  await dialog.getByText("Reproduce this run").waitFor();
+  return dialog;
+}
+
+export const timeline = (page: Page): Locator => page.getByRole("slider", { name: "Time in the run" });
+export const inspector = (page: Page): Locator => page.getByRole("complementary", { name: "Inspector" });
+
+/** Waits until the clock shows the given time, in seconds. */
+export const waitForClock = (page: Page, at: number): Promise<void> =>
+  until(`the clock stands at ${at}`, async () => Math.abs((await clock(page)) - at) < 0.0011);
+
+/** Places the editor's cursor after the first visible `text`, and waits for the selection change event. */
+export async function placeCursorAfter(page: Page, text: string): Promise<void> {
+  await page.locator(".cm-content").focus();
+  await page.evaluate(async (wanted) => {
+    const line = [...document.querySelectorAll(".cm-line")].find((one) => one.textContent.includes(wanted))!;
+    const walker = document.createTreeWalker(line, NodeFilter.SHOW_TEXT);
+    let left = line.textContent.indexOf(wanted) + wanted.length;
+    while (walker.nextNode() !== null && left > walker.currentNode.textContent!.length)
+      left -= walker.currentNode.textContent!.length;
+    const selection = getSelection()!;
+    if (
+      selection.isCollapsed &&
+      selection.anchorNode === walker.currentNode &&
+      selection.anchorOffset === left
+    )
+      return;
+    const told = new Promise((resolve) =>
+      document.addEventListener("selectionchange", resolve, { once: true }),
+    );
+    selection.collapse(walker.currentNode, left);
+    await told;
+  }, text);
+}
+
+/**
+ * Opens the fault menu of an element in the topology view. The first click selects the element, and the second opens
+ * the menu.
+ */
+export async function openFaults(mark: Locator): Promise<void> {
+  const isSelected = async (): Promise<boolean> => (await mark.getAttribute("aria-haspopup")) === "menu";
+  if (!(await isSelected())) {
+    await mark.click();
+    await until("the mark is selected", isSelected);
+  }
+  await mark.click();
+  await mark.page().getByRole("menu").waitFor();
+}

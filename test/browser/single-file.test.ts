@@ -1,0 +1,48 @@
+import { expect } from "vitest";
+import { browserTest } from "./browser.ts";
+import {
+  escape,
+  clock,
+  waitForFingerprint,
+  placeCursorAfter,
+  waitForRun,
+  openShare,
+  until,
+} from "./run-page-steps.ts";
+import { fingerprintInNode, singleFileAppUrl } from "./single-file-app.ts";
+
+browserTest(
+  "the single-file app has lessons, previews, the matrix and editor completions, but no share link",
+  async ({ openPage }) => {
+    const address = await singleFileAppUrl();
+    const { page, problems } = await openPage(address, { reducedMotion: "reduce" });
+    await waitForRun(page);
+    await page.getByRole("button", { name: "Skip" }).click();
+    expect(await waitForFingerprint(page)).toBe(fingerprintInNode());
+    await page.getByRole("button", { name: "To the end of what is computed" }).click();
+    await until("the lesson is at its end", async () => (await clock(page)) === 10);
+    await page.locator(".strongest", { hasText: "Strongest model" }).waitFor();
+
+    const dialog = await openShare(page);
+    await dialog.getByText("others cannot open a link to it").waitFor();
+    const download = page.waitForEvent("download");
+    await dialog.getByRole("button", { name: "Download run for a class" }).click();
+    const forClass = await (await download).path();
+    await escape(page);
+
+    await page.getByRole("tab", { name: "Scenario" }).click();
+    await page.getByRole("textbox", { name: "Scenario as YAML" }).waitFor();
+    await placeCursorAfter(page, "faults:");
+    await page.keyboard.press("Enter");
+    await page.keyboard.press("Control+Space");
+    await page.locator(".cm-tooltip-autocomplete").waitFor();
+
+    await page.goto(`${address}#/matrix`);
+    await page.getByRole("button", { name: /^Single node, No fault: / }).waitFor();
+    await page.goto(`${address}#/gallery`);
+    await page.locator(".preview.drawn").first().waitFor();
+    await page.locator("input[type=file]").first().setInputFiles(forClass);
+    await page.getByText("Prepared for a class").waitFor();
+    expect(problems).toEqual([]);
+  },
+);

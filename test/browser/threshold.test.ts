@@ -1,0 +1,52 @@
+import { expect } from "vitest";
+import { axeFindings, browserTest, screenshot } from "./browser.ts";
+import { scenarioUrl } from "./scenario-url.ts";
+import { waitForRun } from "./run-page-steps.ts";
+
+/** A scenario small enough to run a hundred times in a few seconds. */
+const text = `lightcone: 2
+title: A small shop
+services:
+  shop: { concurrency: 2, serviceTime: 20ms, maxInFlight: 60 }
+clients:
+  people: { calls: shop, rate: 80/s, policy: { timeout: 300ms, retry: { maxAttempts: 3 } } }
+faults:
+  - { at: 3s, crash: shop1, for: 1s }
+run: { until: 14s }
+params:
+  load: { path: clients.people.rate, range: [30/s, 90/s] }
+claims:
+  - { description: Nobody asks again., with: { clients.people.policy.retry.maxAttempts: 1 }, expect: metric(recovered) == 1 }
+`;
+
+browserTest(
+  "finds the recovery threshold from a run that does not recover, and opens the trial runs",
+  async ({ visit }) => {
+    const { page, problems } = await visit(await scenarioUrl("small-shop.yaml", text, 13_000_000));
+    await waitForRun(page);
+    await page.locator(".outcome").getByRole("button", { name: "Recovery threshold" }).click();
+    await page.getByText(/^Safe load: up to [345]\d requests per second, for runs of /).waitFor();
+    await page.getByRole("progressbar").waitFor({ state: "detached" });
+    expect(await page.getByText(/^The point lies|with 95% confidence/).count()).toBe(1);
+    expect(await page.getByText("over capacity even without faults").count()).toBeGreaterThan(0);
+    await page.getByRole("heading", { name: "One mitigation at 80 requests per second" }).waitFor();
+    // The crash empties the queue, so without retries nothing is left to recover from when it ends.
+    await page.getByText("Recovered immediately").waitFor();
+    expect(await axeFindings(page)).toEqual([]);
+    await screenshot(page, "boundary");
+    await page.getByText("All runs as a list").click();
+    await page.getByRole("row", { name: /^90 / }).getByRole("button").first().click();
+    await waitForRun(page);
+    expect(await page.getByRole("heading", { level: 1 }).textContent()).toBe("A small shop");
+    expect(problems).toEqual([]);
+  },
+);
+
+browserTest("warns about runs in which a fault had no effect", async ({ visit }) => {
+  const idle = text.replace("run: {", "  - { at: 1s, disk-stall: shop1, for: 1s }\nrun: {");
+  const { page, problems } = await visit(await scenarioUrl("small-shop.yaml", idle, 13_000_000));
+  await waitForRun(page);
+  await page.locator(".outcome").getByRole("button", { name: "Recovery threshold" }).click();
+  await page.getByText(/^Warning: a fault had no effect in (\d+) of \1 runs, such as "/).waitFor();
+  expect(problems).toEqual([]);
+});

@@ -1,0 +1,104 @@
+import { expect, it } from "vitest";
+import { createCliSandbox } from "./command.ts";
+import { small } from "./scenarios.ts";
+
+const { run, write } = createCliSandbox();
+
+it("lightcone compare runs each variant and checks its claims", async () => {
+  const claims = `  - { description: "A message in three is lost", with: { loss: 30% }, expect: "metric(network-dropped loss) > 100" }
+  - { description: "None is lost", with: { loss: 1% }, expect: "metric(network-dropped loss) == 0" }
+`;
+  write("claims.yaml", small + claims);
+  const { code, out } = await run("compare", "claims.yaml");
+  expect(code).toBe(1);
+  expect(out).toMatch(/unmodified +\d/);
+  expect(out).toMatch(/✓ valid +Nothing is lost/);
+  expect(out).toMatch(/✓ valid +A message in three is lost/);
+  expect(out).toMatch(
+    /✗ invalid +None is lost \(metric\(network-dropped loss\) == 0; found metric\(network-dropped loss\) is \d+\)/,
+  );
+});
+
+it("reports a claim that no run checks", async () => {
+  write(
+    "shadowed.yaml",
+    `lightcone: 2
+title: Shadowed
+cluster: { nodes: 3, program: raft }
+run: { until: 10ms }
+claims: [{ description: General, expect: 1 == 2 }, { description: Specific, with: { cluster.nodes: 3 }, expect: 1 == 1 }]`,
+  );
+  const { code, out } = await run("compare", "shadowed.yaml");
+  expect(out).toMatch(/Not checked.*\n {2}\? unknown +General/);
+  expect(code).toBe(2);
+});
+
+const OUTAGE = `lightcone: 2
+title: Split brain
+cluster: { nodes: 2, program: primary-backup, options: { mode: async, fencing: false } }
+workload: { rate: 20/s, keys: 20, mix: { read: 1, write: 1 } }
+faults: [{ at: 1s, isolate: n1, for: 3s }]
+run: { until: 8s }
+`;
+
+it("does not require an expected violation of a variant, and prints the results first", async () => {
+  write(
+    "cure.yaml",
+    `${OUTAGE}checks: [linearizable: invalid]
+claims: [{ description: Cured, with: { cluster.options.failover: manual }, expect: "metric(discarded-writes) == 0" }]`,
+  );
+  const { code, out } = await run("compare", "cure.yaml");
+  expect(out).toMatch(/^Split brain\n\nResults\n {2}unmodified\n {4}✗ Not linearizable \(expected\)\n/);
+  expect(out).toMatch(/manual\n {4}✓ Linearizable\n/);
+  expect(code).toBe(0);
+  const cured = await run("run", "cure.yaml", "--set", "cluster.options.failover=manual");
+  expect(cured.out).toMatch(
+    /^Split brain\n✓ Linearizable\n[^]*✗ Expected violation did not occur: linearizable/,
+  );
+  expect(cured.code).toBe(1);
+  const swept = await run(
+    "sweep",
+    "cure.yaml",
+    "--vary",
+    "cluster.options.failover=manual",
+    "--seeds",
+    "2",
+    "--workers",
+    "1",
+  );
+  expect([swept.code, swept.out]).toEqual([
+    1,
+    expect.stringContaining("✗ Expected violation did not occur in 2 runs: linearizable"),
+  ]);
+  expect((await run("run", "cure.yaml", "--json")).out).toMatch(
+    /^\{"summary":\{"status":"failed","title":"Not linearizable \(expected\)"/,
+  );
+});
+
+it("reports a check that fails in a variant, even if every claim holds", async () => {
+  write(
+    "broken.yaml",
+    `${OUTAGE.replace("fencing: false", "fencing: false, failover: manual")}claims:
+  - { description: Writes are lost, with: { cluster.options: { mode: async, fencing: false } }, expect: "metric(discarded-writes) > 0" }`,
+  );
+  const { code, out } = await run("compare", "broken.yaml");
+  expect(out).toContain("✗ Not linearizable");
+  expect(out).not.toContain("Claim is false");
+  expect(code).toBe(1);
+});
+
+it("shows the coverage of a latency metric, and uses the seed that a claim sets", async () => {
+  write(
+    "seeded.yaml",
+    `lightcone: 2
+title: One of two requests finishes
+services: { s: { serviceTime: 1s } }
+clients: { a: { calls: s, script: [{ at: 0s, client: a1, read: x }, { at: 1.5s, client: a1, read: x }] } }
+run: { until: 2s }
+metrics: [latency p99]
+claims: [{ description: Two requests, with: { seed: 7 }, expect: "metric(operations) == 2" }]`,
+  );
+  expect((await run("compare", "seeded.yaml")).out).toContain("ms (covers 50%)");
+  const { out } = await run("compare", "seeded.yaml", "--seed", "3", "--json");
+  expect(JSON.parse(out)).toMatchObject({ runs: [{ result: { seed: "3" } }, { result: { seed: "7" } }] });
+});

@@ -1,0 +1,102 @@
+import { describe, expect, it } from "vitest";
+import { valuesOf } from "../../src/base/index.ts";
+import { parseScenario } from "../../src/scenario/index.ts";
+import { runOf } from "../services/harness.ts";
+
+/**
+ * Returns the number of successful requests in each of six 10 s intervals. The service's capacity is 20 requests per
+ * second.
+ */
+function served(fault: string, clients = "policy: { timeout: 1s }", rate = "26/s"): number[] {
+  const { cluster } = runOf(
+    "s: { concurrency: 1, serviceTime: exponential(50ms) }",
+    `people: { calls: s, rate: ${rate}, mix: { read: 100 }, ${clients} }`,
+    `faults: [${fault}]`,
+  );
+  const spans = [0, 0, 0, 0, 0, 0];
+  for (const { type, timeUs } of valuesOf(cluster.history))
+    if (type === "ok") spans[Math.min(5, Math.floor(timeUs / 1e7))]!++;
+  return spans;
+}
+
+describe("a reconfigured service", () => {
+  it("regains goodput under overload with LIFO, a shorter queue, a queue timeout or more concurrency", () => {
+    expect(served("")[4]).toBe(0);
+    for (const to of ["queueDiscipline: lifo", "maxInFlight: 4", "queueTimeout: 200ms", "concurrency: 3"]) {
+      const spans = served(`{ at: 30s, reconfigure: s, to: { ${to} } }`);
+      expect(spans[2], to).toBeLessThan(20);
+      expect(spans[4], to).toBeGreaterThan(120);
+    }
+  });
+});
+
+it("a reconfiguration survives a restart, and applies even if the node is down at the time", () => {
+  for (const at of ["5s", "11s"]) {
+    const spans = served(
+      `{ at: ${at}, reconfigure: s, to: { concurrency: 3 } }, { at: 10s, crash: s, for: 3s }`,
+    );
+    expect(spans[4], at).toBeGreaterThan(220);
+  }
+});
+
+describe("clients with a reconfigured policy", () => {
+  const storm = "{ at: 10s, pause: s, for: 3s }";
+  const three = "policy: { timeout: 1s, retry: { maxAttempts: 3 }, circuitBreaker: { minCalls: 100000 } }";
+
+  it("end a retry storm by disabling retries or adding a retry budget", () => {
+    expect(served(storm, three, "12/s")[5]).toBe(0);
+    for (const policy of [
+      "{ timeout: 1s }",
+      "{ timeout: 1s, retry: { maxAttempts: 3 }, retryBudget: { maxTokens: 10 } }",
+    ]) {
+      const cured = served(
+        `${storm}, { at: 16s, reconfigure: people, to: { policy: ${policy} } }`,
+        three,
+        "12/s",
+      );
+      expect(cured.slice(0, 3).at(-1), policy).toBeLessThan(80);
+      expect(cured[5], policy).toBeGreaterThan(100);
+    }
+  });
+});
+
+it("reports invalid reconfigurations with their line numbers", () => {
+  const parsed = parseScenario(
+    `lightcone: 2
+title: Wrong changes
+services:
+  s: { serviceTime: 1ms, calls: store }
+  store: { program: raft, nodes: 3 }
+clients: { people: { calls: s, rate: 10/s } }
+faults:
+  - { at: 1s, reconfigure: s, to: { policy: { timeout: 1s } } }
+  - { at: 1s, reconfigure: store, to: { maxInFlight: 3 } }
+  - { at: 1s, reconfigure: people, to: { policy: { timeout: 1s } } }
+  - { at: 1s, reconfigure: s, to: { rom: 3 } }
+  - { at: 1s, reconfigure: s, to: {} }
+run: { until: 2s }
+`,
+    "wrong.yaml",
+  );
+  expect(parsed.ok ? [] : parsed.error.map(({ line, problem }) => [line, problem])).toEqual([
+    [8, '"policy" cannot be changed in s while it runs'],
+    [9, "store has no settings that can be changed while it runs"],
+    [10, "people has no policy to reconfigure"],
+    [11, 'unknown key "rom"'],
+    [12, '"to" must contain at least one setting'],
+  ]);
+});
+
+it("does not reject a reconfiguration because another service has an error", () => {
+  const parsed = parseScenario(
+    `lightcone: 2
+title: Typo
+services: { q: { program: queue, consumer: s, lateAck: ignored }, s: { serviceTime: 5ms } }
+clients: { p: { calls: q, rate: 1/s } }
+faults: [{ at: 1s, reconfigure: s, to: { serviceTime: 200ms } }]
+run: { until: 2s }
+`,
+    "typo.yaml",
+  );
+  expect(parsed.ok ? [] : parsed.error.map(({ problem }) => problem)).toEqual(['unknown lateAck "ignored"']);
+});
