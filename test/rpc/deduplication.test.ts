@@ -9,7 +9,7 @@ const requestOf = (operationId: number, id = operationId) =>
 /** Returns a fake disk on which every write is immediately durable. */
 function createDisk() {
   const files: Record<string, ReturnType<typeof createAppendList<unknown>>> = {};
-  const disk: Pick<Disk, "append" | "fold"> = {
+  const disk: Pick<Disk, "append" | "compact"> = {
     append: (file, value) => pushTo((files[file] ??= createAppendList()), value),
     compact: (file, count, result) => foldList(files[file]!, count, result),
   };

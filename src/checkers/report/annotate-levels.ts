@@ -6,9 +6,8 @@ import {
   type LevelWitness,
 } from "../index.ts";
 import type { LocatedEntry, Operation, Value } from "../../history/index.ts";
-import type { ReportedLevel, ReportedWitness, ExpectedReadResult, WitnessOperation } from "./check-report.ts";
-import { findNeighborOperations } from "./neighbors.ts";
-import { sharedObjects } from "./objects-of.ts";
+import type { ExpectedReadResult, ReportedLevel, ReportedWitness, WitnessOperation } from "./check-report.ts";
+import { objectsOf, sharedObjects } from "./objects-of.ts";
 import { locateOperation } from "./locate-operation.ts";
 import { findExpectedValues, restrictToKeyWrites, type ExpectedValueCandidate } from "./expected-values.ts";
 
@@ -96,4 +95,36 @@ function formatCandidate({ value, isList, text }: ExpectedValueCandidate): strin
   const list = value as readonly Value[];
   if (!isList || list.length <= MAX_SHOWN_ELEMENTS) return describeValue(value);
   return `[…, ${list.slice(-MAX_SHOWN_ELEMENTS).map(describeValue).join(", ")}]`;
+}
+
+/** Maximum number of context operations to display with a witness. */
+const MAX_NEIGHBORS = 60;
+/** Number of operations to scan in each direction from a witness operation. */
+const SEARCH_RADIUS = 2_000;
+
+/**
+ * Returns nearby operations on the same objects as a witness, in invocation order. Scans outward from each witness
+ * operation in turn until it has found enough.
+ */
+function findNeighborOperations(
+  witness: readonly Operation[],
+  operations: readonly Operation[],
+): readonly Operation[] {
+  const keys = new Set(witness.flatMap(objectsOf));
+  const found = new Set(witness.map(({ index }) => index));
+  const limit = found.size + MAX_NEIGHBORS;
+  // A witness that was not minimized can be the whole history.
+  const origins = witness.slice(-MAX_NEIGHBORS);
+  for (let step = 1; step <= SEARCH_RADIUS && found.size < limit; step++) {
+    for (const { index } of origins) {
+      for (const near of [operations[index - step], operations[index + step]]) {
+        if (near !== undefined && found.size < limit && objectsOf(near).some((key) => keys.has(key)))
+          found.add(near.index);
+      }
+    }
+  }
+  for (const { index } of witness) found.delete(index);
+  return Array.from(found)
+    .sort((a, b) => a - b)
+    .map((index) => operations[index]!);
 }

@@ -1,8 +1,11 @@
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
 import {
   familyOf,
+  measureStaleness,
   validateHistoryForModel,
   worstLevelVerdict,
+  type AnyModel,
+  type Initial,
   type LevelResult,
   type LevelsReport,
 } from "../index.ts";
@@ -13,22 +16,27 @@ import {
   readRecordingFromFiles,
   toOperations,
   type HistoryFile,
+  type LocatedEntry,
+  type Operation,
   type Recording,
   type TextChunks,
 } from "../../history/index.ts";
-import { runLevelChecks, type Clock } from "./run-checks.ts";
-import { computeReportDetails } from "./report-details.ts";
+import { runLevelChecks, type CheckOutcome, type Clock } from "./run-checks.ts";
 import { toFaults } from "./faults.ts";
-import type { CheckReport } from "./check-report.ts";
+import type { CheckReport, ReportedOccurrence } from "./check-report.ts";
 import { annotateLevels } from "./annotate-levels.ts";
 import { locateOperation } from "./locate-operation.ts";
 import {
+  isRegisterLike,
+  levelsFor,
   resolveExpectation,
   validateCheckOptions,
-  levelsFor,
   type HistoryCheckOptions,
 } from "./check-options.ts";
 import { summarizeRecording } from "./parse-summary.ts";
+import { reportConvergence, reportElements } from "./elements.ts";
+import { countObjectViolations, type FoundOccurrence } from "./occurrences.ts";
+import { reportStaleness } from "./staleness.ts";
 
 /**
  * Parses a recorded history in any format, checks it against the requested levels, and reports the cause and location
@@ -214,4 +222,47 @@ function checkRecording(
 function explainVerdict(verdict: LevelResult["verdict"], { results }: LevelsReport): string {
   const matching = Object.values(results).filter((result) => result.verdict === verdict);
   return (matching.find(({ follows }) => follows === undefined) ?? matching[0])?.why ?? "";
+}
+
+interface CheckedHistory {
+  readonly operations: readonly Operation[];
+  readonly entries: readonly LocatedEntry[];
+  readonly model: AnyModel;
+  readonly initial: Initial;
+}
+
+/**
+ * Computes the parts of a report other than the verdicts: violation counts, staleness, set elements and convergence.
+ */
+function computeReportDetails(
+  { levels, linearization, limits }: CheckOutcome,
+  { operations, entries, model, initial }: CheckedHistory,
+): Pick<CheckReport, "occurrences" | "staleness" | "elements" | "convergence"> {
+  const locate = (operation: Operation): ReturnType<typeof locateOperation> =>
+    locateOperation(operation, entries);
+  const toReported = ({ first, last, ...rest }: FoundOccurrence): ReportedOccurrence => ({
+    ...rest,
+    first: locate(first),
+    ...(last === undefined || last === first ? {} : { last: locate(last) }),
+  });
+  if (levels.family === "transactions")
+    return {
+      occurrences: (levels.occurrences ?? []).map(({ name, count, first, last }) =>
+        toReported({ name, count, first, last }),
+      ),
+    };
+  const measured = isRegisterLike(model) ? measureStaleness(operations, initial) : [];
+  const isTimed = operations.every(({ invokeUs }) => invokeUs !== undefined);
+  const staleness = reportStaleness(measured, isTimed);
+  const convergence = reportConvergence(operations, locate);
+  const isInvalid = worstLevelVerdict(levels) === "invalid";
+  const violated = { operations, measured, model, initial, linearization, limits };
+  return {
+    occurrences: isInvalid ? countObjectViolations(violated).map(toReported) : [],
+    ...(staleness === undefined ? {} : { staleness }),
+    ...(model.isSetRead !== undefined || model.elementOf !== undefined
+      ? { elements: reportElements(operations, locate) }
+      : {}),
+    ...(convergence === undefined ? {} : { convergence }),
+  };
 }

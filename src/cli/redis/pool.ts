@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { setTimeout } from "node:timers/promises";
 import type { Queue } from "bullmq";
 import type { Redis } from "ioredis";
-import { ok, type InputError, type Result } from "../../base/index.ts";
+import { ok, pluralize, type InputError, type Result } from "../../base/index.ts";
 import type { SweepJob, SweepTask } from "../../experiments/index.ts";
 import { ENGINE } from "../../scenario/index.ts";
 import { GRACE_MS, type Cancellation } from "../cancellation.ts";
@@ -10,9 +10,52 @@ import type { BatchResult, Executor } from "../execution/executor.ts";
 import { IoError } from "../io-error.ts";
 import { awaitStartup, connect, redactUrl } from "./connect.ts";
 import { ResultDigests } from "./result-digests.ts";
-import { presenceName } from "./presence.ts";
+import { countPresent, presenceName } from "./presence.ts";
 import { RedisWatchdog } from "./watchdog.ts";
-import { WorkerMonitor } from "./workers.ts";
+import { printLine } from "../output/print.ts";
+
+/** Tracks the workers available to a sweep. Warns if there are none, or if some have a different engine version. */
+class WorkerMonitor {
+  readonly #redis: Redis;
+  readonly #displayUrl: string;
+  #count = 0;
+  /** The warning text at the previous poll. */
+  #seen: string | undefined;
+  #lastWarning = "";
+
+  constructor(redis: Redis, displayUrl: string) {
+    this.#redis = redis;
+    this.#displayUrl = displayUrl;
+  }
+
+  /** The number of worker threads with this engine version at the last poll. */
+  get count(): number {
+    return this.#count;
+  }
+
+  async poll(): Promise<void> {
+    const workers = await countPresent(this.#redis, "worker");
+    this.#count = workers.get(ENGINE) ?? 0;
+    const others = Array.from(workers).filter(([engine]) => engine !== ENGINE);
+    const text = [
+      ...others.map(
+        ([engine, count]) =>
+          `${pluralize(count, "worker")} of ${engine} cannot be used: this sweep requires ${ENGINE}`,
+      ),
+      ...(this.#count > 0
+        ? []
+        : [
+            `no worker of ${ENGINE} is connected yet; start one with: npx lightcone worker --redis ${this.#displayUrl}`,
+          ]),
+    ].join("\n");
+    // Warn only if two consecutive polls agree, because workers reconnect shortly after a Redis outage.
+    if ((this.#seen ?? text) === text && text !== this.#lastWarning) {
+      if (text !== "") printLine(text, true);
+      this.#lastWarning = text;
+    }
+    this.#seen = text;
+  }
+}
 
 /** Interval between polls for results, in milliseconds. */
 const POLL_INTERVAL_MS = 100;

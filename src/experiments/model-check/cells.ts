@@ -1,13 +1,66 @@
 import { IntList } from "../../base/index.ts";
-import type { NodeId } from "../../runtime/index.ts";
+import type { Message, NodeId } from "../../runtime/index.ts";
 import { Cost } from "./event-budget.ts";
 import type { Bounds } from "./bounds.ts";
-import { Events } from "./events.ts";
-import { Inboxes } from "./inboxes.ts";
 import type { LocalSteps } from "./local-steps.ts";
 import type { NodeEvent } from "./node-event.ts";
 import { PairTable } from "./pair-table.ts";
 import { encodeObservation } from "./ghost-states.ts";
+import { valueKey } from "./value-key.ts";
+
+/** Interns inboxes: unordered multisets of the messages in flight to one node. The empty inbox has ID 0. */
+class Inboxes {
+  /** The sorted message IDs of each inbox. */
+  readonly lists: (readonly number[])[] = [[]];
+  readonly #numbers = new Map([["", 0]]);
+  readonly #withOne = new PairTable();
+  readonly #withoutOne = new PairTable();
+
+  numberOf(messages: readonly number[]): number {
+    const sorted = messages.toSorted((a, b) => a - b);
+    const key = sorted.join();
+    const known = this.#numbers.get(key);
+    if (known !== undefined) return known;
+    this.#numbers.set(key, this.lists.length);
+    return this.lists.push(sorted) - 1;
+  }
+
+  withOne(inbox: number, message: number): number {
+    const known = this.#withOne.get(inbox, message);
+    if (known >= 0) return known;
+    const next = this.numberOf([...this.lists[inbox]!, message]);
+    this.#withOne.add(inbox, message, next);
+    return next;
+  }
+
+  withoutOne(inbox: number, message: number): number {
+    const known = this.#withoutOne.get(inbox, message);
+    if (known >= 0) return known;
+    const list = this.lists[inbox]!;
+    const next = this.numberOf(list.toSpliced(list.indexOf(message), 1));
+    this.#withoutOne.add(inbox, message, next);
+    return next;
+  }
+}
+
+/** Interns events. An in-flight message is identified by the ID of its delivery event. */
+class Events {
+  readonly all: NodeEvent[] = [];
+  readonly #numbers = new Map<string, number>();
+
+  /** Returns the ID of an event. `key` identifies it among events of the same kind. */
+  numberOf(event: NodeEvent, key: string): number {
+    const name = `${event.do} ${key}`;
+    const known = this.#numbers.get(name);
+    if (known !== undefined) return known;
+    this.#numbers.set(name, this.all.length);
+    return this.all.push(event) - 1;
+  }
+
+  ofMessage(from: NodeId, to: NodeId, message: Message): number {
+    return this.numberOf({ do: "deliver", from, to, message }, `${from} ${to} ${valueKey(message)}`);
+  }
+}
 
 /**
  * Number of integers per move in `moves`: the next cell, the offset of the sent messages, the cost, the event, and the

@@ -1,5 +1,4 @@
 import { format, readDurable, type NodeId, type NodeSpec, type Role } from "../../runtime/index.ts";
-import { deepFreeze } from "./deep-freeze.ts";
 import type { NodeEvent } from "./node-event.ts";
 import {
   completeOldest,
@@ -177,4 +176,12 @@ export class LocalSteps {
       throw error;
     }
   }
+}
+
+/** Recursively freezes objects and arrays so that writes throw. Maps, sets and typed arrays cannot be frozen. */
+function deepFreeze(value: unknown): void {
+  if (typeof value !== "object" || value === null || ArrayBuffer.isView(value) || Object.isFrozen(value))
+    return;
+  Object.freeze(value);
+  for (const child of Object.values(value)) deepFreeze(child);
 }

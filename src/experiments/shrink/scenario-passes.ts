@@ -1,11 +1,9 @@
 import { omitKeys, type RawScenario } from "../fuzz/fuzz-target.ts";
-import { withPinnedClient, withClientsSwapped } from "./client-passes.ts";
 import { shrinkList } from "./primitives.ts";
 import { isSmaller } from "./measure.ts";
-import { numberIn, numbersIn, mapNames, swapNames, stringsIn, removeName } from "./names.ts";
+import { mapNames, numberIn, numbersIn, removeName, stringsIn, swapNames } from "./names.ts";
 import type { Pass } from "./shrink.ts";
 import { simplerFaults } from "./simpler-faults.ts";
-import { simplerOperations } from "./simpler-operations.ts";
 import type { Entry, Sketch } from "./sketch.ts";
 import { withEarlierEnd, withRounderGaps } from "./timeline.ts";
 
@@ -200,4 +198,89 @@ function withRest(sketch: Sketch, key: string, change: RawScenario): Sketch {
 function replicasOf({ rest }: Sketch): readonly string[] {
   const { nodes = 3 } = (rest["cluster"] ?? {}) as { readonly nodes?: number | readonly string[] };
   return typeof nodes === "number" ? Array.from({ length: nodes }, (_, index) => `n${index + 1}`) : nodes;
+}
+
+/** Yields replacements for an operation: a simpler kind or a simpler transaction. */
+function* simplerOperations({ client, ...what }: RawScenario): Iterable<RawScenario> {
+  for (const one of simplerForms(what)) yield { client, ...one };
+}
+
+function* simplerForms(what: RawScenario): Iterable<RawScenario> {
+  const [f, value] = Object.entries(what)[0] as [string, string | readonly unknown[]];
+  if (f === "txn") {
+    yield* simplerTransactions(value as readonly MicroOperation[]);
+    return;
+  }
+  const key = Array.isArray(value) ? (value as readonly unknown[])[0] : value;
+  if (f !== "read") yield { read: key };
+  if (f === "cas") yield { write: [key, value[2]] };
+}
+
+type MicroOperation = readonly [f: string, key: string, value?: unknown];
+
+/**
+ * Yields transactions with fewer steps, with a read instead of a write, or with a step replaced by another write to a
+ * written key, which may have the effect of several other steps.
+ */
+function* simplerTransactions(steps: readonly MicroOperation[]): Iterable<RawScenario> {
+  for (const some of shrinkList(steps)) if (some.length > 0) yield { txn: some };
+  for (const [index, [f, key]] of steps.entries())
+    if (f !== "r") yield { txn: steps.with(index, ["r", key]) };
+  const fresh = 1_000 + Math.max(0, ...numbersIn(steps));
+  for (const [f, key] of steps.filter((step) => step[0] !== "r"))
+    for (const index of steps.keys()) yield { txn: steps.with(index, [f, key, fresh]) };
+}
+
+/**
+ * Replaces faults with an extra client that is pinned to another replica. Reading from another replica can reproduce
+ * the staleness that a fault caused.
+ */
+function* withPinnedClient(sketch: Sketch, replicas: readonly string[]): Iterable<Sketch> {
+  const workload = sketch.rest["workload"] as RawScenario | undefined;
+  const clients = workload?.["clients"] ?? 1;
+  if (workload === undefined || typeof clients !== "number" || sketch.faults.length === 0) return;
+  const client = `c${clients + 1}`;
+  for (const faults of shrinkList(sketch.faults))
+    for (const [index, entry] of sketch.script.entries())
+      for (const target of replicas.slice(1)) {
+        const overrides = { ...(workload["overrides"] as RawScenario | undefined), [client]: { target } };
+        const rest = { ...sketch.rest, workload: { ...workload, clients: clients + 1, overrides } };
+        const script = sketch.script.with(index, { ...entry, what: { ...entry.what, client } });
+        yield { ...sketch, rest, faults, script };
+      }
+}
+
+/**
+ * Swaps pairs of clients. Simultaneous operations are then sorted by client, and values are renumbered in order of use.
+ */
+function* withClientsSwapped(sketch: Sketch): Iterable<Sketch> {
+  const { clients = 1 } = (sketch.rest["workload"] ?? {}) as { readonly clients?: unknown };
+  if (typeof clients !== "number") return;
+  for (let other = 2; other <= clients; other++)
+    for (let one = 1; one < other; one++) {
+      const nameOf = swapNames(`c${one}`, `c${other}`);
+      const script = sketch.script.map((entry) => ({
+        ...entry,
+        what: mapNames(entry.what, nameOf) as RawScenario,
+      }));
+      yield {
+        ...sketch,
+        rest: mapNames(sketch.rest, nameOf) as RawScenario,
+        script: normalizeScript(script),
+      };
+    }
+}
+
+function normalizeScript(script: readonly Entry[]): readonly Entry[] {
+  const rank = ({ what }: Entry): number => numberIn(what["client"] as string, "c") ?? 0;
+  const sorted = script.toSorted((a, b) => a.atUs - b.atUs || rank(a) - rank(b));
+  const values = Array.from(new Set(sorted.flatMap(({ what }) => numbersIn(what))));
+  return sorted.map((entry) => ({ ...entry, what: renumber(entry.what, values) as RawScenario }));
+}
+
+function renumber(value: unknown, values: readonly number[]): unknown {
+  if (typeof value === "number") return values.indexOf(value) + 1;
+  if (Array.isArray(value)) return value.map((item) => renumber(item, values));
+  if (typeof value !== "object" || value === null) return value;
+  return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, renumber(part, values)]));
 }

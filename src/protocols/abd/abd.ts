@@ -1,5 +1,13 @@
-import { PersistentMap } from "../../base/index.ts";
-import type { Context, Durable, NodeId, Program } from "../../runtime/index.ts";
+import { PersistentMap, take } from "../../base/index.ts";
+import {
+  toCanonicalJson,
+  type Context,
+  type Durable,
+  type NodeDescription,
+  type NodeId,
+  type NodeNames,
+  type Program,
+} from "../../runtime/index.ts";
 import { untriggeredBug } from "../bug.ts";
 import {
   onLocalCopyDurable,
@@ -9,13 +17,62 @@ import {
   onUpdateReply,
   RESEND,
 } from "./coordinator.ts";
-import { describe, describeCell, describeMessage } from "./describe.ts";
 import { invariants } from "./invariants.ts";
 import { MESSAGES, type AnyMessage } from "./messages.ts";
 import type { AbdOptions } from "./options.ts";
-import { sendUpdateReply, KEY_CELL, onQuery, onUpdate, SESSION_CELL } from "./replica.ts";
+import { KEY_CELL, onQuery, onUpdate, sendUpdateReply, SESSION_CELL } from "./replica.ts";
 import type { AbdState } from "./state.ts";
-import type { Version } from "./version.ts";
+import { INITIAL_VERSION, type Version } from "./version.ts";
+import { describeRequest } from "../state-machines/key-value.ts";
+
+/** Maximum number of keys, and of calls, to list. */
+const MAX_ROWS = 8;
+
+function describe({ copies, calls }: AbdState, names: NodeNames): NodeDescription {
+  const shownCopies = take(copies, MAX_ROWS);
+  const inFlight = take(calls.values(), MAX_ROWS);
+  return {
+    rows: [
+      ["keys", String(copies.size)],
+      ...shownCopies.map(([key, version]) => [key, formatVersion(version, names)] as const),
+      ...inFlight.map(
+        ({ request, phase, answered }) =>
+          [
+            `${request.f} ${describeRequest(request)}`,
+            `${phase} phase, responses from ${answered.map(names).join(", ") || "no node yet"}`,
+          ] as const,
+      ),
+    ],
+  };
+}
+
+/** Formats a version, such as `7 (tag 3 of n1)`. */
+function formatVersion(version: Version, names: NodeNames): string {
+  if (version.number === INITIAL_VERSION.number) return "nothing";
+  return `${toCanonicalJson(version.value)} (tag ${version.number} of ${names(version.writer)})`;
+}
+
+function describeMessage(message: AnyMessage, names: NodeNames): string {
+  switch (message.kind) {
+    case "Query":
+      return message.key;
+    case "QueryReply":
+      return formatVersion(message.version, names);
+    case "Update":
+      return `${message.key} ${formatVersion(message.version, names)}`;
+    case "UpdateReply":
+      return "kept";
+    case "Request":
+      return `${message.f} ${describeRequest(message)}`;
+    case "Response":
+      return message.outcome;
+  }
+}
+
+function describeCell(cell: string, value: unknown, names: NodeNames): string {
+  if (!cell.startsWith(SESSION_CELL)) return formatVersion(value as Version, names);
+  return `operation ${value as number}`;
+}
 
 /**
  * The ABD algorithm: an atomic register per key, without a leader or consensus. Each operation queries a majority, then

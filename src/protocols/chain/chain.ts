@@ -1,18 +1,32 @@
-import type { Context, NodeId, Program } from "../../runtime/index.ts";
-import { appliedLog, commandsOf, flush, onFlushed } from "../replicated-log/log.ts";
+import type { Context, Durable, NodeId, Program } from "../../runtime/index.ts";
+import { appliedLog, commandsOf, createLog, flush, lastIndex, onFlushed } from "../replicated-log/log.ts";
 import { untriggeredBug } from "../bug.ts";
 import { roleIn } from "./configuration.ts";
 import { describe, describeCell, describeMessage } from "./describe.ts";
 import { invariants } from "./invariants/index.ts";
-import { onHeartbeat, onPublished, onFailureTimeout } from "./master.ts";
-import { onChainIs, onLeaseEnd, sendHeartbeats } from "./membership.ts";
+import {
+  firstConfiguration,
+  masterOf,
+  onFailureTimeout,
+  onHeartbeat,
+  onPublished,
+  startMaster,
+} from "./master.ts";
+import {
+  MEMBER_CELL,
+  noteRole,
+  onChainIs,
+  onLeaseEnd,
+  sendHeartbeats,
+  type StoredMember,
+} from "./membership.ts";
 import { MESSAGES, sizeBytes, type AnyMessage } from "./messages.ts";
 import type { ChainOptions } from "./options.ts";
 import { onRequest } from "./requests.ts";
-import { start } from "./start.ts";
 import type { ChainState } from "./state.ts";
 import { TIMERS } from "./timers.ts";
 import { onDurable, onUpdate, onUpdateReply } from "./updates.ts";
+import { replay } from "../replicated-log/replication.ts";
 
 /**
  * Chain replication. Updates enter at the head and pass through every server, and the tail responds.
@@ -93,4 +107,40 @@ function onTimer(state: ChainState, name: string, ctx: Context, key: number): vo
   if (name === "lease") onLeaseEnd(state, key);
   else sendHeartbeats(state, ctx);
   flush(state.log, ctx);
+}
+
+/**
+ * Creates the state of a node, from disk after a crash. On first start, all nodes know the initial chain and every
+ * server is up to date.
+ */
+function start(options: ChainOptions, ctx: Context, durable?: Durable): ChainState {
+  if (masterOf(ctx) === ctx.self) return startMaster(options, ctx, durable);
+  const log = createLog(durable);
+  const stored = durable?.cells[MEMBER_CELL] as StoredMember | undefined;
+  const state: ChainState = {
+    kind: "server",
+    options,
+    self: ctx.self,
+    master: masterOf(ctx),
+    observed: {},
+    configuration: stored?.configuration ?? firstConfiguration(ctx),
+    isCurrent: stored?.isCurrent ?? true,
+    goal: -1,
+    currentSync: 0,
+    log,
+    applied: log.durable,
+    machine: replay(log, log.durable),
+    matched: 0,
+    acknowledged: 0,
+    progress: { match: 0, next: lastIndex(log) + 1, backRound: 0 },
+    round: 0,
+    // Start at a random number, so that a reply to a heartbeat from before a restart cannot match a new heartbeat.
+    beat: Math.floor(ctx.random() * 1_000_000_000),
+    leaseBeat: 0,
+    endedBeat: 0,
+  };
+  noteRole(state, ctx);
+  sendHeartbeats(state, ctx);
+  flush(log, ctx);
+  return state;
 }

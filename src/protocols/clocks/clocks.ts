@@ -4,12 +4,13 @@ import {
   probability,
   type Context,
   type Message,
+  type NodeDescription,
   type NodeId,
+  type NodeNames,
   type Program,
 } from "../../runtime/index.ts";
 import { compareVector, entryOf, increment, merge, type VectorClock } from "../timestamps/vector.ts";
-import { CLOCK_NAMES, CLOCKS, type Clock, type Stamp } from "./clock.ts";
-import { describe } from "./describe.ts";
+import { CLOCK_NAMES, CLOCKS, formatClockTime, type Clock, type Stamp } from "./clock.ts";
 import { clockCondition } from "./invariants/clock-condition.ts";
 import { hybridBound } from "./invariants/hybrid-bound.ts";
 import type { ClocksOptions, ClocksState } from "./state.ts";
@@ -160,4 +161,28 @@ function compareWithLast(state: ClocksState, clock: Clock, from: NodeId, sent: T
       `${pair} are concurrent, but their timestamps order the first ${order} the second`,
     );
   else ctx.annotate("concurrent", `${pair} are concurrent, and their timestamps show it`);
+}
+
+/** Describes a node for the inspector: its clock and the observer's statistics. */
+function describe(state: ClocksState, names: NodeNames): NodeDescription {
+  const clock = CLOCKS[state.options.clock];
+  const { stamp, received, from, past, ordered, unordered, backwards } = state;
+  const what = received === null ? "local" : `received from ${names(from)}, sent at ${clock.text(received)}`;
+  return {
+    rows: [
+      ["clock", state.options.clock],
+      ["stamp", clock.text(stamp)],
+      ["timestamp size in bytes", String(clock.sizeBytes(stamp))],
+      ["physical clock", formatClockTime(state.physicalUs)],
+      ["events", String(state.events)],
+      ["last event", state.events === 0 ? "none yet" : what],
+      [
+        "causal past",
+        past.map((count, index) => `${names(state.replicas[index]!)} ${count}`).join(", ") || "nothing",
+      ],
+      ["concurrent pairs seen", String(ordered + unordered)],
+      ["of these, ordered by timestamp", String(ordered)],
+      ["received before sent", String(backwards)],
+    ],
+  };
 }

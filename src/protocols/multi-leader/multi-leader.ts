@@ -1,18 +1,19 @@
 import { untriggeredBug } from "../bug.ts";
 import { REQUIRED_REPLICATION } from "./bugs.ts";
 import type { DataName } from "./data-types.ts";
-import type { Context, NodeId, Program } from "../../runtime/index.ts";
-import { onSummary, onUpdates, sendSummary } from "./operation-based.ts";
-import { onContents, onContentsReply, sendContents } from "./state-based.ts";
+import type { Context, Durable, NodeId, Program } from "../../runtime/index.ts";
+import { onSummary, onUpdates, replay, sendSummary } from "./operation-based.ts";
+import { onContents, onContentsReply, recover, sendContents } from "./state-based.ts";
 import { onRequest } from "./client-requests.ts";
 import { onClockReport } from "./max-skew.ts";
 import { valuesOfKeys } from "./contents.ts";
 import { describe, describeCell, describeMessage } from "./describe.ts";
 import { MESSAGES, sizeBytes, type AnyMessage } from "./messages.ts";
 import type { MultiLeaderOptions } from "./options.ts";
-import { restart, start } from "./start.ts";
-import type { MultiLeaderState } from "./state.ts";
-import { onSyncCompleted, syncWrites } from "./storage.ts";
+import type { Lead, MultiLeaderState } from "./state.ts";
+import { createStorage, onSyncCompleted, syncWrites } from "./storage.ts";
+import { PersistentMap } from "../../base/index.ts";
+import { HYBRID_START } from "../timestamps/hybrid.ts";
 
 /** The workload kinds that each data type supports. */
 const WORKLOADS: Readonly<Record<DataName, readonly string[]>> = {
@@ -120,4 +121,34 @@ function onGossip(state: MultiLeaderState, _name: string, ctx: Context): void {
   const { replication, maxSkewUs } = state.options;
   if (replication === "operation" || maxSkewUs !== undefined) sendSummary(state, peer, ctx);
   if (replication === "state") sendContents(state, peer, ctx);
+}
+
+function start(options: MultiLeaderOptions, ctx: Context): MultiLeaderState {
+  ctx.setTimer("gossip", options.intervalUs);
+  return {
+    options,
+    self: ctx.self,
+    observed: {},
+    contents: new PersistentMap(),
+    sessions: new PersistentMap(),
+    count: 0,
+    clock: HYBRID_START,
+    ...(options.maxSkewUs === undefined ? {} : { leads: new Map<NodeId, Lead>() }),
+    rounds: 0,
+    storage: createStorage(),
+    byOperation: { logs: [], waiting: [] },
+    byState: { version: 0, changed: new PersistentMap(), acknowledged: [] },
+  };
+}
+
+/** Restores a replica from disk after a crash. Gossip recovers the rest. */
+function restart(durable: Durable, ctx: Context, options: MultiLeaderOptions): MultiLeaderState {
+  const state = start(options, ctx);
+  if (options.replication === "state") {
+    recover(state, durable, ctx);
+  } else {
+    replay(state, durable, ctx);
+    state.count = state.byOperation.logs[ctx.self]?.length ?? 0;
+  }
+  return state;
 }

@@ -1,13 +1,20 @@
-import type { Context, Durable, NodeId, Program } from "../../runtime/index.ts";
-import { untriggeredBug } from "../bug.ts";
-import { onAccept, onPrepare } from "./acceptor.ts";
+import type { ClientRequest, Context, Durable, NodeId, Program } from "../../runtime/index.ts";
+import { triggersBug, untriggeredBug } from "../bug.ts";
 import { describe, describeMessage, roleOf } from "./describe.ts";
 import { invariants } from "./invariants.ts";
 import { onChosen, onLearn } from "./learner.ts";
-import { MESSAGES, sizeBytes, type AnyMessage, type PaxosMessage } from "./messages.ts";
+import {
+  MESSAGES,
+  sizeBytes,
+  type Accept,
+  type AcceptReply,
+  type AnyMessage,
+  type Nack,
+  type PaxosMessage,
+  type Prepare,
+} from "./messages.ts";
 import type { PaxosOptions } from "./options.ts";
 import {
-  sendHeartbeat,
   noteRole,
   onAcceptReply,
   onHeartbeat,
@@ -15,11 +22,16 @@ import {
   onPromise,
   onResend,
   prepare,
+  propose,
+  sendHeartbeat,
+  stepDown,
 } from "./proposer.ts";
-import { onRequest, onRetry } from "./requests.ts";
 import type { PaxosState } from "./state.ts";
-import { createState, readState } from "./storage.ts";
+import { createState, readState, sendWhenDurable, toPromise, writePromise, writeVote } from "./storage.ts";
 import { armTimeout, HEARTBEAT, RESEND, RETRY, TIMEOUT, TIMERS } from "./timers.ts";
+import { requestErrorOf } from "../state-machines/key-value.ts";
+import { toResponse } from "../state-machines/sessions.ts";
+import { isLower, type Ballot } from "./ballot.ts";
 
 /**
  * Multi-Paxos: a replicated log in which each slot is a Paxos instance and a single phase 1 covers all slots.
@@ -156,4 +168,79 @@ function onDisk(state: PaxosState, token: number, ctx: Context): void {
 function countOwn(state: PaxosState, message: PaxosMessage, ctx: Context): void {
   if (message.kind === "Promise") onPromise(state, ctx.self, message, ctx);
   else if (message.kind === "AcceptReply") onAcceptReply(state, ctx.self, message, ctx);
+}
+
+/** Handles a client request. Every operation, including a read, goes through the log. */
+function onRequest(state: PaxosState, from: NodeId, request: ClientRequest, ctx: Context): void {
+  const { session, id } = request;
+  const refusal = requestErrorOf(request);
+  const done = state.machine.sessions.get(session);
+  if (refusal !== undefined) ctx.respond(from, { session, id, outcome: "fail", error: refusal });
+  else if (done !== undefined && done.id >= id) {
+    if (done.id === id) ctx.respond(from, toResponse(request, done));
+  } else if (mayPropose(state)) acceptRequest(state, from, request, ctx);
+  else {
+    const { leader } = state;
+    ctx.respond(from, { session, id, outcome: "redirect", ...(leader === undefined ? {} : { leader }) });
+  }
+}
+
+function mayPropose({ options, phase }: PaxosState): boolean {
+  return options.proposers === "any" || phase === "leading";
+}
+
+function acceptRequest(state: PaxosState, from: NodeId, request: ClientRequest, ctx: Context): void {
+  const isInFlight = state.clients.get(request.session)?.id === request.id;
+  state.clients.set(request.session, { id: request.id, client: from });
+  if (isInFlight) return;
+  if (state.phase === "leading") {
+    propose(state, request, ctx);
+    return;
+  }
+  state.pending.push(request);
+  const isFirst = state.pending.length === 1;
+  if (state.phase === "idle" && isFirst) onRetry(state, ctx);
+}
+
+/** Starts phase 1 again if there are still requests to propose. */
+function onRetry(state: PaxosState, ctx: Context): void {
+  ctx.cancelTimer(RETRY);
+  if (state.phase === "idle" && state.pending.length > 0) prepare(state, ctx);
+}
+
+/** Handles phase 1b (§2.2, P1a). Promises the ballot unless a higher one has been promised. */
+function onPrepare(state: PaxosState, from: NodeId, { ballot, from: slot }: Prepare, ctx: Context): void {
+  if (isLower(ballot, state.promised)) {
+    sendNack(state, from, ballot, ctx);
+    return;
+  }
+  promise(state, from, ballot, ctx);
+  sendWhenDurable(state, from, toPromise(state, ballot, slot), ctx);
+}
+
+/** Handles phase 2b. Votes for the proposal unless a higher ballot has been promised (P1a). */
+function onAccept(state: PaxosState, from: NodeId, message: Accept, ctx: Context): void {
+  const { ballot, slot, command } = message;
+  if (isLower(ballot, state.promised) && !triggersBug(state, "accept-anything")) {
+    sendNack(state, from, ballot, ctx);
+    return;
+  }
+  promise(state, from, ballot, ctx);
+  if (slot > state.log.length) writeVote(state, slot, { ballot, command }, ctx);
+  sendWhenDurable(state, from, { kind: "AcceptReply", ballot, slot } satisfies AcceptReply, ctx);
+}
+
+/**
+ * Records a promise, which a vote also implies. A distinguished proposer steps down as soon as it sees a higher ballot.
+ * With `proposers: any`, a node learns that its ballot has lost only from a `Nack`.
+ */
+function promise(state: PaxosState, from: NodeId, ballot: Ballot, ctx: Context): void {
+  state.round = Math.max(state.round, ballot.round);
+  if (isLower(state.promised, ballot)) writePromise(state, ballot, ctx);
+  const isPreempted = state.phase !== "idle" && isLower(state.ballot, ballot);
+  if (isPreempted && state.options.proposers === "distinguished") stepDown(state, from, ctx);
+}
+
+function sendNack({ promised }: PaxosState, to: NodeId, ballot: Ballot, ctx: Context): void {
+  ctx.send<Nack>(to, { kind: "Nack", ballot, promised });
 }

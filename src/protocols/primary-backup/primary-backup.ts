@@ -1,21 +1,21 @@
 import type { Context, NodeId, Program } from "../../runtime/index.ts";
-import { appliedLog, commandsOf, flush, onFlushed } from "../replicated-log/log.ts";
+import { appliedLog, commandsOf, flush, lastIndex, onFlushed } from "../replicated-log/log.ts";
 import { untriggeredBug } from "../bug.ts";
 import { acknowledge, skipCountdowns } from "./acknowledge.ts";
-import { onAppendReply } from "./append-reply.ts";
 import { onAppend } from "./append.ts";
 import { describe, describeCell, describeMessage } from "./describe.ts";
 import { invariants } from "./invariants/index.ts";
-import { MESSAGES, sizeBytes, type AnyMessage } from "./messages.ts";
+import { MESSAGES, sizeBytes, type AnyMessage, type AppendReply } from "./messages.ts";
 import type { PrimaryBackupOptions } from "./options.ts";
 import { serveConfirmedReads } from "./reads.ts";
-import { sendHeartbeats } from "./replication.ts";
+import { sendHeartbeats, shipTo } from "./replication.ts";
 import { onRequest } from "./requests.ts";
-import { roleOf } from "./roles.ts";
+import { adoptEpoch, becomeBackup, roleOf } from "./roles.ts";
 import { restart, start } from "./start.ts";
-import type { PrimaryBackupState } from "./state.ts";
+import { NO_NODE, type PrimaryBackupState } from "./state.ts";
 import { onEpochDurable, onFailoverTimeout, onTakeover, onTakeoverReply, startTakeover } from "./takeover.ts";
 import { hasLongSilence, TIMERS } from "./timers.ts";
+import { advanceProgress, rewindProgress } from "../replicated-log/replication.ts";
 
 /** The admin command that makes a backup take over. */
 const PROMOTE = "promote";
@@ -151,4 +151,23 @@ function onMessage(state: PrimaryBackupState, from: NodeId, message: AnyMessage,
       return;
   }
   flush(state.log, ctx);
+}
+
+/** Handles a backup's reply on the primary. */
+function onAppendReply(state: PrimaryBackupState, from: NodeId, message: AppendReply, ctx: Context): void {
+  if (message.epoch > state.epoch) {
+    adoptEpoch(state, message.epoch, ctx);
+    becomeBackup(state, NO_NODE, ctx);
+    return;
+  }
+  if (state.role !== "primary" || message.epoch < state.epoch) return;
+  const progress = state.progress[from]!;
+  progress.heardUs = ctx.intervalStart();
+  progress.obeyedRound = Math.max(progress.obeyedRound, message.round);
+  if (message.success) advanceProgress(progress, message.index);
+  else if (message.index > 0 && rewindProgress(progress, message.round, message.index, state.round + 1))
+    shipTo(state, from, ctx);
+  acknowledge(state, ctx);
+  serveConfirmedReads(state, ctx);
+  if (message.success && progress.next <= lastIndex(state.log)) shipTo(state, from, ctx);
 }

@@ -1,23 +1,77 @@
-import type { Context, NodeId, Program } from "../../runtime/index.ts";
+import {
+  toCanonicalJson,
+  type ClientRequest,
+  type Context,
+  type Invariant,
+  type NodeId,
+  type NodeNames,
+  type Program,
+} from "../../runtime/index.ts";
 import { untriggeredBug } from "../bug.ts";
 import { onAntiEntropyTimer, onDigests, onLeaves } from "./anti-entropy.ts";
 import { contents } from "./contents.ts";
 import { describe, describeCell } from "./describe.ts";
-import { describeMessage } from "./describe-message.ts";
-import { onHandoffReply, onHandoffTimer } from "./handoff.ts";
-import { invariants } from "./invariants.ts";
-import { MESSAGES, sizeBytes, type AnyMessage } from "./messages.ts";
+import {
+  MESSAGES,
+  OWN_COPY,
+  sizeBytes,
+  type AnyMessage,
+  type Handoff,
+  type HandoffReply,
+  type KeyedCopy,
+  type Repair,
+  type Write,
+  type WriteReply,
+} from "./messages.ts";
 import type { QuorumOptions } from "./options.ts";
 import { homesOf } from "./placement.ts";
-import { onReadReply, onReadTimeout, readReply } from "./reads.ts";
-import { onHandoff, onRepair, onWrite } from "./replica.ts";
-import { onRequest } from "./requests.ts";
+import { onReadReply, onReadTimeout, readReply, startRead } from "./reads.ts";
 import { restart, start } from "./start.ts";
 import { operationNumber, type QuorumState } from "./state.ts";
-import { syncWrites, takeDue } from "./storage.ts";
-import { ANTI_ENTROPY_TIMER, OPERATION_TIMER, UPKEEP_TIMER } from "./timers.ts";
-import { onTombstoneTimer } from "./tombstones.ts";
-import { onWriteReply, onWriteTimeout } from "./writes.ts";
+import {
+  acknowledgeLater,
+  dropCopy,
+  dropHint,
+  isDurable,
+  storeCopy,
+  storeHint,
+  syncWrites,
+  takeDue,
+} from "./storage.ts";
+import { ANTI_ENTROPY_TIMER, armHandoff, OPERATION_TIMER, UPKEEP_TIMER } from "./timers.ts";
+import { onWriteReply, onWriteTimeout, startWrite } from "./writes.ts";
+import { isDeleted, newestOf, subsumes, type Copy } from "./copies.ts";
+import { PersistentMap, pluralize } from "../../base/index.ts";
+import { describeRequest } from "../state-machines/key-value.ts";
+
+/** Each node's copy of each key at the previous check. */
+interface Held {
+  readonly byNode: PersistentMap<string, Copy>[];
+}
+
+/** Holds only between restarts, because a restart loses versions that were not yet durable. */
+const monotonicVersions: Invariant<QuorumState, Held> = {
+  name: "monotonic-versions",
+  description:
+    "A replica never replaces its copy of a key with one that does not supersede it, except when it purges a tombstone.",
+  source: "DeCandia et al. 2007, §4.4",
+  ghost: (nodes) => ({ byNode: Array.from({ length: nodes }, () => new PersistentMap<string, Copy>()) }),
+  check({ byNode }, { changedKey, copies }, node) {
+    const copy = copies.get(changedKey);
+    const before = byNode[node]!.get(changedKey);
+    if (copy === before) return undefined;
+    if (copy === undefined) {
+      byNode[node]!.delete(changedKey);
+      return undefined;
+    }
+    byNode[node]!.set(changedKey, copy);
+    if (before === undefined || subsumes(copy, before)) return undefined;
+    return `an older version of ${changedKey} replaced a newer one`;
+  },
+  onRestart: ({ byNode }, node) => byNode[node]!.clear(),
+};
+
+const invariants: readonly Invariant[] = [monotonicVersions];
 
 /**
  * Dynamo-style leaderless replication. The node that receives a request coordinates it. Each key has n replicas, a
@@ -150,5 +204,130 @@ function onDisk(state: QuorumState, sync: number, ctx: Context): void {
     if (to === state.self) onMessage(state, to, message, ctx);
     else ctx.send(to, message);
   }
+  syncWrites(state, ctx);
+}
+
+/** Handles a client request. The receiving node coordinates the operation (§4.5). */
+function onRequest(state: QuorumState, from: NodeId, request: ClientRequest, ctx: Context): void {
+  const { session, id, f } = request;
+  if (f === "read") startRead(state, from, request, ctx);
+  else if (f === "write" && isReady(state)) startWrite(state, from, request, ctx);
+  else if (f === "write") ctx.respond(from, { session, id, outcome: "redirect" });
+  else ctx.respond(from, { session, id, outcome: "fail", error: "unsupported" });
+}
+
+/**
+ * Returns whether the node can coordinate writes. After a restart, it must first persist its new incarnation, so that
+ * its coordinator ID is never reused (see `Copy`).
+ */
+function isReady({ incarnation, storage }: QuorumState): boolean {
+  return incarnation === 0 || storage.completed > 0;
+}
+
+/**
+ * Purges a tombstone whose TTL has expired.
+ *
+ * A deletion writes null and leaves a tombstone, which wins over older versions and must outlive all of them. Once a
+ * replica has purged it, an older value from another node looks like the newest, and read repair, handoff and
+ * anti-entropy spread that value like any other write.
+ *
+ * Cassandra purges a tombstone `gc_grace_seconds` after the deletion (10 days by default) and requires every replica to
+ * be repaired within that time (Apache Cassandra Documentation, "Tombstones").
+ */
+function onTombstoneTimer(state: QuorumState, timer: number, ctx: Context): void {
+  const { byTimer } = state.tombstones!;
+  const [key, time] = byTimer.get(timer)!;
+  byTimer.delete(timer);
+  const held = state.copies.get(key);
+  if (held === undefined || !isDeleted(held) || newestOf(held).time !== time) return;
+  dropCopy(state, key, ctx);
+  ctx.annotate("forget", `${key}: purges the tombstone`);
+}
+
+/** Returns a short summary of a message. */
+function describeMessage(message: AnyMessage, names: NodeNames): string {
+  switch (message.kind) {
+    case "Write":
+      return `${message.key} ${formatValues(message.copy)}${message.hintFor === OWN_COPY ? "" : `, for ${names(message.hintFor)}`}`;
+    case "WriteReply":
+      return "kept";
+    case "Read":
+      return `${message.key} ?`;
+    case "ReadReply":
+      return message.copy === null ? "nothing" : formatValues(message.copy);
+    case "Repair":
+      return `${message.key} ${formatValues(message.copy)}`;
+    case "Handoff":
+    case "HandoffReply":
+      return message.entries.map(([key, copy]) => `${key} ${formatValues(copy)}`).join(", ");
+    case "Digests":
+      return `level ${message.level}, ${message.places.length} of the tree`;
+    case "Leaves":
+      return `ranges: ${message.leaves.length}, keys: ${message.entries.length}`;
+    case "Request":
+      return `${message.f} ${describeRequest(message)}`;
+    case "Response":
+      return message.outcome === "redirect" && message.leader !== undefined
+        ? `redirect to ${names(message.leader)}`
+        : message.outcome;
+  }
+}
+
+function formatValues({ versions }: Copy): string {
+  return versions.map(({ value }) => toCanonicalJson(value)).join(" and ");
+}
+
+/** Stores a version from a coordinator, either as a home replica or as a hint for an unreachable one. */
+function onWrite(state: QuorumState, from: NodeId, message: Write, ctx: Context): void {
+  const { operation, key, copy, hintFor } = message;
+  if (hintFor === OWN_COPY) storeCopy(state, key, copy, ctx);
+  else storeHint(state, hintFor, key, copy, ctx);
+  acknowledge(state, from, { kind: "WriteReply", operation }, ctx);
+}
+
+function onRepair(state: QuorumState, { key, copy }: Repair, ctx: Context): void {
+  storeCopy(state, key, copy, ctx, true);
+  syncWrites(state, ctx);
+}
+
+/** Stores the hints that a fallback replica held for this node (§4.6). */
+function onHandoff(state: QuorumState, from: NodeId, { entries }: Handoff, ctx: Context): void {
+  for (const [key, copy] of entries) storeCopy(state, key, copy, ctx, true);
+  acknowledge(state, from, { kind: "HandoffReply", entries }, ctx);
+}
+
+/** Sends an acknowledgment once the write is durable, so that an acknowledged version survives a crash. */
+function acknowledge(state: QuorumState, to: NodeId, message: WriteReply | HandoffReply, ctx: Context): void {
+  if (isDurable(state)) ctx.send(to, message);
+  else acknowledgeLater(state, to, message);
+  syncWrites(state, ctx);
+}
+
+/** Maximum number of hints in one message. */
+const MAX_ENTRIES = 64;
+
+/**
+ * Performs hinted handoff (§4.6). A fallback replica periodically sends its hints to their owner, and deletes them once
+ * the owner has persisted them.
+ */
+function onHandoffTimer(state: QuorumState, ctx: Context): void {
+  for (const [owner, hinted] of state.hints) {
+    const entries: KeyedCopy[] = [];
+    for (const entry of hinted) if (entries.push(entry) === MAX_ENTRIES) break;
+    ctx.send<Handoff>(owner, { kind: "Handoff", entries });
+  }
+  armHandoff(state, ctx);
+}
+
+function onHandoffReply(state: QuorumState, owner: NodeId, { entries }: HandoffReply, ctx: Context): void {
+  let dropped = 0;
+  for (const [key, copy] of entries) {
+    const hinted = state.hints.get(owner)?.get(key);
+    if (hinted === undefined || !subsumes(copy, hinted)) continue;
+    dropHint(state, owner, key, ctx);
+    dropped++;
+  }
+  if (dropped > 0)
+    ctx.annotate("handoff", `hands off ${pluralize(dropped, "key")} to ${ctx.nameOf(owner)}`, dropped);
   syncWrites(state, ctx);
 }

@@ -1,21 +1,22 @@
-import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
+import type { ClientRequest, Context, NodeId, WrittenValue } from "../../runtime/index.ts";
 import { noteVersion } from "../timestamps/note-version.ts";
 import { OWN_COPY, type Write, type WriteReply } from "./messages.ts";
-import { newVersion } from "./new-version.ts";
 import { noteSiblings } from "./notes.ts";
 import { homesOf } from "./placement.ts";
-import { contextOf, tokenAfter } from "./session-token.ts";
+import { contextOf, tokenAfter, type KeyContext } from "./session-token.ts";
 import {
   beginOperation,
   chooseFallbacks,
   endOperation,
+  extendTimeout,
   markReplied,
   slotOf,
   suspectSilent,
-  extendTimeout,
 } from "./slots.ts";
-import { NO_NODE, type PendingWrite, type QuorumState } from "./state.ts";
+import { coordinatorId, NO_NODE, type PendingWrite, type QuorumState } from "./state.ts";
 import { acknowledgeLater, isDurable, storeCopy, storeHint, syncWrites } from "./storage.ts";
+import { receiveLamport } from "../timestamps/lamport.ts";
+import { dottedCopy, newestOf, stampedCopy, type Copy } from "./copies.ts";
 
 /**
  * Maximum number of siblings, bounded because every message about a key carries all of them. A write that would exceed
@@ -158,4 +159,40 @@ function redirect(
 ): void {
   const leader = homes.find((home) => !suspects.has(home));
   ctx.respond(from, { session, id, outcome: "redirect", ...(leader === undefined ? {} : { leader }) });
+}
+
+/**
+ * Tolerance for a clock reading at or before the last version's time, in microseconds. A larger gap means that the
+ * clock was stepped back, and the new reading is used as is.
+ */
+const CLOCK_TOLERANCE_US = 1_000;
+
+/** Creates the copy that the coordinator sends to the replicas for a client's write. */
+function newVersion(
+  state: QuorumState,
+  key: string,
+  { value, operationId }: WrittenValue,
+  context: KeyContext,
+  ctx: Context,
+): Copy {
+  const { versions, conflicts } = state.options;
+  const coordinator = coordinatorId(state);
+  if (versions !== "vector")
+    return stampedCopy({ value, operationId }, nextTime(state, context.time, ctx), coordinator);
+  const held = state.copies.get(key);
+  // Timestamp the write after every version that it supersedes. Otherwise a superseded version could win as the last
+  // write.
+  const after = Math.max(context.time, held === undefined ? 0 : newestOf(held).time);
+  const time = nextTime(state, after, ctx);
+  return dottedCopy(held, context.seen, { value, operationId, time, coordinator }, conflicts === "siblings");
+}
+
+/**
+ * Returns a timestamp later than `after` and, unless the clock was stepped back, later than this node's last version.
+ */
+function nextTime(state: QuorumState, after: number, ctx: Context): number {
+  if (state.options.versions === "lamport") return (state.clock = receiveLamport(state.clock, after));
+  const now = ctx.localTime();
+  const isWithinTolerance = now <= state.clock && now > state.clock - CLOCK_TOLERANCE_US;
+  return (state.clock = Math.max(isWithinTolerance ? state.clock + 1 : now, after + 1));
 }

@@ -1,18 +1,23 @@
 import { valuesOf } from "../../base/index.ts";
-import type { Context, NodeId, Program } from "../../runtime/index.ts";
+import type { Context, NodeId, NodeNames, Program } from "../../runtime/index.ts";
 import { untriggeredBug } from "../bug.ts";
 import { onAppendEntriesReply } from "./append-entries-reply.ts";
 import { onAppendEntries } from "./append-entries.ts";
 import { canonical } from "./canonical.ts";
 import { onRequest } from "./client-requests.ts";
 import { advanceCommitIndex, updateOwnMatchIndex } from "./commit.ts";
-import { describeMessage } from "./describe-message.ts";
 import { describe, describeCell } from "./describe.ts";
-import { requestVotes, onRequestVote, onRequestVoteReply, startElection } from "./election.ts";
+import { onRequestVote, onRequestVoteReply, requestVotes, startElection } from "./election.ts";
 import { checkAll, invariants } from "./invariants/index.ts";
 import { onCheckQuorum } from "./leader-contact.ts";
 import { onDisconnect } from "./leader-lost.ts";
-import { MESSAGES, sizeBytes, type AnyMessage } from "./messages.ts";
+import {
+  MESSAGES,
+  sizeBytes,
+  type AnyMessage,
+  type AppendEntries,
+  type AppendEntriesReply,
+} from "./messages.ts";
 import type { RaftOptions } from "./options.ts";
 import { onRequestPreVote, onRequestPreVoteReply, startPreVote } from "./pre-vote.ts";
 import { beginReadRound } from "./reads.ts";
@@ -22,6 +27,7 @@ import type { RaftState } from "./state.ts";
 import { onSyncCompleted } from "./storage.ts";
 import { TIMERS } from "./timers.ts";
 import { onTimeoutNow, onTransferTimeout, startTransfer } from "./transfer.ts";
+import { describeRequest } from "../state-machines/key-value.ts";
 
 /** The admin command that transfers leadership (thesis §3.10). */
 const TRANSFER_LEADERSHIP = "transfer-leadership";
@@ -153,4 +159,56 @@ function onDisk(state: RaftState, sync: number, ctx: Context): void {
   if (state.role !== "leader") return;
   updateOwnMatchIndex(state, ctx);
   if (advanceCommitIndex(state, ctx)) beginReadRound(state, ctx);
+}
+
+/** Returns a short summary of a message. Log positions are written as index/term. */
+function describeMessage(message: AnyMessage, names: NodeNames): string {
+  switch (message.kind) {
+    case "AppendEntries":
+      return describeAppendEntries(message);
+    case "AppendEntriesReply":
+      return describeAppendEntriesReply(message);
+    case "RequestVote":
+      return `term ${message.term}, log to ${message.lastLogIndex}/${message.lastLogTerm}${message.isTransfer ? ", leadership transfer" : ""}`;
+    case "RequestVoteReply":
+      return `term ${message.term}, ${message.granted ? "granted" : "rejected"}`;
+    case "RequestPreVote":
+      return `for term ${message.term}, log to ${message.lastLogIndex}/${message.lastLogTerm}`;
+    case "RequestPreVoteReply":
+      return `for term ${message.forTerm}, ${message.granted ? "would vote" : "would not vote"}`;
+    case "TimeoutNow":
+      return `term ${message.term}`;
+    case "Request":
+      return `${message.f} ${describeRequest(message)}`;
+    case "Response":
+      return message.outcome === "redirect" && message.leader !== undefined
+        ? `redirect to ${names(message.leader)}`
+        : message.outcome;
+  }
+}
+
+function describeAppendEntries({
+  term,
+  entries,
+  prevLogIndex,
+  prevLogTerm,
+  leaderCommit,
+}: AppendEntries): string {
+  const first = prevLogIndex + 1;
+  const what =
+    entries.length === 0
+      ? "heartbeat"
+      : entries.length === 1
+        ? `entry ${first}`
+        : `entries ${first}–${prevLogIndex + entries.length}`;
+  return `term ${term}, ${what}, after ${prevLogIndex}/${prevLogTerm}, commit ${leaderCommit}`;
+}
+
+function describeAppendEntriesReply(message: AppendEntriesReply): string {
+  const { term, success, matchIndex, conflictTerm, conflictIndex } = message;
+  if (success) return `term ${term}, match ${matchIndex}`;
+  if (conflictIndex === 0) return `term ${term}, rejected: stale term`;
+  return conflictTerm === 0
+    ? `term ${term}, rejected: log ends before ${conflictIndex}`
+    : `term ${term}, rejected: term ${conflictTerm} from ${conflictIndex}`;
 }

@@ -1,27 +1,66 @@
-import { PersistentMap, valuesOf } from "../../base/index.ts";
+import { PersistentMap, take, valuesOf } from "../../base/index.ts";
 import {
   CLIENT_MESSAGES,
+  formatTransactionSteps,
   type ClientReply,
   type ClientRequest,
   type Context,
   type Durable,
   type Invariant,
+  type MicroOperation,
+  type NodeDescription,
   type NodeId,
   type Program,
 } from "../../runtime/index.ts";
-import { createLockTable } from "../locks/lock-table.ts";
+import { createLockTable, describeLock } from "../locks/lock-table.ts";
 import { untriggeredBug } from "../bug.ts";
-import { onRequest } from "./begin.ts";
 import { FORWARD, type Forward } from "../multi-version/forward.ts";
-import { describeClientMessage } from "../multi-version/requests.ts";
-import { describe } from "./describe.ts";
+import { describeClientMessage, stepsOf, unsupported } from "../multi-version/requests.ts";
 import { LOG_FILE, onSyncCompleted, replay } from "./commit.ts";
 import { commitDurability } from "./invariants/durability.ts";
 import { firstCommitterWins } from "./invariants/first-committer-wins.ts";
 import type { TransactionalOptions } from "./options.ts";
-import type { OutcomeRecord, TransactionalState } from "./state.ts";
-import { resume, takeStep } from "./steps.ts";
-import { newestValues } from "../multi-version/versions.ts";
+import type { OutcomeRecord, Transaction, TransactionalState } from "./state.ts";
+import { resume, scheduleStep, takeStep } from "./steps.ts";
+import { describeVersions, newestValues } from "../multi-version/versions.ts";
+import { respondIfFinished } from "../multi-version/finished-requests.ts";
+
+type Row = readonly [label: string, value: string];
+
+const MAX_ROWS = 12;
+
+/** Describes a node for the inspector: its committed versions, active transactions and locks. */
+function describe(state: TransactionalState): NodeDescription {
+  if (!state.isPrimary)
+    return { role: "spare", term: 0, rows: [["data", "none: forwards requests to the primary"]] };
+  const keys = take(state.versions, MAX_ROWS).map(([key, versions]): Row => [
+    `key ${key}`,
+    describeVersions(versions),
+  ]);
+  const transactions = take(state.active.values(), MAX_ROWS).map(transactionRow);
+  const locks = take(state.locks.locks.keys(), MAX_ROWS).map((key): Row => [
+    `lock ${key}`,
+    describeLock(state.locks, key, (owner) => `T${owner}`),
+  ]);
+  const { isolation } = state.options;
+  return {
+    role: "primary",
+    term: 0,
+    rows: [
+      ["isolation", isolation],
+      ["committed", `${state.clock}, aborted ${state.aborts}`],
+      ...transactions,
+      ...locks,
+      ...keys,
+    ],
+  };
+}
+
+function transactionRow({ number, results, steps, snapshot, status }: Transaction): Row {
+  const done = results.length === 0 ? "begins" : formatTransactionSteps(results, true);
+  const where = status === "running" ? `${results.length} of ${steps.length}` : status;
+  return [`T${number}`, `${done}; ${where}, from snapshot ${snapshot}`];
+}
 
 type AnyMessage = ClientRequest | ClientReply | Forward;
 
@@ -123,4 +162,47 @@ function start(
   replay(state, records);
   ctx.annotate("role", isPrimary ? "primary" : "spare", 0);
   return state;
+}
+
+/** Starts a transaction for a client request, unless the request is already finished or in flight. */
+function onRequest(state: TransactionalState, from: NodeId, request: ClientRequest, ctx: Context): void {
+  const steps = stepsOf(request);
+  if (steps === undefined) {
+    ctx.respond(from, unsupported(request));
+    return;
+  }
+  if (!state.isPrimary) {
+    ctx.send<Forward>(ctx.replicas[0]!, { kind: "Forward", client: from, request });
+    return;
+  }
+  if (respondIfFinished(state.ended, request, from, ctx) || isInFlight(state, request)) return;
+  begin(state, from, request, steps, ctx);
+}
+
+function isInFlight({ active }: TransactionalState, { session, id }: ClientRequest): boolean {
+  for (const { request } of active.values()) if (request.session === session && request.id >= id) return true;
+  return false;
+}
+
+function begin(
+  state: TransactionalState,
+  client: NodeId,
+  request: ClientRequest,
+  steps: readonly MicroOperation[],
+  ctx: Context,
+): void {
+  const number = ++state.begun;
+  const transaction: Transaction = {
+    number,
+    client,
+    request,
+    steps,
+    results: [],
+    writes: new Map(),
+    snapshot: state.clock,
+    status: "running",
+  };
+  if (state.active.size > 0) state.hasOverlap = true;
+  state.active.set(number, transaction);
+  scheduleStep(state, transaction, ctx);
 }

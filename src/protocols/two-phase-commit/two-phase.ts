@@ -1,9 +1,26 @@
-import type { Context, Durable, Program } from "../../runtime/index.ts";
-import { consistency } from "./consistency.ts";
-import { abort, announce, commit, onInquire, onPrepared } from "./coordinator.ts";
+import type { Context, Durable, Invariant, Message, NodeId, Program } from "../../runtime/index.ts";
 import type { TwoPhaseOptions } from "./options.ts";
-import { abortUnilaterally, onDurable, onOutcome, prepare } from "./resource-manager.ts";
-import { coordinatorOf, PHASE_CELL, type Phase, type TwoPhaseMessage, type TwoPhaseState } from "./state.ts";
+
+/** Whether any resource manager has committed, and whether any has aborted. */
+interface Ghost {
+  committed: boolean;
+  aborted: boolean;
+}
+
+const consistency: Invariant<TwoPhaseState, Ghost> = {
+  name: "consistency",
+  description: "No two resource managers decide differently: if one commits, no other aborts.",
+  source: "Gray & Lamport 2006, §2, TCConsistent",
+  ghost: () => ({ committed: false, aborted: false }),
+  check(ghost, { isCoordinator, phase }, node, names) {
+    if (isCoordinator || phase === "working" || phase === "prepared") return undefined;
+    ghost[phase] = true;
+    const other = phase === "committed" ? "aborted" : "committed";
+    return ghost[other]
+      ? `${names(node)} has ${phase}, and another resource manager has ${other}`
+      : undefined;
+  },
+};
 
 /**
  * Two-phase commit of a single transaction, following Jim Gray and Leslie Lamport, "Consensus on Transaction Commit",
@@ -101,4 +118,118 @@ function createState(
 ): TwoPhaseState {
   ctx.annotate("role", isCoordinator ? "coordinator" : phase);
   return { options, isCoordinator, phase, prepared: [] };
+}
+
+/** Prepares (RMPrepare). The vote is sent once it is durable, after which only the transaction manager can decide. */
+function prepare(state: TwoPhaseState, ctx: Context): void {
+  if (state.options.bug !== "unilateral-abort") ctx.cancelTimer("patience");
+  enter(state, "prepared", ctx);
+}
+
+/** Aborts unilaterally (RMChooseToAbort), which is allowed only before voting. */
+function abortUnilaterally(state: TwoPhaseState, ctx: Context): void {
+  ctx.cancelTimer("work");
+  enter(state, "aborted", ctx);
+}
+
+/** Adopts the decision, whatever the current phase (RMRcvCommitMsg, RMRcvAbortMsg). */
+function onOutcome(state: TwoPhaseState, outcome: Outcome, ctx: Context): void {
+  ctx.cancelTimer("work");
+  ctx.cancelTimer("patience");
+  enter(state, outcome, ctx);
+}
+
+/** Sends the vote once the `prepared` phase is durable. */
+function onDurable({ phase }: TwoPhaseState, ctx: Context): void {
+  if (phase === "prepared") ctx.send(coordinatorOf(ctx), { kind: "Prepared" });
+}
+
+function enter(state: TwoPhaseState, phase: Phase, ctx: Context): void {
+  const isNew = state.phase !== phase;
+  state.phase = phase;
+  if (!isNew) return;
+  ctx.annotate("role", phase);
+  ctx.disk.write(PHASE_CELL, phase);
+  ctx.disk.sync(0);
+}
+
+/**
+ * Records a vote if there is no decision yet (TMRcvPrepared). A repeated vote is accepted but does not postpone the
+ * decision.
+ */
+function onPrepared(state: TwoPhaseState, from: NodeId, ctx: Context): void {
+  if (state.phase !== "working") return;
+  const isNew = !state.prepared.includes(from);
+  state.prepared = managersOf(ctx).filter((id) => id === from || state.prepared.includes(id));
+  if (isNew && state.prepared.length === managersOf(ctx).length)
+    ctx.setTimer("decide", state.options.decisionTime);
+}
+
+/**
+ * Handles a query from a resource manager that restarted after voting. It may have missed the outcome, or its vote may
+ * have been lost.
+ */
+function onInquire(state: TwoPhaseState, from: NodeId, ctx: Context): void {
+  if (state.phase === "committed" || state.phase === "aborted") ctx.send(from, messageOf(state.phase));
+  else onPrepared(state, from, ctx);
+}
+
+/** Decides to commit (TMCommit). The decision is announced only once it is durable. */
+function commit(state: TwoPhaseState, ctx: Context): void {
+  ctx.cancelTimer("timeout");
+  state.phase = "prepared";
+  ctx.disk.write(PHASE_CELL, "committed");
+  ctx.disk.sync(0);
+  if (state.options.bug === "send-before-sync") announce(state, "committed", ctx);
+}
+
+/**
+ * Decides to abort (TMAbort). Nothing is written, because a transaction manager that finds no decision on disk presumes
+ * an abort.
+ */
+function abort(state: TwoPhaseState, ctx: Context): void {
+  ctx.cancelTimer("decide");
+  announce(state, "aborted", ctx);
+}
+
+function announce(state: TwoPhaseState, outcome: Outcome, ctx: Context): void {
+  state.phase = outcome;
+  ctx.annotate("decision", outcome);
+  for (const manager of managersOf(ctx)) ctx.send(manager, messageOf(outcome));
+}
+
+function messageOf(outcome: Outcome): { readonly kind: "Commit" | "Abort" } {
+  return { kind: outcome === "committed" ? "Commit" : "Abort" };
+}
+
+/** A node's phase, named as in the paper. `working` and `prepared` are undecided. */
+type Phase = "working" | "prepared" | Outcome;
+type Outcome = "committed" | "aborted";
+
+/**
+ * The state of a node, as plain data. The first replica is the transaction manager, and the others are resource
+ * managers.
+ */
+interface TwoPhaseState {
+  readonly options: TwoPhaseOptions;
+  readonly isCoordinator: boolean;
+  /** The current phase. The transaction manager is `prepared` while its decision to commit is being written. */
+  phase: Phase;
+  /** The resource managers known to be prepared, in node order. Used only by the transaction manager. */
+  prepared: NodeId[];
+}
+
+/** A protocol message. `Prepared` is a vote. `Inquire` repeats a vote after a crash and requests the outcome. */
+interface TwoPhaseMessage extends Message {
+  readonly kind: "Prepared" | "Inquire" | "Commit" | "Abort";
+}
+
+const PHASE_CELL = "phase";
+
+function coordinatorOf({ replicas }: Context): NodeId {
+  return replicas[0]!;
+}
+
+function managersOf({ replicas }: Context): readonly NodeId[] {
+  return replicas.slice(1);
 }

@@ -1,13 +1,11 @@
 import { formatDuration } from "../../base/index.ts";
 import type { Program } from "../../runtime/index.ts";
 import type { WorkloadContext } from "../../workloads/index.ts";
-import { validateModelCheck } from "./model-check.ts";
 import { checkFaults } from "./faults.ts";
 import { checkNetwork } from "./network.ts";
 import { checkNodeLists, checkNodeNames, checkOptions } from "./nodes.ts";
 import { checkProgram } from "./program.ts";
 import { checkSystems } from "./systems.ts";
-import { checkTokens } from "./tokens.ts";
 import { checkNamesOf, expandChecks } from "../evaluate/checks.ts";
 import { validateClaims } from "../claims/validate-claims.ts";
 import type { Claim, VariantClaim } from "../claims/claim.ts";
@@ -15,15 +13,16 @@ import type { KnownNames } from "../claims/functions.ts";
 import { groupsWithDefaultChecks } from "../evaluate/default-checks.ts";
 import { parseMetric, requiresHistory, type MetricNames } from "../metrics/metric-request.ts";
 import { hasPath, parsePath, type Path } from "../parse/source-location.ts";
-import { diagnosticInText, type Diagnostic } from "../parse/diagnostic.ts";
+import { diagnosticInText, unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
 import { nodesOf, type Nodes, type Sections } from "../parse/parsed-sections.ts";
 import { regionMembers } from "../compile/regions.ts";
 import type { RequestedMetric } from "../scenario.ts";
 import { hasRecording } from "../compile/recording.ts";
 import { isKnownPath, nearestPath } from "../settings/settings.ts";
-import { idLookup } from "../topology/systems.ts";
+import { callersOf, idLookup, type ClientGroup, type System } from "../topology/systems.ts";
 import { workloadOf } from "../compile/workload.ts";
 import type { ScenarioData } from "../parse/yaml-text.ts";
+import { programs } from "../programs.ts";
 
 export interface CheckedNames {
   readonly problems: readonly Diagnostic[];
@@ -205,4 +204,67 @@ function checkLesson(
   const text = readLesson(lesson);
   if (text !== undefined) return { text, problems: [] };
   return { problems: [{ path: ["lesson"], problem: "the lesson cannot be read", found: lesson }] };
+}
+
+/** Reports unknown roles in conditions, and symmetry or operations that no program supports. */
+function validateModelCheck({ modelCheck }: Sections, { systems }: Nodes): Diagnostic[] {
+  if (modelCheck === undefined || systems.length === 0) return [];
+  const known = new Set(systems.flatMap(({ program }) => program.roles ?? []));
+  const roles = (["always", "sometimes", "eventually"] as const).flatMap((key) =>
+    modelCheck[key].flatMap(({ counts }, index) =>
+      counts
+        .flatMap((count) => count.roles)
+        .filter((role) => !known.has(role))
+        .map((role) => unknownAt(["modelCheck", key, index], "role", role, known)),
+    ),
+  );
+  if (modelCheck.symmetry && !systems.some(({ program }) => program.permute !== undefined)) {
+    const problem = "symmetry requires a program with interchangeable nodes";
+    roles.push({ path: ["modelCheck", "symmetry"], problem, accepted: ["false"] });
+  }
+  const hasServer = systems.some(({ program }) => "Response" in program.messages);
+  if (hasServer || modelCheck.operations.length === 0) return roles;
+  const problem = "operations require a program that serves clients";
+  return [...roles, { path: ["modelCheck", "operations"], problem, accepted: ["no operations"] }];
+}
+
+/** Reports clients that send session tokens to a store that ignores them and can return stale data. */
+function checkTokens({ systems, groups, replicas }: Nodes, replicaOptions: readonly unknown[]): Diagnostic[] {
+  return systems.flatMap((system) => {
+    // The options of a node are undefined if they are invalid, which is reported elsewhere.
+    const options = system.replicas.flatMap((name) => replicaOptions[replicas.indexOf(name)] ?? []);
+    return callersOf(system, groups).flatMap((group) => checkGroup(group, system, options));
+  });
+}
+
+function checkGroup(
+  group: ClientGroup,
+  { program }: System,
+  replicaOptions: readonly unknown[],
+): Diagnostic[] {
+  if (!replicaOptions.some((options) => program.tokens?.(options) === "ignored")) return [];
+  const tokenAware = Object.keys(programs).filter((name) => honorsTokens(name));
+  const problem = `the program "${program.name}" does not support sessions: with these options, it ignores tokens and may return stale data`;
+  const accepted = ["none", ...tokenAware.map((name) => `program: ${name}`)];
+  return tokenPaths(group).map((path) => ({ path, problem, found: "token", accepted }));
+}
+
+function honorsTokens(name: string): boolean {
+  const { program, options } = programs[name]!;
+  const defaults = options.safeParse({});
+  return defaults.success && program.tokens?.(defaults.data) === "kept";
+}
+
+/** The session settings of a workload, with per-client overrides. */
+interface TokenFields {
+  readonly session?: string;
+  readonly overrides?: Readonly<Record<string, { readonly session?: string }>>;
+}
+
+function tokenPaths({ workload, path }: ClientGroup): Path[] {
+  const { session, overrides = {} } = workload as TokenFields;
+  const paths: Path[] = session === "token" ? [[...path, "session"]] : [];
+  for (const client of Object.keys(overrides))
+    if (overrides[client]!.session === "token") paths.push([...path, "overrides", client, "session"]);
+  return paths;
 }

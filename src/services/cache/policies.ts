@@ -1,10 +1,23 @@
 import { lfu, perfectLfu } from "./lfu.ts";
 import { memcached, memcachedFlat } from "./memcached.ts";
-import type { EvictionPolicy } from "./policy.ts";
+import { evict, isFull, type EvictionPolicy } from "./policy.ts";
 import { clock, fifo, lru, sieve } from "./queue-policies.ts";
-import { random } from "./random.ts";
 import { redis, redisLfu } from "./redis.ts";
 import { s3Fifo } from "./s3-fifo.ts";
+import { allocateSlot, findSlot, NONE } from "./slots.ts";
+
+/** Evicts a key chosen uniformly at random. */
+const random: EvictionPolicy<null> = {
+  create: () => null,
+  request(cache, key, ctx) {
+    if (findSlot(cache.slots, key) !== NONE) return true;
+    // A full cache has a key in every slot.
+    if (isFull(cache)) evict(random, cache, Math.floor(ctx.random() * cache.entries));
+    allocateSlot(cache.slots, key);
+    return false;
+  },
+  remove() {},
+};
 
 /** Eviction policies, including models of Redis and Memcached. */
 export const POLICY_NAMES = [

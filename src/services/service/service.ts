@@ -1,5 +1,4 @@
 import {
-  RPC_TIMERS,
   callsInProgress,
   cooldownsOf,
   countdownsOf,
@@ -7,11 +6,12 @@ import {
   isAdaptiveCaller,
   limitCooldowns,
   limitReactions,
-  onDownstreamResponse,
   onDownstreamDisconnect,
+  onDownstreamResponse,
   onDownstreamTimer,
   outstandingOf,
   reactionsOf,
+  RPC_TIMERS,
   saturationOf,
   spentReserveOf,
 } from "../../rpc/index.ts";
@@ -22,19 +22,81 @@ import {
   type ClientRequest,
   type Context,
   type Ineffective,
+  type Invariant,
+  type NodeDescription,
   type PendingUpdate,
   type Program,
 } from "../../runtime/index.ts";
-import { describeService } from "./describe.ts";
-import type { Job } from "./jobs.ts";
-import { littlesLaw } from "./littles-law.ts";
+import { remainingWaitUs, type Job } from "./jobs.ts";
 import { measureService, serviceMeasures } from "./measures.ts";
 import { ineffectiveServiceOptions, serviceHonors, type ServiceOptions } from "./options.ts";
-import { takeCompleted } from "./processor-sharing.ts";
-import { reconfigureService, RECONFIGURABLE_OPTIONS } from "./reconfigure.ts";
-import { onCallEnded, onCancel, onQueueTimeout, onRequest, onWorkDone } from "./requests.ts";
+import { needsProcessorSharing, takeCompleted } from "./processor-sharing.ts";
+import { fillFreeSlots, onCallEnded, onCancel, onQueueTimeout, onRequest, onWorkDone } from "./requests.ts";
 import { createService, type ServiceState } from "./state.ts";
-import { onPause, resampleServiceTimes, startProcess } from "./work.ts";
+import { enableProcessorSharing, onPause, resampleServiceTimes, startProcess } from "./work.ts";
+import { meanValue, quantileValue } from "../../base/index.ts";
+import { changeOccupancy } from "../occupancy.ts";
+import { reorderQueue, waitingHandles } from "./waiting-queue.ts";
+
+/** The options that a `reconfigure` fault can change while the service runs. */
+const RECONFIGURABLE_OPTIONS: readonly (keyof ServiceOptions)[] = [
+  "concurrency",
+  "serviceTime",
+  "queueDiscipline",
+  "maxInFlight",
+  "queueTimeout",
+  "rateLimit",
+];
+
+/** Applies new options. They also affect queued requests, but requests in service keep their service times. */
+function reconfigureService(state: ServiceState, to: Partial<ServiceOptions>, ctx: Context): void {
+  const { capacity, inUse, jobs, options: before } = state;
+  const nowUs = ctx.monotonicTime();
+  const options = { ...before, ...to };
+  state.options = options;
+  changeOccupancy(capacity, Math.max(options.concurrency, inUse.present) - capacity.present, nowUs);
+  if (needsProcessorSharing(options)) enableProcessorSharing(state, ctx);
+  if (options.queueDiscipline !== before.queueDiscipline)
+    state.queue = reorderQueue(state.queue, options.queueDiscipline, jobs);
+  if (to.maxInFlight !== undefined) state.adaptiveLimit = undefined;
+  if (to.rateLimit !== undefined) state.limiter.clear();
+  if (to.queueTimeout !== undefined) {
+    for (const handle of waitingHandles(state.queue, jobs)) {
+      const job = jobs.at[handle]!;
+      job.queueTimeoutUs = ctx.sampleUs(to.queueTimeout);
+      ctx.setTimer("patience", remainingWaitUs(job, nowUs), handle);
+    }
+  }
+  fillFreeSlots(state, ctx);
+}
+
+/**
+ * Checks Little's law, L = λW, exactly and at all times. The integral of the number of requests in the system must
+ * equal the total time that requests have spent there, including those still in it.
+ *
+ * The integral comes from a counter and the times from each request's arrival, so the check fails if a request is
+ * leaked, counted twice or given the wrong arrival time.
+ */
+const littlesLaw: Invariant<ServiceState> = {
+  name: "littles-law",
+  description:
+    "The mean number of requests in the system equals the arrival rate times the mean time in the system.",
+  source: "Little 1961, A proof for the queuing formula L = λW",
+  isSelfCheck: true,
+  ghost: () => null,
+  check(_ghost, { occupancy, sojourn, pausedUs, arrived, arrivalsInsideUs }) {
+    const { areaUs, present, sinceUs } = occupancy;
+    // The sum of arrival times is stored modulo 2^32, so the two sides are compared in 32-bit arithmetic.
+    const errorUs =
+      (((sojourn.sum - pausedUs - areaUs) | 0) + Math.imul(present, sinceUs) - arrivalsInsideUs) | 0;
+    // Above 2^53 µs, every addition to either side is rounded.
+    const roundingUs = Number.isSafeInteger(areaUs + pausedUs)
+      ? 0
+      : 2 * arrived * (areaUs + pausedUs) * Number.EPSILON;
+    if (Math.abs(errorUs) <= roundingUs && present >= 0) return undefined;
+    return `requests spent ${(areaUs + errorUs) / 1e6} s in the system, but the in-flight count integrates to ${areaUs / 1e6} s`;
+  },
+};
 
 /**
  * A stateless service. A request takes a slot or queues for one, runs for its service time, and may then call other
@@ -210,4 +272,38 @@ function pendingCalls({ jobs, downstream, options: { calls } }: ServiceState): P
       return { session, id, f, key, value, operationId, to };
     });
   return [...requests, ...callsInProgress(downstream)];
+}
+
+function describeService(state: ServiceState): NodeDescription {
+  const { options, queue, sojourn, arrived, repeated, refused, throttled, shed, expired, failed } = state;
+  const busy = state.inUse.present;
+  const waiting = queue.length - queue.checks;
+  return {
+    brief: waiting > 0 ? `${busy} busy, ${waiting} queued` : `${busy} of ${options.concurrency} busy`,
+    rows: [
+      ["slots in use", `${busy} of ${options.concurrency}`],
+      ["waiting", String(waiting)],
+      ["in flight", formatInFlight(state)],
+      ...(state.checks.inside > 0 ? [["health checks in flight", String(state.checks.inside)] as const] : []),
+      ["arrived", repeated > 0 ? `${arrived}, ${repeated} of them retries` : String(arrived)],
+      ["rejected", String(refused)],
+      ...(throttled > 0 ? [["over the rate limit", String(throttled)] as const] : []),
+      ...(shed > 0 ? [["shed", String(shed)] as const] : []),
+      ...(expired > 0 ? [["expired or canceled", String(expired)] as const] : []),
+      ...(failed > 0 ? [["failed downstream", String(failed)] as const] : []),
+      ["mean time in system", formatMs(meanValue(sojourn))],
+      ["p99 time in system", formatMs(quantileValue(sojourn, 0.99))],
+      ...state.downstream.map(({ to, caller }) => [`calls to ${to}`, String(caller.calls.size)] as const),
+    ],
+  };
+}
+
+function formatMs(us: number): string {
+  return Number.isNaN(us) ? "–" : `${(us / 1000).toFixed(1)} ms`;
+}
+
+function formatInFlight({ occupancy, adaptiveLimit }: ServiceState): string {
+  return adaptiveLimit === undefined
+    ? String(occupancy.present)
+    : `${occupancy.present} of ${Math.floor(adaptiveLimit.size)}`;
 }

@@ -4,26 +4,82 @@ import {
   type ClientReply,
   type ClientRequest,
   type Context,
+  type NodeDescription,
+  type NodeNames,
   type PendingUpdate,
   type Program,
 } from "../../runtime/index.ts";
 import { MAX_DOWNSTREAM_SYSTEMS } from "../../rpc/index.ts";
 import { onPoll, onReply, onRetry, replay } from "./responses.ts";
 import { setCommitTimer } from "./commits.ts";
-import { describeStream } from "./describe.ts";
 import { measureStream, streamMeasures, undeliveredOf } from "./measures.ts";
-import { requestCommits, HEARTBEAT_US, leave, openSessions, sendHeartbeats } from "./members.ts";
+import { HEARTBEAT_US, leave, openSessions, requestCommits, sendHeartbeats } from "./members.ts";
 import type { StreamOptions } from "./options.ts";
 import { onRequest, onSynced } from "./produce.ts";
 import { valuesOf } from "../../base/index.ts";
-import { onRebalanced, assignPartitions } from "./rebalance.ts";
+import { assignPartitions, onRebalanced } from "./rebalance.ts";
 import {
+  countFrom,
+  countLost,
   createStream,
   retainedOffsets,
   saveAccounting,
   type StreamAccounting,
   type StreamState,
 } from "./state.ts";
+import type { ConsumerGroup } from "./consumer-group.ts";
+
+const MAX_LISTED_PARTITIONS = 16;
+
+function describeStream(state: StreamState, names: NodeNames): NodeDescription {
+  const { groups, logs, appended } = state;
+  const firsts = logs.map(({ first }) => first);
+  return {
+    brief: groups.map((group) => `${group.name} ${countFrom(state, group.done, firsts)} behind`).join(", "),
+    rows: [
+      ["messages", String(appended)],
+      ...groups.map((group): [string, string] => [group.name, formatProgress(state, group, firsts)]),
+      ...logs
+        .slice(0, MAX_LISTED_PARTITIONS)
+        .map(({ messages }, partition): [string, string] => [
+          `partition ${partition}`,
+          [
+            `${messages.length} messages`,
+            ...groups.map((group) => formatOffset(group, partition, names)),
+          ].join(", "),
+        ]),
+    ],
+    partitions: logs.map(({ messages }, partition) => ({
+      end: messages.length,
+      readers: groups.map(({ name, committed, done, owner, members }) => {
+        const consumer = members[owner[partition]!];
+        const offsets = { name, committed: committed[partition]!, done: done[partition]! };
+        return consumer === undefined ? offsets : { ...offsets, consumer: names(consumer.node) };
+      }),
+    })),
+  };
+}
+
+function formatProgress(state: StreamState, group: ConsumerGroup, firsts: readonly number[]): string {
+  const { members, redelivered } = group;
+  const lost = countLost(group, firsts);
+  const present = members.filter(({ isIn }) => isIn).length;
+  return [
+    `${countFrom(state, group.done, firsts)} behind`,
+    `${present} of ${members.length} consumers`,
+    ...(redelivered > 0 ? [`${redelivered} redelivered`] : []),
+    ...(lost > 0 ? [`${lost} lost`] : []),
+  ].join(", ");
+}
+
+function formatOffset(
+  { name, done, owner, members }: ConsumerGroup,
+  partition: number,
+  names: NodeNames,
+): string {
+  const member = members[owner[partition]!];
+  return `${name} at ${done[partition]}: ${member === undefined ? "unassigned" : names(member.node)}`;
+}
 
 /**
  * A partitioned log with consumer groups. Each group receives every message. Within a group, each partition has one

@@ -1,14 +1,14 @@
-import { EventKind, isDrop, type FaultPayload } from "../../runtime/index.ts";
+import { EventKind, isDrop, type FaultPayload, type Note } from "../../runtime/index.ts";
 import { NO_CAUSE } from "../../kernel/index.ts";
-import { formatTraceEvent, formatMessagePayload } from "../event-labels.ts";
+import { formatMessagePayload, formatTraceEvent } from "../event-labels.ts";
 import { EMBEDDED_RUN_KEY } from "./embedded-run.ts";
 import { savedRunOf, type ExportInput } from "./export-input.ts";
 import { faultSlices } from "./fault-spans.ts";
 import { kindName, pendingKindName } from "./kind-name.ts";
-import { operationSlices } from "./operation-slices.ts";
 import { isMessage, messagesByCause, type RecordLists } from "./record-lists.ts";
-import { roleSlices } from "./role-slices.ts";
 import { LANE, line, processOf, type SliceLine } from "./trace-event.ts";
+import { valuesOf } from "../../base/index.ts";
+import { toCanonicalJson, toOperations, type Operation } from "../../history/index.ts";
 
 /**
  * Yields the run in the Chrome trace event format, which Perfetto, chrome://tracing and Speedscope read. `ts` and `dur`
@@ -186,4 +186,73 @@ class InFlightCounter {
     this.#written = this.#count;
     return line({ ph: "C", pid: 1, ts, name: "messages in flight", args: { messages: this.#count } });
   }
+}
+
+/** Yields each node's status over time as consecutive slices: its role and term, down, or paused. */
+function* roleSlices({ cluster }: ExportInput): Generator<SliceLine> {
+  const roles: (string | undefined)[] = cluster.nodes.map(() => undefined);
+  const shown: (string | undefined)[] = roles.slice();
+  for (const note of valuesOf(cluster.notes)) {
+    if (note.kind !== "role" && note.kind !== "status") continue;
+    if (note.kind === "role") roles[note.node] = `${note.text}, term ${note.value}`;
+    if (note.text === "down") roles[note.node] = undefined;
+    const name = note.kind === "status" && note.text !== "up" ? note.text : roles[note.node];
+    if (name === shown[note.node]) continue;
+    const lines = [
+      ...(shown[note.node] === undefined ? [] : [edge(note, "E")]),
+      ...(name === undefined ? [] : [edge(note, "B", name)]),
+    ];
+    shown[note.node] = name;
+    yield { event: note.event, text: lines.join("") };
+  }
+  for (const [node, name] of shown.entries())
+    if (name !== undefined) yield { event: cluster.events, text: edge({ node, timeUs: cluster.nowUs }, "E") };
+}
+
+function edge({ node, timeUs }: Pick<Note, "node" | "timeUs">, ph: "B" | "E", name?: string): string {
+  const pid = processOf(node);
+  return line({
+    ph,
+    pid,
+    tid: LANE.role + pid,
+    ts: timeUs,
+    ...(name === undefined ? {} : { name, cat: "role" }),
+  });
+}
+
+/**
+ * Yields client operations as async slices, with a counter of open operations. An operation that never completes stays
+ * open.
+ */
+function* operationSlices({ cluster }: ExportInput): Generator<SliceLine> {
+  const entries = valuesOf(cluster.history);
+  const byEntry = new Map<number, Operation>();
+  for (const operation of toOperations(entries)) {
+    byEntry.set(operation.invokeEntry, operation);
+    if (operation.completeEntry >= 0) byEntry.set(operation.completeEntry, operation);
+  }
+  let open = 0;
+  for (const [entryIndex, { event, timeUs: ts, node, type }] of entries.entries()) {
+    const operation = byEntry.get(entryIndex);
+    if (operation === undefined) continue;
+    const pid = processOf(node);
+    const at = { pid, tid: LANE.events + pid, ts };
+    const slice = { ...at, id: operation.index, name: operation.f, cat: "operation" };
+    open += type === "invoke" ? 1 : -1;
+    const count = line({ ph: "C", pid: 1, ts, name: "open operations", args: { operations: open } });
+    yield {
+      event,
+      text: line({ ph: type === "invoke" ? "b" : "e", ...slice, args: argsOf(operation, type) }) + count,
+    };
+  }
+}
+
+function argsOf(operation: Operation, type: string): Record<string, unknown> {
+  if (type === "invoke") {
+    const { process, key, input } = operation;
+    return { process, ...(key === undefined ? {} : { key }), input: toCanonicalJson(input) };
+  }
+  const { output, error } = operation;
+  const result = type === "ok" ? { output: toCanonicalJson(output) } : {};
+  return { outcome: type, ...result, ...(error === undefined ? {} : { error }) };
 }

@@ -20,15 +20,15 @@ run: { until: 2s }
 const runner = new TrialRunner();
 
 it("a trial that branches from a rare state matches a run of its scenario from the start", () => {
-  const luck = new FuzzRandom("1", "branches");
-  const campaign = drawCampaign(subject, kindsFor(3), luck);
+  const random = new FuzzRandom("1", "branches");
+  const campaign = drawCampaign(subject, kindsFor(3), random);
   const moments = new BranchPoints(campaign.activeUs);
-  const first = drawTrial(subject, campaign, 1, luck);
+  const first = drawTrial(subject, campaign, 1, random);
   runner.run(first, { onLook: (cluster) => moments.observe(cluster, first) });
   expect(moments.states.length).toBeGreaterThan(3);
   for (let branch = 0; branch < (isThorough ? 10 : 3); branch++) {
-    const { data, atUs, checkpoint } = moments.pick(luck)!;
-    const other = branchTrial(data, atUs, subject, campaign, luck);
+    const { data, atUs, checkpoint } = moments.pick(random)!;
+    const other = branchTrial(data, atUs, subject, campaign, random);
     const look = {
       onLook: (cluster: Parameters<typeof moments.observe>[0]) => moments.observe(cluster, other),
     };
@@ -38,11 +38,11 @@ it("a trial that branches from a rare state matches a run of its scenario from t
 });
 
 it("a trial with reactive faults matches a run of its scenario", () => {
-  const luck = new FuzzRandom("1", "pursuits");
-  const campaign = drawCampaign(subject, kindsFor(3), luck);
+  const random = new FuzzRandom("1", "pursuits");
+  const campaign = drawCampaign(subject, kindsFor(3), random);
   const states = new Set<string>();
   for (let trial = 2; trial < (isThorough ? 12 : 5); trial++) {
-    const { data, run } = runReactiveTrial({ subject, campaign, trial, luck, runner }, states);
+    const { data, run } = runReactiveTrial({ subject, campaign, trial, random, runner }, states);
     const { fingerprint, checks } = run!.result;
     expect(data["faults"]).not.toEqual([]);
     expect(runner.run(data)!.result).toMatchObject({ fingerprint, checks });

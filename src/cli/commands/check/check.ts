@@ -1,26 +1,55 @@
-import { pluralize, shorten, type InputError, type Result } from "../../../base/index.ts";
 import type { Command } from "commander";
+import { writeFileSync } from "node:fs";
+import { pluralize, shorten, type InputError, type Result } from "../../../base/index.ts";
 import { levelsOf, modelNames, parseInitial } from "../../../checkers/index.ts";
 import {
   compareCheckReports,
   validateCheckOptions,
+  writeReport,
   type CheckReport,
+  type Comparison,
   type HistoryCheckOptions,
 } from "../../../checkers/report/index.ts";
-import { describeComparison } from "./describe-comparison.ts";
 import { parseStalenessBound } from "./check-staleness.ts";
 import { describeCheck } from "./describe-check.ts";
-import { STOP_REASON_TEXT, GRACE_MS, isStopped } from "../../cancellation.ts";
+import { GRACE_MS, isStopped, STOP_REASON_TEXT } from "../../cancellation.ts";
 import { EXIT, exitCodeOf, worstExitCode, type ExitCode } from "../../exit-code.ts";
 import { readHistoryStream } from "../../input/history-input.ts";
 import { parseDurationFlag } from "../../options/limits.ts";
-import { writeReportFile } from "./check-report.ts";
 import { openPipe } from "../../input/pipes.ts";
 import { printInputErrors, printJson, printLine, verdictMark } from "../../output/print.ts";
 import { Progress } from "../../output/progress.ts";
 import type { CheckResult } from "../../tasks/check.ts";
 import { withTaskThread } from "../../tasks/thread.ts";
 import { wrap } from "../../output/wrap.ts";
+import { fileProblem } from "../../io-error.ts";
+
+const VERDICTS: Readonly<Record<Comparison["verdict"], string>> = {
+  same: "✓ the same",
+  different: "✗ different",
+  unknown: "? unknown",
+};
+
+/** Formats a comparison of two histories: whether their violations match, and which occur in only one of them. */
+function describeComparison(
+  [a, b]: readonly [CheckReport, CheckReport],
+  { verdict, levels, anomalies }: Comparison,
+): string {
+  const violated = Object.keys(a.verdicts).filter((name) => a.verdicts[name] === "invalid");
+  const both = violated.filter((name) => b.verdicts[name] === "invalid");
+  return [
+    `${VERDICTS[verdict]}  ${a.file} and ${b.file}`,
+    both.length === 0 ? "  no violation is common to both" : `  both violate: ${both.join(", ")}`,
+    ...levels.map(({ name, verdicts }) => {
+      const [one, other] = verdicts.map((found) => found ?? "no such level");
+      return `  ${name}: ${one} in ${a.file}, ${other} in ${b.file}`;
+    }),
+    ...[a, b].flatMap(({ file }, index) => {
+      const only = anomalies[index]!;
+      return only.length === 0 ? [] : [`  anomalies found only in ${file}: ${only.join(", ")}`];
+    }),
+  ].join("\n");
+}
 
 interface CheckOptions {
   readonly model?: string;
@@ -271,4 +300,20 @@ function reportFileErrors(file: string, errors: readonly InputError[], json: boo
   printInputErrors(errors, false);
   if (json) printJson({ file, errors });
   return EXIT.input;
+}
+
+/** Writes the check results as a self-contained HTML report. */
+async function writeReportFile(
+  file: string,
+  reports: readonly CheckReport[],
+  json: boolean,
+): Promise<ExitCode> {
+  const { default: template } = await import("virtual:report");
+  try {
+    writeFileSync(file, writeReport(template, reports));
+    return EXIT.valid;
+  } catch (error) {
+    const problem = fileProblem(error as NodeJS.ErrnoException, "written");
+    return printInputErrors([{ file, line: 0, column: 0, problem }], json);
+  }
 }

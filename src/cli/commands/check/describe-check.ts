@@ -1,15 +1,17 @@
 import {
   formatAnomalyPattern,
-  type ReportedLevel,
-  type ReportedWitness,
   type CheckReport,
   type ExpectedReadResult,
+  type ParseSummary,
+  type ReportedLevel,
+  type ReportedWitness,
   type WitnessOperation,
 } from "../../../checkers/report/index.ts";
 import { describeCheckDetails } from "./describe-details.ts";
 import { formatOperationLocation, type StartUs } from "./describe-location.ts";
-import { describeParseSummary } from "./describe-parse-summary.ts";
-import { verdictMark } from "../../output/print.ts";
+import { formatThousands, verdictMark } from "../../output/print.ts";
+import { pluralize } from "../../../base/index.ts";
+import { FORMAT_TITLES } from "../../../history/index.ts";
 
 /** Number of operations printed from the end of a witness. JSON output includes all of them. */
 const MAX_WITNESS_OPERATIONS = 12;
@@ -95,4 +97,15 @@ function describeExpectedResult({ key, text, after, isRule }: ExpectedReadResult
   return after === undefined
     ? `${answer}, the initial value`
     : `${answer}, after ${after.text} by ${after.caller} (line ${after.completeLine ?? after.invokeLine})`;
+}
+
+/** Formats a parse summary as one line, followed by one line per note. */
+function describeParseSummary(report: ParseSummary): string[] {
+  const { format, model, operations, ok, fail, unknown, processes, keys, notes } = report;
+  const on = keys > 1 ? ` on ${formatThousands(keys)} keys` : "";
+  const size = `${pluralize(operations, "operation")} of ${pluralize(processes, "process", "processes")}${on}`;
+  return [
+    `  read: ${size} (${formatThousands(ok)} ok, ${formatThousands(fail)} failed, ${formatThousands(unknown)} unknown) from ${FORMAT_TITLES[format]}, as ${model}`,
+    ...notes.map((note) => `  note: ${note}`),
+  ];
 }

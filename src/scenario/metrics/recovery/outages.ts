@@ -7,7 +7,7 @@ import { callsOf } from "../../topology/stores.ts";
 /** The name under which the measures of clients without a group are summed. */
 export const UNGROUPED_CLIENTS = "workload";
 
-type Call = Pick<SystemCall, "system" | "only" | "share">;
+type Call = Pick<SystemCall, "system" | "only" | "probability">;
 
 /** Returns `RecoveryEvidence.outages` of a subgraph for the current status of its nodes. */
 export function findOutages(

@@ -1,4 +1,5 @@
 import { useEffect, useState, type ReactNode } from "react";
+import { renderSVG } from "uqr";
 import { pluralize } from "../../../base/index.ts";
 import { PageHead } from "../../views/header/page-head.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
@@ -13,7 +14,6 @@ import {
   type GivenAnswer,
 } from "../../run/state/answers-store.ts";
 import { ExportButtons } from "./export-buttons.tsx";
-import { QrCode } from "./qr-code.tsx";
 import { resolveAnswer } from "./resolve-answer.ts";
 import "./answers.css";
 
@@ -123,4 +123,24 @@ function useSubmissionCode(answers: Answers): string {
     };
   }, [answers]);
   return text;
+}
+
+/** A larger code is hard to scan from a screen. */
+const MAX_CHARACTERS = 1_000;
+
+interface Props {
+  readonly text: string;
+  readonly what: string;
+}
+
+/** Renders a QR code. It is dark on light in every theme because scanners expect that. */
+function QrCode({ text, what }: Props): ReactNode {
+  if (text.length > MAX_CHARACTERS) return <p className="quiet">Too long for a QR code. Send the text.</p>;
+  return (
+    <img
+      className="qr-code"
+      alt={what}
+      src={`data:image/svg+xml,${encodeURIComponent(renderSVG(text, { border: 2 }))}`}
+    />
+  );
 }

@@ -1,5 +1,5 @@
 import { Suspense, useEffect, useLayoutEffect, useState, type ReactNode } from "react";
-import { pluralize, formatTime, parseDuration } from "../../../base/index.ts";
+import { formatTime, parseDuration, pluralize } from "../../../base/index.ts";
 import { ThemeToggles } from "../../shared/components/theme-toggles.tsx";
 import { DropFile } from "../../views/file-import/drop-file.tsx";
 import { OpenFile } from "../../views/file-import/open-file.tsx";
@@ -13,8 +13,8 @@ import { useCompletedLessons } from "../../views/courses/progress.ts";
 import { runHash } from "../../shared/navigation/route.ts";
 import { Preview } from "../../views/scenario-list/preview.tsx";
 import {
-  groupByTopic,
   entryOf,
+  groupByTopic,
   knownBad,
   matches,
   shownEntries,
@@ -22,7 +22,6 @@ import {
 } from "../../views/scenario-list/entries.ts";
 import { firstScenario } from "../../shared/catalog/scenarios.ts";
 import { findPairs } from "./pairs.ts";
-import { TopicList, topicHeading } from "./topic-list.tsx";
 import { describeTopic } from "../../views/scenario-list/topics.ts";
 import "./gallery.css";
 
@@ -274,4 +273,30 @@ function formatDetails({ nodes, systems, until, program, seed }: GalleryEntry): 
     `seed ${seed}`,
   ];
   return words.filter((word) => word !== "").join(", ");
+}
+
+interface Props {
+  readonly topics: readonly (readonly [id: string, title: string])[];
+}
+
+const topicHeading = (id: string): string => `topic-${id}`;
+
+/** Renders a table of contents for the gallery. */
+function TopicList({ topics }: Props): ReactNode {
+  return (
+    <nav className="topic-list" aria-label="Topics">
+      {topics.map(([id, title]) => (
+        <button key={id} type="button" className="textual" onClick={() => scrollToTopic(id)}>
+          {title}
+        </button>
+      ))}
+    </nav>
+  );
+}
+
+/** Scrolls to a topic. An anchor link would not work because the URL fragment is used for routing. */
+function scrollToTopic(id: string): void {
+  const heading = document.getElementById(topicHeading(id));
+  heading?.scrollIntoView();
+  heading?.focus({ preventScroll: true });
 }

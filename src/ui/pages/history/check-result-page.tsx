@@ -7,9 +7,8 @@ import { saveFile } from "../../shared/components/save-file.ts";
 import { replaceUrl } from "../../shared/navigation/url.ts";
 import { isFile } from "../../shared/navigation/is-file.ts";
 import { historyHash, type LinkedHistory } from "./history-link.ts";
-import { CheckStatus } from "./check-status.tsx";
 import { CheckOptionsForm } from "./check-options-form.tsx";
-import { useHistoryCheck } from "./use-history-check.ts";
+import { useHistoryCheck, type HistoryCheckState } from "./use-history-check.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 /** Shows the check options and results for one history. */
@@ -102,5 +101,49 @@ function HistoryErrors({ errors }: Pick<ReturnType<typeof useHistoryCheck>, "err
         Check another
       </a>
     </section>
+  );
+}
+
+interface Props {
+  readonly phase: HistoryCheckState["phase"];
+  readonly asked: LinkedHistory;
+  readonly cancel: () => void;
+  readonly again: () => void;
+}
+
+/** Shows the elapsed time with a button to cancel or retry. Renders nothing once the check is done. */
+function CheckStatus({ phase, asked, cancel, again }: Props): ReactNode {
+  if (phase === "done") return null;
+  if (phase === "judging")
+    return <CheckProgress key={JSON.stringify(asked.question)} asked={asked} cancel={cancel} />;
+  return (
+    <p className="judging-status" role={phase === "failed" ? "alert" : undefined}>
+      {phase === "cancelled"
+        ? "Cancelled."
+        : "This browser could not check the history, most likely because it ran out of memory. Use the command line: lightcone check FILE."}{" "}
+      <button type="button" className="textual" onClick={again}>
+        Check again
+      </button>
+    </p>
+  );
+}
+
+function CheckProgress({ asked, cancel }: Pick<Props, "asked" | "cancel">): ReactNode {
+  const [seconds, setSeconds] = useState(0);
+  useEffect(() => {
+    const timer = setInterval(() => setSeconds((before) => before + 1), 1_000);
+    return () => clearInterval(timer);
+  }, []);
+  const megabytes = asked.source.content.size / 1e6;
+  // Show no progress during the first second.
+  if (seconds === 0) return <p className="judging-status" />;
+  return (
+    <p className="judging-status">
+      <progress aria-label="Checking" /> Checking{megabytes >= 1 && ` ${Math.round(megabytes)} MB`} for{" "}
+      {seconds} s{" "}
+      <button type="button" className="textual" onClick={cancel}>
+        Cancel
+      </button>
+    </p>
   );
 }

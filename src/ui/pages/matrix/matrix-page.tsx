@@ -3,8 +3,9 @@ import { classifyCap, MATRIX_FAULTS, MATRIX_STORES, type MatrixCell } from "../.
 import { validateSeed } from "../../../base/index.ts";
 import { PageHead } from "../../views/header/page-head.tsx";
 import { formatCellLabels } from "./cell-labels.ts";
-import { cellHash } from "./open-cell.ts";
-import { cellId, CELL_COUNT, useMatrix, type Matrix } from "./use-matrix.ts";
+import { CELL_COUNT, cellId, useMatrix, type Matrix } from "./use-matrix.ts";
+import { DEFAULT_SAVED_VIEW } from "../../run/link/link-state.ts";
+import { linkHash } from "../../run/link/write-link.ts";
 import "./matrix.css";
 
 /** The baseline row for all other rows. */
@@ -210,5 +211,27 @@ function MatrixGuide(): ReactNode {
         as the clock skew column shows; ABD writes back what it reads for that reason. Try other seeds.
       </p>
     </section>
+  );
+}
+
+/** Returns the URL fragment that opens a cell's run at its most informative time. */
+function cellHash({ store, fault, engine, text, seed, fingerprint, momentUs }: MatrixCell): Promise<string> {
+  return linkHash(
+    {
+      run: {
+        lightcone: "run",
+        version: 1,
+        engine,
+        file: `${store}-${fault}.yaml`,
+        text,
+        seed,
+        set: [],
+        branches: [],
+        shown: 0,
+        fingerprint,
+      },
+      place: { timeUs: momentUs, selection: { kind: "none" }, view: DEFAULT_SAVED_VIEW },
+    },
+    undefined,
   );
 }

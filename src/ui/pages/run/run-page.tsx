@@ -3,7 +3,6 @@ import { InputErrors } from "./input-errors-on-demand.tsx";
 import { BuildPanel } from "../../views/build/on-demand.ts";
 import { RunHeader } from "./run-header.tsx";
 import { useIsDiagramOpen } from "./use-diagram-open.ts";
-import { useWarnings } from "./use-warnings.ts";
 import { DropFile } from "../../views/file-import/drop-file.tsx";
 import { CompareChooser, prefetchDiagram, Topologies } from "../../views/compare/on-demand.tsx";
 import { FaultMenu, loadMenus, PartitionDialog } from "../../views/inject/on-demand.ts";
@@ -27,7 +26,25 @@ import { setView, useView } from "../../run/state/view-store.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
 import { useKeys } from "../../views/playback/keys.ts";
 import { PlaybackBar } from "../../views/playback/playback-bar.tsx";
+import { dismiss, notify } from "../../shared/notice/notice-store.ts";
 import "./lab.css";
+
+const MAX_SHOWN = 3;
+
+/** Shows the warnings of the current run in a notice, until the run changes or the user closes it. */
+function useWarnings(): void {
+  const warnings = useRun((state) => state.judgement?.warnings);
+  useEffect(() => {
+    if (warnings === undefined) return undefined;
+    const show = (count: number): void => {
+      const text = `Warning: ${warnings.slice(0, count).join(" ").replaceAll("`", "")}`;
+      const action = { word: `Show all ${warnings.length}`, run: () => show(Infinity) };
+      notify({ subject: "warnings", text, ...(warnings.length > count ? { action } : {}) });
+    };
+    show(MAX_SHOWN);
+    return () => dismiss("warnings");
+  }, [warnings]);
+}
 
 interface Props {
   readonly route: RunRoute;

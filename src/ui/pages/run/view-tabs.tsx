@@ -6,9 +6,10 @@ import { useIsPhone } from "../../shared/components/use-media.ts";
 import { useCompared, useRun } from "../../run/state/run-store.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";
-import { Computing } from "./computing.tsx";
-import { panelId, TabList, tabId } from "./tab-list.tsx";
+import { panelId, tabId, TabList } from "./tab-list.tsx";
 import { VIEWS } from "./views.ts";
+import { formatSeconds, formatTimestamp } from "../../shared/format/time.ts";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
 
 const CountedView = onDemand(async () => (await import("./no-events-notice.tsx")).NoEventsNotice);
 
@@ -101,5 +102,18 @@ function TallToggle(): ReactNode {
     >
       {isTall ? <ChevronDownIcon /> : <ChevronUpIcon />}
     </button>
+  );
+}
+
+/** Shows a placeholder over the diagram, charts, and tables until the simulation reaches the playhead. */
+function Computing(): ReactNode {
+  const wantedUs = usePlayhead((state) => (state.isUnsettled ? state.timeUs : undefined));
+  const computedUs = useRun((state) => (wantedUs === undefined ? 0 : state.computedUs));
+  if (wantedUs === undefined || computedUs >= wantedUs) return null;
+  return (
+    <p className="views-computing quiet">
+      Computing the run up to {formatTimestamp(wantedUs)}
+      {computedUs > 0 && `, ${formatSeconds(computedUs, 1)} s done`}…
+    </p>
   );
 }

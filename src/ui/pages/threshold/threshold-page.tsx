@@ -1,20 +1,20 @@
-import type { ReactNode } from "react";
+import { useState, type ReactNode } from "react";
 import { rangeValue } from "../../../experiments/index.ts";
 import { formatInteger } from "../../shared/format/time.ts";
 import { PageHead } from "../../views/header/page-head.tsx";
 import { goTo } from "../../shared/navigation/url.ts";
 import {
-  thresholdHash,
   parseThresholdUrl,
+  thresholdHash,
   type ThresholdUrl,
 } from "../../views/experiments/threshold-url.ts";
 import { ThresholdDetails } from "./threshold-details.tsx";
-import { summarizeThreshold, formatCapacity } from "./threshold-labels.ts";
+import { formatCapacity, formatTestedLoad, summarizeThreshold } from "./threshold-labels.ts";
 import { MitigationList } from "./mitigations.tsx";
-import { RunList } from "./run-list.tsx";
 import { RunsChart } from "./runs-chart.tsx";
 import type { ThresholdRun } from "./search-threshold.ts";
 import { useThresholdSearch } from "./use-threshold-search.ts";
+import { runColumns } from "./run-columns.ts";
 import "./boundary.css";
 
 /**
@@ -159,5 +159,50 @@ function Progress({ boundary }: Pick<ThresholdResultsProps, "boundary">): ReactN
         Resume
       </button>
     </p>
+  );
+}
+
+interface Props {
+  readonly runs: readonly ThresholdRun[];
+  readonly onOpen: (run: ThresholdRun) => void;
+}
+
+/** Lists every run by seed, as an accessible alternative to the chart. */
+function RunList({ runs, onOpen }: Props): ReactNode {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <details className="run-list" onToggle={(event) => setOpen(event.currentTarget.open)}>
+      <summary>All runs as a list</summary>
+      {isOpen && (
+        <table>
+          <thead>
+            <tr>
+              <th scope="col">requests/s</th>
+              <th scope="col">recovered: seeds</th>
+              <th scope="col">stayed down: seeds</th>
+              <th scope="col">inconclusive: seeds</th>
+            </tr>
+          </thead>
+          <tbody>
+            {runColumns(runs).map((column) => (
+              <tr key={column.at}>
+                <th scope="row">{formatTestedLoad(column.at)}</th>
+                {[true, false, undefined].map((hasRecovered) => (
+                  <td key={String(hasRecovered)}>
+                    {column.runs
+                      .filter(({ didHold }) => didHold === hasRecovered)
+                      .map((run) => (
+                        <button key={run.seed} type="button" className="small" onClick={() => onOpen(run)}>
+                          {run.seed}
+                        </button>
+                      ))}
+                  </td>
+                ))}
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      )}
+    </details>
   );
 }

@@ -5,8 +5,8 @@ import { compareWith, removeBranch, renameBranch, showBranch } from "../../run/e
 import { formatSeconds } from "../../shared/format/time.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { useCompared, useRun } from "../../run/state/run-store.ts";
-import { inTreeOrder } from "./branch-depths.ts";
 import { setBranchList } from "./branch-list-store.ts";
+import type { TreeBranch } from "./branch-tree.ts";
 
 /** Lists all branches in a popover, with controls to show, compare, rename, and delete them. */
 export function BranchList({ children }: { readonly children: ReactNode }): ReactNode {
@@ -176,4 +176,18 @@ function NameField({
       </button>
     </form>
   );
+}
+
+/** Flattens the branch tree in preorder and records each branch's depth. */
+function inTreeOrder<T extends TreeBranch>(
+  branches: readonly T[],
+): readonly { readonly branch: T; readonly depth: number }[] {
+  const ids = new Set(branches.map(({ id }) => id));
+  const list: { branch: T; depth: number }[] = [];
+  const add = (branch: T, depth: number): void => {
+    list.push({ branch, depth });
+    for (const child of branches) if (child.parent === branch.id) add(child, depth + 1);
+  };
+  for (const branch of branches) if (branch.parent === undefined || !ids.has(branch.parent)) add(branch, 0);
+  return list;
 }

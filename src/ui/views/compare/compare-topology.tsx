@@ -13,8 +13,7 @@ import { runNow, useCompared, useRun } from "../../run/state/run-store.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
 import { differingOperation, type DifferingOperation } from "./differing-operation.ts";
 import { followDifference } from "./follow-difference.ts";
-import { syncComparedStores, ComparedRunProvider } from "./compared-run-provider.tsx";
-import { RunName } from "./run-name.tsx";
+import { ComparedRunProvider, syncComparedStores } from "./compared-run-provider.tsx";
 import "./compare.css";
 
 /** Shows the topology views of both runs with a common playhead, and where the runs diverge. */
@@ -185,4 +184,23 @@ function collapseLesson(): () => void {
   const { isLessonOpen } = useView.getState();
   setView({ isLessonOpen: false });
   return () => setView({ isLessonOpen });
+}
+
+/** Shows a compared run's letter, line style and name. A uses a solid line and B a double line. */
+function RunName({ side }: { readonly side: "A" | "B" }): ReactNode {
+  const name = useRun((state) => state.info?.branches.find(({ id }) => id === state.info?.branch)?.name);
+  const seed = useRun((state) => state.info?.seed);
+  return (
+    <span className="run-name">
+      <b>{side}</b>
+      <svg width="20" height="8" aria-hidden="true">
+        {side === "A" ? (
+          <path className="run-a" d="M0 4h20" />
+        ) : (
+          <path className="run-b" d="M0 2.25h20M0 5.75h20" />
+        )}
+      </svg>
+      {name} <span className="quiet">seed {seed}</span>
+    </span>
+  );
 }

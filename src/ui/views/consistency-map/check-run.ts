@@ -1,9 +1,20 @@
-import type { Family } from "../../../checkers/index.ts";
+import type { Family, LevelChecker } from "../../../checkers/index.ts";
 import type { RunData } from "../../run/data/run-data.ts";
 import { runNow } from "../../run/state/run-store.ts";
-import { startCheckerWorker } from "./checker-worker.ts";
 import { useLevelsStore, type RunLevels } from "./levels-store.ts";
 import { nextLevelToCheck, withImpliedResults } from "./verdicts.ts";
+import workerAddress from "../../../../workers/judge.worker.ts?worker&url";
+import { startRemote, type Remote } from "../../run/engine/remote.ts";
+
+// Vite resolves this import to the URL of the built worker.
+// oxlint-disable-next-line import/default
+
+/**
+ * Starts the checker's worker and returns its proxy.
+ *
+ *     caller ──▶ Comlink ── postMessage ──▶ worker ──▶ `createLevelChecker`
+ */
+const startCheckerWorker = (): Remote<LevelChecker> => startRemote(workerAddress, "judge");
 
 /** Checks the current run against the consistency models in a Web Worker. */
 

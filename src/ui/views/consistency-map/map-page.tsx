@@ -6,17 +6,24 @@ import { useIsPhone } from "../../shared/components/use-media.ts";
 import { callsMultipleSystems } from "../../run/data/groups.ts";
 import { useCompared, useRun } from "../../run/state/run-store.ts";
 import { useView } from "../../run/state/view-store.ts";
-import { mapLevelsOf, findMapModel, findNamedModel, modelNameForUrl } from "./hierarchy.ts";
-import { checkRunConsistency, cancelConsistencyCheck } from "./check-run.ts";
-import { Legend } from "./legend.tsx";
+import { findMapModel, findNamedModel, mapLevelsOf, modelNameForUrl } from "./hierarchy.ts";
+import { cancelConsistencyCheck, checkRunConsistency } from "./check-run.ts";
 import type { RunLevels } from "./levels-store.ts";
-import { hiddenModels, computeModelStates, defaultModelId } from "./model-states.ts";
+import {
+  computeModelStates,
+  defaultModelId,
+  hiddenModels,
+  type ModelStates,
+  type Status,
+} from "./model-states.ts";
 import { MapDrawing } from "./map-drawing.tsx";
 import { MapList } from "./map-list.tsx";
 import { ModelPanel } from "./model-panel.tsx";
 import { chooseModel, closeMap } from "./open-map.ts";
 import { lowercaseTitle } from "./verdicts.ts";
 import { useLevels } from "./use-levels.ts";
+import type { Family } from "../../../checkers/index.ts";
+import { StatusShape } from "./status-mark.tsx";
 import "./map.css";
 
 /** Shows the hierarchy of consistency models, colored by the current run's verdicts. */
@@ -161,4 +168,54 @@ function Progress({ levels }: { readonly levels: RunLevels | undefined }): React
         </p>
       );
   }
+}
+
+interface Props {
+  readonly lit: ModelStates;
+  readonly family: Family | undefined;
+}
+
+/** Explains the map's status icons. Lists "unknown" only if a model has that status. */
+function Legend({ lit, family }: Props): ReactNode {
+  const hasUnknown = Object.values(lit).some(({ status }) => status === "unknown");
+  return (
+    <ul className="map-legend">
+      <Entry status="holds" word="holds">
+        no counterexample exists in this history
+      </Entry>
+      <Entry status="violated" word="violated">
+        a witness was found; dashed: it follows from a weaker model
+      </Entry>
+      {hasUnknown && (
+        <Entry status="unknown" word="unknown">
+          no verdict within the budget
+        </Entry>
+      )}
+      <Entry status="idle" word="not checked">
+        {family === "transactions"
+          ? "the history consists of transactions"
+          : family === "objects"
+            ? "the history has no transactions"
+            : "it applies to other operations, or there is no verdict yet"}
+      </Entry>
+    </ul>
+  );
+}
+
+function Entry({
+  status,
+  word,
+  children,
+}: {
+  readonly status: Status;
+  readonly word: string;
+  readonly children: ReactNode;
+}): ReactNode {
+  return (
+    <li>
+      <StatusShape status={status} />
+      <b>{word}</b>
+      <span className="second">{children}</span>
+    </li>
+  );
 }

@@ -16,9 +16,13 @@ import { fitCanvas } from "../../shared/components/fit-canvas.ts";
 import { scrollLanes, useLaneWindow } from "./lane-window.ts";
 import { paletteFor } from "./drawing/palette.ts";
 import type { Scene } from "./scene.ts";
-import { DiagramDescription } from "./diagram-description.tsx";
 import { sceneOf, type Surface } from "./build-scene.ts";
 import { ZoomTools } from "./zoom-tools.tsx";
+import { pluralize } from "../../../base/index.ts";
+import { formatSeconds } from "../../shared/format/time.ts";
+import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { useRun } from "../../run/state/run-store.ts";
+import { currentTimeWindow } from "./view.ts";
 import "./space-time.css";
 
 const FilterBar = onDemand(async () => (await import("./filter-bar.tsx")).FilterBar);
@@ -131,4 +135,24 @@ function useDrawing(
     };
   }, [canvas, side, pointer, width, height, isPhone, theme, isProjector, fonts]);
   return scene;
+}
+
+/** Describes the canvas for screen readers. Empty during playback. */
+function DiagramDescription({ id, isPhone }: { readonly id: string; readonly isPhone: boolean }): ReactNode {
+  const nodes = useRun((state) => state.info?.nodes);
+  const columns = useRun((state) => state.data?.columns);
+  const hiddenNodes = useFilter((state) => state.hiddenNodes);
+  useView((state) => `${state.fromUs} ${state.spanUs} ${state.isFollowing}`);
+  const seenEvent = usePlayhead((state) => (state.isPlaying ? -1 : state.seenEvent));
+  usePlayhead((state) => (state.isPlaying ? -1 : state.event));
+  if (nodes === undefined || columns === undefined || seenEvent < 0) return <span id={id} hidden />;
+  const { fromUs, toUs } = currentTimeWindow(isPhone);
+  const events = Math.max(0, Math.min(seenEvent, columns.lastAt(toUs)) - columns.lastAt(fromUs - 1));
+  const lanes = nodes.filter(({ name }) => !hiddenNodes.includes(name)).length;
+  const when = `from ${formatSeconds(fromUs)} to ${formatSeconds(toUs)} s`;
+  return (
+    <span id={id} hidden>
+      {`It shows ${pluralize(lanes, "node")} ${when}: ${pluralize(events, "played event")}.`}
+    </span>
+  );
 }

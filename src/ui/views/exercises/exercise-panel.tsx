@@ -6,9 +6,10 @@ import { markLessonCompleted, useCompletedLessons } from "../courses/progress.ts
 import { useRun } from "../../run/state/run-store.ts";
 import { exerciseAfter, findExercise, type Exercise } from "./exercise.ts";
 import { Explanation } from "./explanation.tsx";
-import { exerciseHash, exerciseStorageKey } from "./exercise-state.ts";
-import { useViolationNotice } from "./use-violation-notice.ts";
+import { exerciseFile, exerciseHash, exerciseStorageKey } from "./exercise-state.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import { dismiss, notify } from "../../shared/notice/notice-store.ts";
+import { setView } from "../../run/state/view-store.ts";
 import "./mistakes.css";
 
 /**
@@ -114,4 +115,41 @@ function Hint({ text }: { readonly text: string }): ReactNode {
       <p className="prose">{text}</p>
     </details>
   );
+}
+
+const SUBJECT = "mistake";
+
+let stopWatching = (): void => {};
+
+/**
+ * While the calling panel is unmounted, as behind another tab on a phone, notifies the user of a violated check and
+ * links back to the question.
+ */
+function useViolationNotice(name: string, isOpen: boolean): void {
+  useEffect(() => {
+    stopWatching();
+    dismiss(SUBJECT);
+    return () => {
+      if (isOpen) stopWatching = watch(exerciseFile(name));
+    };
+  }, [name, isOpen]);
+}
+
+function watch(file: string): () => void {
+  const stop = useRun.subscribe(({ source, judgement }, before) => {
+    if (source?.file !== file) {
+      stop();
+      dismiss(SUBJECT);
+    } else if (judgement !== before.judgement) notifyViolation(judgement?.checks ?? []);
+  });
+  return stop;
+}
+
+function notifyViolation(checks: readonly { readonly verdict: string }[]): void {
+  if (!checks.some(({ verdict }) => verdict === "invalid")) return dismiss(SUBJECT);
+  notify({
+    subject: SUBJECT,
+    text: "A check is violated.",
+    action: { word: "Identify the bug", run: () => setView({ tab: "lesson", isLessonOpen: true }) },
+  });
 }

@@ -1,13 +1,15 @@
+import { createStore } from "zustand";
 import { runName, type RunInfo } from "../../../session/index.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import type { Side } from "../../run/state/sides.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
 import { arrange, type Drawing } from "./arrange.ts";
 import { renderDiagramSvg } from "./diagram-svg.ts";
-import { sidesToExport, sideNames } from "./exported-sides.ts";
-import { toPng } from "./rasterize.ts";
 import { renderTopologySvg } from "./topology-svg.ts";
 import { element, escapeText, svgDocument, type SvgImage } from "../../../base/index.ts";
+import { comparedEventAt } from "../../run/state/difference-store.ts";
+import { playheadNow } from "../../run/state/playhead-store.ts";
+import { useCompared } from "../../run/state/run-store.ts";
 
 export type ImageSubject = "stage" | "diagram";
 export type ImageFormat = "svg" | "png";
@@ -97,4 +99,89 @@ function currentTextSize(isPhone: boolean): number {
 
 function token(name: string): string {
   return getComputedStyle(document.documentElement).getPropertyValue(`--${name}`).trim();
+}
+
+/** Returns the runs to export at the playhead's time: the current run and, during a comparison, run B. */
+function sidesToExport(page: Side): readonly Side[] {
+  if (useCompared.getState().info === undefined) return [page];
+  const now = playheadNow();
+  const there = {
+    ...now,
+    event: comparedEventAt(now.event, now.timeUs),
+    seenEvent: comparedEventAt(now.seenEvent, now.seenUs),
+  };
+  const other: Side = {
+    isPage: false,
+    run: useCompared,
+    playhead: createStore(() => there),
+    selection: createStore(() => ({ selection: { kind: "none" } as const, hovered: -1 })),
+  };
+  return [page, other];
+}
+
+/** Returns a label for each run, such as `A main, seed 42`. */
+function sideNames(sides: readonly Side[]): string[] {
+  return sides.map(({ run }, index) => {
+    const { info } = run.getState();
+    const branch = info?.branches.find(({ id }) => id === info.branch)?.name ?? "";
+    return `${index === 0 ? "A" : "B"} ${branch}, seed ${info?.seed ?? ""}`;
+  });
+}
+
+/** Image pixels per CSS pixel, so that the image stays sharp on a projector and in print. */
+const SCALE = 2;
+
+/** Rasterizes an SVG to PNG. Embeds the UI font first, because an SVG image cannot load external fonts. */
+async function toPng(
+  svg: (styles: string) => string,
+  size: { readonly width: number; readonly height: number },
+): Promise<Blob> {
+  const image = new Image();
+  image.src = `data:image/svg+xml;charset=utf-8,${encodeURIComponent(svg(await fontFaces()))}`;
+  await image.decode();
+  const canvas = document.createElement("canvas");
+  canvas.width = size.width * SCALE;
+  canvas.height = size.height * SCALE;
+  const context = canvas.getContext("2d");
+  if (context === null) throw new Error("this browser does not support canvas drawing");
+  context.drawImage(image, 0, 0, canvas.width, canvas.height);
+  return new Promise((resolve, reject) => {
+    canvas.toBlob((blob) => (blob === null ? reject(new Error("the image is too large")) : resolve(blob)));
+  });
+}
+
+/**
+ * Returns a `@font-face` rule with the UI font as a data URL. Returns an empty string if the font is unavailable, so a
+ * fallback font is used.
+ */
+async function fontFaces(): Promise<string> {
+  const rule = [...document.styleSheets].flatMap(facesOf).find((face) => familyOf(face) === "Inter");
+  const url = rule?.style.getPropertyValue("src").match(/url\("?([^")]+)"?\)/)?.[1];
+  if (rule === undefined || url === undefined) return "";
+  try {
+    const file = await fetch(new URL(url, rule.parentStyleSheet?.href ?? location.href));
+    const data = toBase64(new Uint8Array(await file.arrayBuffer()));
+    return `@font-face{font-family:Inter;font-weight:100 900;src:url(data:font/woff2;base64,${data})}`;
+  } catch {
+    return "";
+  }
+}
+
+function facesOf(sheet: CSSStyleSheet): CSSFontFaceRule[] {
+  try {
+    return [...sheet.cssRules].filter((rule) => rule instanceof CSSFontFaceRule);
+  } catch {
+    // Style sheets injected by browser extensions are not readable.
+    return [];
+  }
+}
+
+function familyOf(face: CSSFontFaceRule): string {
+  return face.style.getPropertyValue("font-family").replaceAll(/["']/g, "");
+}
+
+function toBase64(bytes: Uint8Array): string {
+  let binary = "";
+  for (const byte of bytes) binary += String.fromCharCode(byte);
+  return btoa(binary);
 }

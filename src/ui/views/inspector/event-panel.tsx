@@ -13,11 +13,11 @@ import { isMessage, NO_CAUSE } from "../../run/data/kinds.ts";
 import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
 import { goToEvent } from "../../run/state/go-to.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { EntryTrailNote } from "./entry-trail-note.tsx";
 import { EventChange } from "./event-change.tsx";
 import { FlightPanel } from "./flight-panel.tsx";
 import { NodeSteps } from "./node-steps.tsx";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import { goToEntry, useEntryTrail } from "./entry-trail.ts";
 
 const ViolationStory = onDemand(async () => (await import("./violation-story.tsx")).ViolationStory);
 
@@ -178,4 +178,25 @@ function useEventDetail(event: number): EventDetail | undefined {
     };
   }, [event, text]);
   return detail?.index === event ? detail : undefined;
+}
+
+/** Describes the log entry that the user followed to this event, with a link to its commit or append. */
+function EntryTrailNote({ event }: { readonly event: number }): ReactNode {
+  const trail = useEntryTrail((state) => state.trail);
+  const name = useRun((state) => (trail === undefined ? "" : state.info?.nodes[trail.entry.node]?.name));
+  const termLabel = useRun((state) =>
+    trail === undefined ? undefined : state.info?.nodes[trail.entry.node]?.termLabel,
+  );
+  if (trail?.event !== event) return null;
+  const { entry, state, seenAt } = trail;
+  const other = state === "held" ? "committed" : "held";
+  return (
+    <p className="entry-trail">
+      {name} {state === "held" ? "appends" : "learns of the commit of"} entry {entry.index} of{" "}
+      {termLabel ?? "term"} {entry.term} here.{" "}
+      <button type="button" className="textual" onClick={() => void goToEntry(entry, other, seenAt)}>
+        {other === "committed" ? "To its commit" : "To its append"}
+      </button>
+    </p>
+  );
 }

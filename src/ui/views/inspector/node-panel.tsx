@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { useShallow } from "zustand/react/shallow";
-import { styleOfRole, formatPhase } from "../common/role-style.ts";
+import { formatPhase, styleOfRole } from "../common/role-style.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { select } from "../../run/state/selection-store.ts";
@@ -9,9 +9,13 @@ import { StaleNote } from "../common/stale-frame.tsx";
 import { RowFacts } from "../../shared/components/facts.tsx";
 import { MessageList } from "./message-list.tsx";
 import { NodeClock } from "./node-clock.tsx";
-import { NodeDisk } from "./node-disk.tsx";
-import { NodeLog } from "./node-log.tsx";
 import { NodeSteps } from "./node-steps.tsx";
+import { pluralize } from "../../../base/index.ts";
+import type { NodeFrame } from "../../../session/index.ts";
+import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import { formatInteger } from "../../shared/format/time.ts";
+import { termColor } from "../../shared/components/term-color.ts";
+import { goToEntry } from "./entry-trail.ts";
 
 /** Shows a node just after the frame's event: its state, log, disk, clock, timers, and messages in flight. */
 export function NodePanel({ node }: { readonly node: number }): ReactNode {
@@ -97,4 +101,88 @@ function Links({ node }: { readonly node: number }): ReactNode {
       </fieldset>
     </>
   );
+}
+
+/** Shows the durable state that survives a restart, and the unsynced writes that might not. */
+function NodeDisk({ disk }: { readonly disk: NodeFrame["disk"] }): ReactNode {
+  const rows: (readonly [string, string])[] = [
+    ...disk.cells,
+    ...disk.files.map(([file, length]) => [file, pluralize(length, "entry", "entries")] as const),
+  ];
+  if (rows.length === 0 && disk.pendingWrites === 0 && disk.pendingSyncs === 0) return null;
+  const uniqueKey = createUniqueKeys();
+  return (
+    <>
+      <h3>
+        <span>Disk: durable state</span>
+        <span className={disk.lying ? "look-fault" : ""}>
+          {disk.lying ? "loses acknowledged writes" : formatSyncStatus(disk)}
+        </span>
+      </h3>
+      <ul className="lines">
+        {rows.map(([label, value]) => (
+          <li key={uniqueKey(label)} className="line">
+            <span>{label}</span>
+            <span>{value}</span>
+          </li>
+        ))}
+      </ul>
+    </>
+  );
+}
+
+function formatSyncStatus({ pendingWrites, pendingSyncs }: NodeFrame["disk"]): string {
+  const writes = pendingWrites === 1 ? "1 write not synced" : `${pendingWrites} writes not synced`;
+  if (pendingWrites === 0) return pendingSyncs === 0 ? "all synced" : "sync in progress";
+  return pendingSyncs === 0 ? writes : `${writes}, sync in progress`;
+}
+
+/** Number of cells per row, for short and long labels respectively. */
+const SHORT_CELLS = 9;
+const LONG_CELLS = 6;
+/** Number of characters that fit in a narrow cell. */
+const SHORT_TEXT = 3;
+
+type Cell = NonNullable<NodeFrame["log"]>[number];
+
+/** Shows the newest entries of a node's log. Each links to the event at which the node appended it. */
+function NodeLog({ node, log }: { readonly node: number; readonly log: readonly Cell[] }): ReactNode {
+  const termLabel = useRun((state) => state.info?.nodes[node]?.termLabel) ?? "term";
+  const open = log.filter((cell) => !cell.committed).length;
+  const newest = log.slice(-SHORT_CELLS);
+  const isLong = newest.some(({ index, label }) => Math.max(`${index}`.length, label.length) > SHORT_TEXT);
+  return (
+    <>
+      <h3>
+        <span>Log: {termLabel} of each entry</span>
+        <span>{open === 0 ? "all committed" : `${formatInteger(open)} not committed`}</span>
+      </h3>
+      <ol className={isLong ? "log long" : "log"}>
+        {newest.slice(isLong ? -LONG_CELLS : 0).map((cell) => (
+          <li key={cell.index} className={cell.committed ? "" : "open"}>
+            <button
+              type="button"
+              title={`${cell.label}: when was it appended?`}
+              onClick={() => void goToEntry({ node, index: cell.index, term: cell.term }, "held")}
+            >
+              <span className="visually-hidden">Entry </span>
+              <span className="log-index">{cell.index}</span>
+              <span className="visually-hidden">, {termLabel} </span>
+              <b style={styleOf(cell)}>{cell.term}</b>
+              <span className="visually-hidden">: </span>
+              <span>{cell.label}</span>
+              <span className="visually-hidden">, {cell.committed ? "committed" : "not committed"}</span>
+            </button>
+          </li>
+        ))}
+      </ol>
+    </>
+  );
+}
+
+function styleOf({ term, committed }: Cell): Readonly<Record<string, string>> {
+  const { fill, text } = termColor(term);
+  return committed
+    ? { background: fill, color: text }
+    : { borderColor: `color-mix(in srgb, ${fill} 55%, var(--ink))` };
 }

@@ -15,8 +15,9 @@ import { formatClientOperation, type Operation } from "../../run/data/operations
 import { goToEvent } from "../../run/state/go-to.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
-import { useUserChanges } from "./use-user-changes.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import { currentRunOrigin } from "../../run/link/run-origin.ts";
+import { describeUserChanges } from "./user-changes.ts";
 
 const ViolationStory = onDemand(async () => (await import("./violation-story.tsx")).ViolationStory);
 const Claims = onDemand(async () => (await import("./claims.tsx")).Claims);
@@ -254,4 +255,10 @@ function Metrics({ metrics, coverage, whyUnknown, metricNotes }: RunReport): Rea
       </dl>
     </>
   );
+}
+
+/** Returns descriptions of the user's changes to the run. */
+function useUserChanges(): readonly string[] {
+  const info = useRun((state) => state.info);
+  return info === undefined ? [] : describeUserChanges(info, currentRunOrigin().entry?.seed);
 }

@@ -1,15 +1,16 @@
 import { useState, type FormEvent, type ReactNode } from "react";
-import { formatTimestamp } from "../../shared/format/time.ts";
+import { formatSeconds, formatTimestamp } from "../../shared/format/time.ts";
 import { CloseIcon, DoneIcon } from "../../shared/components/icons.tsx";
-import { usePlayhead } from "../../run/state/playhead-store.ts";
+import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
 import { play } from "../../run/state/player.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import type { Prediction } from "../../shared/catalog/scenarios.ts";
 import { AWAITING_PREDICTION_TEXT } from "../playback/play-actions.ts";
 import { saveLessonAnswer } from "./save-answer.ts";
 import { askedAtUs, commitPrediction, isExplained, useLesson } from "../../run/state/lesson-store.ts";
-import { RecentKeyEvents } from "./recent-key-events.tsx";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
+import { narratedKinds, recentKeyEvents } from "../../run/data/recent-key-events.ts";
+import { goToEvent } from "../../run/state/go-to.ts";
 
 /**
  * Guides the user through predict, observe, explain. The question appears at its scheduled time, and the explanation
@@ -151,5 +152,27 @@ function Answer({ predict, answer }: AnswerProps): ReactNode {
         </p>
       )}
     </section>
+  );
+}
+
+/** Lists the most recent key events up to the playhead. Shown until the question appears. */
+function RecentKeyEvents(): ReactNode {
+  const data = useRun((state) => state.data);
+  useRun((state) => state.version);
+  const kinds = data === undefined ? [] : narratedKinds(data.moments);
+  usePlayhead((state) => data?.moments.countUntil(state.event, kinds));
+  const lines = data === undefined ? [] : recentKeyEvents(data.moments, playheadNow().event, kinds);
+  const uniqueKey = createUniqueKeys();
+  return (
+    <ol className="so-far" aria-label="So far">
+      {lines.map(({ event, timeUs, text }) => (
+        <li key={uniqueKey(`${event} ${text}`)}>
+          <button type="button" onClick={() => goToEvent(event)}>
+            <span>{formatSeconds(timeUs)}</span>
+            <span>{text}</span>
+          </button>
+        </li>
+      ))}
+    </ol>
   );
 }

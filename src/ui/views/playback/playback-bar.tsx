@@ -1,24 +1,28 @@
 import type { ReactNode } from "react";
 import { formatInteger } from "../../shared/format/time.ts";
 import {
+  NextKeyEventIcon,
   PauseIcon,
   PlayBackIcon,
   PlayIcon,
+  PreviousKeyEventIcon,
   StepBackIcon,
   StepIcon,
   ToEndIcon,
   ToStartIcon,
 } from "../../shared/components/icons.tsx";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
-import { pause, toEnd, toStart } from "../../run/state/player.ts";
+import { pause, setSpeed, toEnd, toStart } from "../../run/state/player.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { setView } from "../../run/state/view-store.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
-import { KeyEventControls } from "./key-event-controls.tsx";
-import { toggleReversePlayback, playOrFocusQuestion } from "./play-actions.ts";
-import { stepAndAnnounce } from "./step-and-announce.ts";
-import { SpeedControl } from "./speed-control.tsx";
+import { playOrFocusQuestion, toggleReversePlayback } from "./play-actions.ts";
+import { stepAndAnnounce, stepKeyEventAndAnnounce } from "./step-and-announce.ts";
 import { Timeline } from "./timeline.tsx";
+import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
+import { Popover } from "../../shared/components/popover.tsx";
+import { formatSpeed, sliderToSpeed, speedToSlider } from "../../shared/format/speed.ts";
+import { useIsPhone } from "../../shared/components/use-media.ts";
 import "./playback-bar.css";
 
 /** The playback bar: play, step, and speed controls, and the timeline. */
@@ -150,4 +154,94 @@ function EventCounter(): ReactNode {
       {budget === undefined && percent < 100 && `, ${percent}%`}
     </span>
   );
+}
+
+const MomentChoice = onDemandWithoutSuspense(
+  async () => (await import("./key-event-options.tsx")).KeyEventOptions,
+);
+
+/** Buttons for stepping between key events, and a filter for their kinds. */
+function KeyEventControls(): ReactNode {
+  return (
+    <div className="moment-controls">
+      <button
+        type="button"
+        className="icon"
+        aria-label="To the previous key event"
+        onClick={() => stepKeyEventAndAnnounce(-1)}
+      >
+        <PreviousKeyEventIcon />
+      </button>
+      <KeyEventFilter />
+      <button
+        type="button"
+        className="icon"
+        aria-label="To the next key event"
+        onClick={() => stepKeyEventAndAnnounce(1)}
+      >
+        <NextKeyEventIcon />
+      </button>
+    </div>
+  );
+}
+
+function KeyEventFilter(): ReactNode {
+  return (
+    <Popover id="moment-filter" className="moments-word wide" panelClass="moment-filter" words="Key events">
+      <MomentChoice />
+    </Popover>
+  );
+}
+
+/** Logarithmic playback speed slider. On phones, the bar shows only the value and the slider opens in a popover. */
+function SpeedControl(): ReactNode {
+  const speed = usePlayhead((state) => roundSpeed(state.speed));
+  const isAuto = usePlayhead((state) => state.pace === "auto");
+  const isPhone = useIsPhone();
+  const words = formatSpeed(speed);
+  if (!isPhone)
+    return (
+      <div className="speed">
+        <Slider speed={speed} isAuto={isAuto} />
+        <output>
+          {words}
+          {isAuto && <small className="wide"> auto</small>}
+        </output>
+      </div>
+    );
+  return (
+    <Popover id="speed" className="speed-now" panelClass="speed" label={`Speed: ${words}`} words={words}>
+      <Slider speed={speed} isAuto={isAuto} />
+    </Popover>
+  );
+}
+
+interface SliderProps {
+  readonly speed: number;
+  /** Whether playback slows down automatically near key events. */
+  readonly isAuto: boolean;
+}
+
+function Slider({ speed, isAuto }: SliderProps): ReactNode {
+  return (
+    <>
+      <span className="wide">slow</span>
+      <input
+        type="range"
+        aria-label="Speed"
+        aria-valuetext={`${formatSpeed(speed)}${isAuto ? ", automatic" : ""}`}
+        min={-3}
+        max={3}
+        step="any"
+        value={speedToSlider(speed)}
+        onChange={(event) => setSpeed(sliderToSpeed(event.currentTarget.valueAsNumber))}
+      />
+      <span className="wide">fast</span>
+    </>
+  );
+}
+
+/** Rounds to two significant digits, so automatic pacing does not rerender the control on every small change. */
+function roundSpeed(speed: number): number {
+  return speed >= 1 ? Number(speed.toPrecision(2)) : 1 / Number((1 / speed).toPrecision(2));
 }

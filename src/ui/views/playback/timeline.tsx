@@ -1,4 +1,4 @@
-import { Suspense, useMemo, useRef, useState, type ReactNode } from "react";
+import { Suspense, useCallback, useMemo, useRef, useState, type PointerEvent, type ReactNode } from "react";
 import { BranchNames } from "../branches/branch-names.tsx";
 import { BranchLines } from "../branches/on-demand.ts";
 import { useBranchRows } from "../branches/use-branch-rows.ts";
@@ -15,13 +15,15 @@ import { faultMarks, thinMarks, type FaultMark } from "./fault-mark-list.ts";
 import { FaultMarks } from "./fault-marks.tsx";
 import { KeyEventMarks } from "./key-event-marks.tsx";
 import {
+  roundedTimeAt,
   textWidth,
   timelineEnds,
   timelineRows,
-  type TimeScale,
   type TimelineRows,
+  type TimeScale,
 } from "../timeline/timeline-scale.ts";
-import { useScrub, type ScrubHandlers } from "./use-scrub.ts";
+import { pause, seek } from "../../run/state/player.ts";
+import { Scrub } from "./scrub.ts";
 
 // Load the drag handles lazily so that the markers render first.
 const FaultHandles = onDemand(async () => (await import("./fault-handles.tsx")).FaultHandles);
@@ -184,4 +186,37 @@ function PlayheadMarker({ x, rows }: Pick<PartProps, "x" | "rows">): ReactNode {
       <path className="head-flag" d={`M${at - 5} ${rows.top}h10v5l-5 5-5-5z`} />
     </>
   );
+}
+
+interface ScrubHandlers extends Readonly<
+  Record<"onPointerDown" | "onPointerMove" | "onPointerUp" | "onPointerCancel", (event: PointerEvent) => void>
+> {
+  /** Registers a pressed marker's jump action, before the pointer event bubbles to the timeline. */
+  readonly offer: (jump: () => void) => void;
+}
+
+/** Returns pointer handlers for scrubbing from anywhere on the timeline. */
+function useScrub(x: TimeScale): ScrubHandlers {
+  const offered = useRef<() => void>(undefined);
+  const scrub = useRef<Scrub>(undefined);
+  const offer = useCallback((jump: () => void) => void (offered.current = jump), []);
+  return {
+    offer,
+    onPointerDown: (event) => {
+      event.currentTarget.setPointerCapture(event.pointerId);
+      pause();
+      scrub.current = new Scrub(pxOf(event), (px) => seek(roundedTimeAt(x, px)), offered.current);
+      offered.current = undefined;
+    },
+    onPointerMove: (event) => scrub.current?.move(pxOf(event)),
+    onPointerUp: () => {
+      scrub.current?.release();
+      scrub.current = undefined;
+    },
+    onPointerCancel: () => void (scrub.current = undefined),
+  };
+}
+
+function pxOf(event: PointerEvent): number {
+  return event.clientX - event.currentTarget.getBoundingClientRect().left;
 }

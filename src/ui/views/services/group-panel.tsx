@@ -1,5 +1,5 @@
 import { useMemo, type ReactNode } from "react";
-import { pluralize } from "../../../base/index.ts";
+import { formatTime, pluralize } from "../../../base/index.ts";
 import { formatInteger } from "../../shared/format/time.ts";
 import { Facts, type Fact } from "../../shared/components/facts.tsx";
 import { useRun } from "../../run/state/run-store.ts";
@@ -15,8 +15,9 @@ import { CacheReadBreakdown } from "./data/cache-read-breakdown.tsx";
 import type { RunLoad } from "./data/run-load.ts";
 import { systemAt } from "./data/phase-at.ts";
 import { clientsOf } from "./data/service-point.ts";
-import { LatencyBreakdownBar } from "./latency-breakdown-bar.tsx";
 import { useLoad, type LoadNow } from "./data/use-load.ts";
+import { StackedBar } from "./stacked-bar.tsx";
+import { clientLatencyBreakdown, residenceTimeBreakdown } from "./data/latency-breakdown.ts";
 import "./group-panel.css";
 
 /**
@@ -177,5 +178,31 @@ function Replicas({ load, group: { nodes, name }, row, timeUs }: GroupProps): Re
         )}
       </tbody>
     </table>
+  );
+}
+
+interface Props {
+  readonly load: RunLoad;
+  readonly group: CallGroup;
+  readonly row: number;
+}
+
+/** Shows a breakdown of mean latency. If no request succeeds, shows a breakdown of the time in the service instead. */
+function LatencyBreakdownBar({ load, group, row }: Props): ReactNode {
+  const clientComponents = clientLatencyBreakdown(load, group, row);
+  const components =
+    clientComponents.length > 0 || group.kind === "clients"
+      ? clientComponents
+      : residenceTimeBreakdown(load, group, row);
+  if (components.length === 0) return null;
+  const totalUs = components.reduce((sum, { us }) => sum + us, 0);
+  return (
+    <>
+      <h3>
+        <span>{components === clientComponents ? "Latency breakdown" : "Breakdown of time in system"}</span>
+        <span>{formatTime(totalUs)}</span>
+      </h3>
+      <StackedBar parts={components.map(({ name, us }) => ({ name, size: us, text: formatTime(us) }))} />
+    </>
   );
 }

@@ -2,13 +2,18 @@ import { Dialog } from "radix-ui";
 import { useEffect, useId, useMemo, useRef, useState, type KeyboardEvent, type ReactNode } from "react";
 import { useIsPhone } from "../../../shared/components/use-media.ts";
 import { setView } from "../../../run/state/view-store.ts";
-import { branchItems } from "./branch-items.ts";
 import { commandItems } from "./commands.ts";
 import { faultItems } from "./fault-items.ts";
 import { searchPaletteItems, type PaletteItem } from "./item.ts";
-import { pageItems } from "./page-items.ts";
 import { positionItems, runItems } from "./run-items.ts";
 import { shareItems } from "./share-items.ts";
+import { compareWith, showBranch } from "../../../run/engine/run-controller.ts";
+import { formatSeconds } from "../../../shared/format/time.ts";
+import { announce } from "../../../shared/components/announcer.tsx";
+import { runNow } from "../../../run/state/run-store.ts";
+import { shownScenarios } from "../../../shared/catalog/scenarios.ts";
+import { VIEWS } from "../views.ts";
+import { runHash } from "../../../shared/navigation/route.ts";
 import "../../../shared/components/dialog.css";
 import "./palette.css";
 
@@ -130,4 +135,67 @@ function ResultList({ items, at, listId }: ResultListProps): ReactNode {
 function runItem(item: PaletteItem): void {
   setView({ isPaletteOpen: false });
   requestAnimationFrame(item.run);
+}
+
+/**
+ * Returns palette items that switch to each other branch at the current time, or compare it with the current branch.
+ */
+function branchItems(): PaletteItem[] {
+  const { info } = runNow();
+  const others = info?.branches.filter(({ id }) => id !== info.branch) ?? [];
+  return others.flatMap(({ id, name, divergeUs, parent }) => {
+    const from = parent === undefined || divergeUs === Infinity ? "" : `from ${formatSeconds(divergeUs)}`;
+    const show = (): void => void showBranch(id).then(() => announce(`Branch ${name}, at the same time`));
+    return [
+      { id: `branch show ${id}`, kind: "branch", title: `Show ${name}`, detail: from, run: show },
+      {
+        id: `branch compare ${id}`,
+        kind: "branch",
+        title: `Compare with ${name}`,
+        detail: from,
+        run: () => compareWith(id),
+      },
+    ];
+  });
+}
+
+/** Returns palette items for the run's views, the app's pages, and the gallery scenarios. */
+function pageItems(isPhone: boolean): PaletteItem[] {
+  const views = VIEWS.filter((view) => view.narrowOnly !== true || isPhone).map(
+    ({ id, title }): PaletteItem => ({
+      id: `view ${id}`,
+      kind: "view",
+      title,
+      run: () => setView({ tab: id }),
+    }),
+  );
+  const scenarios = shownScenarios.map(({ name, title, concept }): PaletteItem => ({
+    id: `scenario ${name}`,
+    kind: "scenario",
+    title: title ?? name,
+    detail: concept ?? "",
+    run: () => {
+      location.hash = runHash({ name });
+    },
+  }));
+  return [...views, ...PAGES, ...scenarios];
+}
+
+const PAGES: readonly PaletteItem[] = [
+  page("gallery", "Gallery"),
+  page("build", "Build a run by hand"),
+  page("matrix", "Stores under faults: the matrix"),
+  page("find", "Compare consistency models: find a history that separates two"),
+  page("history", "Check a recorded history: Jepsen, Elle, porcupine"),
+];
+
+function page(path: string, title: string): PaletteItem {
+  return {
+    id: `page ${path}`,
+    kind: "page",
+    title,
+    run: () => {
+      location.hash = `#/${path}`;
+    },
+  };
 }

@@ -1,20 +1,28 @@
-import { useId, type ReactNode } from "react";
-import { countCombinations, type Variations } from "../../../../experiments/index.ts";
-import { workerPoolSize } from "../../../run/worker-pool/worker-pool.ts";
+import { useEffect, useId, useState, type ReactNode } from "react";
+import {
+  countCombinations,
+  type InvalidSweep,
+  type PreparedSweep,
+  type SweepSource,
+  type Variations,
+} from "../../../../experiments/index.ts";
+import { startWorkerPool, workerPoolSize } from "../../../run/worker-pool/worker-pool.ts";
 import { formatInteger } from "../../../shared/format/time.ts";
 import type { Settings } from "../../../shared/navigation/route.ts";
 import { formatTimeEstimate } from "../time-left.ts";
 import { OptimizeForm } from "../optimize/optimize-form.tsx";
 import { canVaryMore, MAX_SWEEP_RUNS, MAX_VARIED_PARAMS, parseVariedValues } from "./parse-plan.ts";
 import { ChooseSample } from "../sample/choose-sample.tsx";
-import { parseVariedFactors, parseSamplePlan, valuesOfFactor } from "../sample/sample-plan.ts";
+import { parseSamplePlan, parseVariedFactors, valuesOfFactor } from "../sample/sample-plan.ts";
 import { useVariations } from "../sample/use-variations.ts";
 import type { SweepUrl } from "../../../views/experiments/sweep-url.ts";
 import { sweepCommand } from "../sweep-command.ts";
 import type { SweepScenario } from "../use-sweep-scenario.ts";
-import { usePreview, type Preview } from "./use-preview.ts";
 import { initialParamValues } from "./values-form.ts";
 import { VaryField } from "./vary-field.tsx";
+import type { Result } from "../../../../base/index.ts";
+import { timeRuns } from "../run-sweep.ts";
+import { SweepRuns } from "../sweep-runs.ts";
 
 /** State of the sweep form before the runs start. */
 export interface Draft {
@@ -250,4 +258,55 @@ function formatRejection(prepared: NonNullable<Preview["prepared"]>): string {
         ? `; expected: ${accepted.slice(0, 4).join(", ")}`
         : "";
   return `${count}${problem}${help}`;
+}
+
+/** Validation result and time estimate for a sweep that has not started. */
+interface Preview {
+  readonly prepared?: Result<PreparedSweep, InvalidSweep>;
+  /** Wall-clock time per run. */
+  readonly runMs?: number;
+  /** Set if the trial runs failed. */
+  readonly error?: string;
+}
+
+/** Debounce delay for typing. */
+const DEBOUNCE_MS = 250;
+
+/** Validates the combinations and times a few trial runs. Does nothing while `vary` is undefined. */
+function usePreview(
+  source: SweepSource | undefined,
+  vary: Variations | undefined,
+  metrics: readonly string[],
+): Preview | undefined {
+  const [{ of, preview }, setFound] = useState<{ of: string; preview?: Preview }>({ of: "" });
+  const key = JSON.stringify([vary, metrics]);
+  useEffect(() => {
+    if (source === undefined || vary === undefined) return;
+    const setPreview = (found: Preview): void => setFound({ of: key, preview: found });
+    let pool: ReturnType<typeof startWorkerPool> | undefined;
+    const computePreview = async (activePool: ReturnType<typeof startWorkerPool>): Promise<void> => {
+      const [answer] = await activePool.doAll([vary], async (api, some) => ({
+        prepared: await api.prepareSweep(source, some, metrics),
+      }));
+      const { prepared } = answer!;
+      setPreview({ prepared });
+      if (!prepared.ok) return;
+      const runs = new SweepRuns({ vary, seeds: 1 }, prepared.value.columns);
+      const runMs = await timeRuns(activePool, prepared.value.source, runs);
+      setPreview({ prepared, runMs });
+    };
+    const timer = setTimeout(() => {
+      const activePool = (pool = startWorkerPool(1));
+      computePreview(activePool)
+        .catch((error: unknown) => setPreview({ error: String(error) }))
+        .finally(() => activePool.stop());
+    }, DEBOUNCE_MS);
+    return () => {
+      clearTimeout(timer);
+      pool?.stop();
+    };
+    // Depend on the contents of the arrays instead of their identity.
+    // oxlint-disable-next-line react/exhaustive-deps
+  }, [source, key]);
+  return of === key ? preview : undefined;
 }

@@ -1,14 +1,12 @@
 import { densityOpacity, drawDensity } from "./draw-density.ts";
-import { drawDifference } from "./draw-difference.ts";
 import { drawDisconnects } from "./draw-disconnects.ts";
 import { drawFaults } from "./draw-faults.ts";
 import { drawAxis, drawLaneNames, drawTimeLabels } from "./draw-labels.ts";
 import { drawLanes } from "./draw-lanes.ts";
 import { drawMessages } from "./draw-messages.ts";
-import { drawMatches } from "./draw-matches.ts";
 import { drawOperations } from "./draw-operations.ts";
 import { drawTimestamps } from "./draw-timestamps.ts";
-import { font, type Scene } from "../scene.ts";
+import { font, seenX, type Scene } from "../scene.ts";
 
 /**
  * Draws the whole diagram, back to front. The cost depends on the number of pixels, not on the length of the run.
@@ -130,6 +128,59 @@ function drawPlayhead(scene: Scene): void {
   if (x < plot.left - 1 || x > plot.right + 1) return;
   context.strokeStyle = palette.ink;
   context.lineWidth = palette.line;
+  context.beginPath();
+  context.moveTo(x, plot.top);
+  context.lineTo(x, plot.bottom);
+  context.stroke();
+}
+
+const HEIGHT = 5;
+
+/** Marks search matches along the bottom edge, at most one per pixel. */
+function drawMatches(scene: Scene): void {
+  if (scene.search === undefined) return;
+  const { context, palette, plot, data, search, seenEvent } = scene;
+  const end = Math.min(seenEvent, data.columns.lastAt(scene.toUs)) + 1;
+  context.fillStyle = palette.accent;
+  let event = search.next(data.columns.lastAt(scene.fromUs - 1) + 1, end);
+  while (event >= 0) {
+    const x = Math.round(scene.x(data.columns.timeUs[event]!));
+    context.fillRect(x - 0.5, plot.bottom - HEIGHT, 1.5, HEIGHT);
+    const nextPixel = data.columns.lastAt(scene.x.invert(x + 1)) + 1;
+    event = search.next(Math.max(event + 1, nextPixel), end);
+  }
+}
+
+/** Offset of the double line below a lane, and the gap between its two lines, in pixels. */
+const LINE_OFFSET = 7;
+const LINE_GAP = 3;
+
+/**
+ * Marks differences from the compared run: a vertical line where the runs diverge, and a double line below each lane
+ * from its first differing event. Only the played part is marked.
+ */
+function drawDifference(scene: Scene): void {
+  const { context, palette, plot, difference } = scene;
+  if (difference === undefined || difference.atUs > scene.seenUs) return;
+  context.strokeStyle = palette.runB;
+  context.lineWidth = 1;
+  const x = Math.round(scene.x(difference.atUs));
+  if (x >= plot.left && x <= plot.right) for (const side of [-1.5, 1.5]) vertical(scene, x + side);
+  for (const { node, y, height } of scene.lanes) {
+    const from = Math.max(plot.left, scene.x(difference.lanesFromUs[node] ?? Infinity));
+    const to = seenX(scene);
+    if (from >= to) continue;
+    const top = Math.round(y + Math.min(LINE_OFFSET, height * 0.3)) + 0.5;
+    for (const line of [top, top + LINE_GAP]) {
+      context.beginPath();
+      context.moveTo(from, line);
+      context.lineTo(to, line);
+      context.stroke();
+    }
+  }
+}
+
+function vertical({ context, plot }: Scene, x: number): void {
   context.beginPath();
   context.moveTo(x, plot.top);
   context.lineTo(x, plot.bottom);

@@ -1,15 +1,13 @@
 import type { TimeBins } from "../../charts/time-bins.ts";
-import { cacheLoad } from "../data/cache-load.ts";
-import { cacheRowsOf } from "./cache-rows.ts";
+import { cacheLoad, formatWholePercent, hitRatio, readsOf, type CacheLoad } from "../data/cache-load.ts";
 import type { CallGroup } from "../data/call-graph.ts";
 import { binSpan, loadBins } from "../data/load-bins.ts";
-import { loadRowsOf, type LoadRow, type Peaks } from "./load-rows.ts";
-import { queueLoad } from "../data/queue-load.ts";
-import { queueRowsOf } from "./queue-rows.ts";
+import { gaugeRow, loadRowsOf, type LoadRow, type Peaks } from "./load-rows.ts";
+import { queueFullScale, queueLoad, type QueueLoad } from "../data/queue-load.ts";
 import { RATE_WINDOW_US, type ChartedGauge, type RunLoad } from "../data/run-load.ts";
 import { clientsOf, servicePoint } from "../data/service-point.ts";
-import { streamLoad } from "../data/stream-load.ts";
-import { streamRowsOf } from "./stream-rows.ts";
+import { streamLoad, type StreamLoad } from "../data/stream-load.ts";
+import { formatInteger, formatMean } from "../../../shared/format/time.ts";
 
 export type RowValues = ReadonlyMap<string, ReturnType<LoadRow["says"]>>;
 
@@ -100,4 +98,137 @@ function createBinnedChart<T>(
       );
     },
   };
+}
+
+/** Returns the chart rows for a stream. */
+function streamRowsOf(all: readonly StreamLoad[], peaks: Peaks): readonly LoadRow[] {
+  const valuesOf = (what: keyof StreamLoad): readonly number[] => all.map((now) => now[what]);
+  const text = (what: keyof StreamLoad, bin: number): string => formatMean(all[bin]?.[what] ?? 0);
+  return [
+    {
+      id: "arrived",
+      title: "arrivals",
+      detail: "per second",
+      shapes: [
+        { look: "flow", values: valuesOf("arrived") },
+        { look: "outline", values: valuesOf("processed") },
+      ],
+      says: (bin) => [text("arrived", bin), `${text("processed", bin)} processed`],
+    },
+    gaugeRow("behind", "consumer-lag", valuesOf("lag"), peaks),
+    gaugeRow("age", "age", valuesOf("ageUs"), peaks),
+    {
+      id: "again",
+      title: "redelivered",
+      detail: "per second",
+      shapes: [{ look: "again", values: valuesOf("redelivered") }],
+      says: (bin) => [text("redelivered", bin), ""],
+    },
+    {
+      id: "rebalances",
+      title: "rebalances",
+      detail: "so far",
+      shapes: [{ look: "line", values: valuesOf("rebalances") }],
+      says: (bin) => [text("rebalances", bin), ""],
+    },
+  ];
+}
+
+/** Returns the chart rows for a cache. */
+function cacheRowsOf(all: readonly CacheLoad[], peaks: Peaks): readonly LoadRow[] {
+  const reads = all.map(readsOf);
+  const ratio = all.map(hitRatio);
+  const text = (values: readonly number[], bin: number): string => formatMean(values[bin] ?? 0);
+  const misses = all.map((now) => now.misses);
+  const row = (id: "stale" | "evicted"): LoadRow => {
+    const values = all.map((now) => now[id]);
+    return {
+      id,
+      title: id,
+      detail: "per second",
+      shapes: [{ look: "flow", values }],
+      says: (bin) => [text(values, bin), ""],
+    };
+  };
+  return [
+    {
+      id: "hit-ratio",
+      title: "hit ratio",
+      detail: "of all reads",
+      shapes: [{ look: "line", values: ratio }],
+      top: 1,
+      says: (bin) => [formatWholePercent(ratio[bin]), ""],
+    },
+    {
+      id: "misses",
+      title: "misses",
+      detail: "per second",
+      shapes: [
+        { look: "flow", values: misses },
+        { look: "outline", values: reads },
+      ],
+      says: (bin) => [text(misses, bin), `of ${text(reads, bin)} reads`],
+    },
+    row("stale"),
+    row("evicted"),
+    gaugeRow(
+      "entries",
+      "entries",
+      all.map((now) => now.entries),
+      peaks,
+    ),
+  ];
+}
+
+/** Returns the chart rows for a queue. */
+function queueRowsOf(all: readonly QueueLoad[], peaks: Peaks): readonly LoadRow[] {
+  const valuesOf = (what: (now: QueueLoad) => number): readonly number[] => all.map(what);
+  const arrived = valuesOf((now) => now.arrived);
+  const done = valuesOf((now) => now.acknowledged);
+  const waiting = valuesOf((now) => now.waiting);
+  const ages = valuesOf((now) => now.ageUs);
+  const redeliveries = valuesOf((now) => now.redelivered);
+  const rejectedOrDropped = valuesOf((now) => now.refused + now.dropped);
+  const length = gaugeRow("waiting", "queued", waiting, peaks);
+  const longest = Math.max(0, ...peaks.byBin.map(({ queued }) => queued));
+  const bound = all.map(({ replicaRoom: room }) =>
+    queueFullScale({ room }, longest).isBound ? room : undefined,
+  );
+  const text = (values: readonly number[], bin: number): string => formatMean(values[bin] ?? 0);
+  return [
+    {
+      id: "arrived",
+      title: "arrivals",
+      detail: "per second",
+      shapes: [
+        { look: "flow", values: arrived },
+        { look: "outline", values: done },
+      ],
+      says: (bin) => [text(arrived, bin), `${text(done, bin)} done`],
+    },
+    {
+      ...length,
+      shapes: [...length.shapes, { look: "limit", values: bound, label: "limit" }],
+      says(bin) {
+        const [current, peak] = length.says(bin);
+        // The per-replica peak label is longer and leaves no space for the in-flight count.
+        return [current, peaks.isReplicated ? peak : `${peak}, ${formatInteger(all[bin]?.out ?? 0)} out`];
+      },
+    },
+    gaugeRow("age", "age", ages, peaks),
+    {
+      id: "again",
+      title: "redelivered",
+      detail: "per second",
+      shapes: [{ look: "again", values: redeliveries }],
+      says: (bin) => [text(redeliveries, bin), `${formatInteger(all[bin]?.dead ?? 0)} dead-lettered`],
+    },
+    {
+      id: "away",
+      title: "rejected",
+      detail: "per second",
+      shapes: [{ look: "flow", values: rejectedOrDropped }],
+      says: (bin) => [text(rejectedOrDropped, bin), ""],
+    },
+  ];
 }
