@@ -28,7 +28,7 @@ describe("names", () => {
         /unknown level "linearisable"\n.*did you mean "linearizable"[^]*read-your-writes/,
       ),
       expect.stringMatching(
-        /"serializable" applies to transactions, but this history has single operations\n {2}accepted: linearizable, /,
+        /"serializable" applies to transactions, but this history has single operations\n {2}expected: linearizable, /,
       ),
     ]);
     const causal = parseLevelList("causal-memory", "transactions");

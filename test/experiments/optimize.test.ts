@@ -161,9 +161,9 @@ it.each(["-1*work", "-work", "work*2", "1/work", "slots - work", "slots-work"])(
 );
 
 it("parses cost formulas and metrics", () => {
-  expect(parseCost("slots", ["services.s.concurrency"])).toEqual({
+  expect(parseCost("concurrency", ["services.s.concurrency"])).toEqual({
     ok: false,
-    error: '"slots" requires its full path; did you mean services.s.concurrency?',
+    error: '"concurrency" requires its full path; did you mean services.s.concurrency?',
   });
   expect(parseCost("2*replica", ["replicas"])).toEqual({
     ok: false,

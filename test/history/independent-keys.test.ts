@@ -50,7 +50,7 @@ describe("key-value pairs (jepsen.independent)", () => {
 
   it("can be required or disabled", () => {
     expect(keysAndValues(entry(0, "invoke", "read", "nil"), { independent: true })).toMatch(
-      /value of this read must be a [key value] pair, not null/,
+      /value of this read must be a \[key value\] pair, not null/,
     );
     expect(keysAndValues(entry(0, "invoke", "append", "[1 2]"), { independent: false })).toEqual([
       [undefined, [1, 2]],

@@ -18,7 +18,7 @@ it.each([
 
 /** Malformed inputs, each with the location of the first error and a pattern for its message. */
 const TABLE: [name: string, text: string | number[], place: string, report: RegExp][] = [
-  ["bytes that are not UTF-8", [0x7b, 0x0a, 0xff, 0xfe], "2:1", /not "UTF-8": byte 0xff/],
+  ["bytes that are not UTF-8", [0x7b, 0x0a, 0xff, 0xfe], "2:1", /not UTF-8: byte 0xff/],
   ["a NUL byte", `${E}{:process\0 0}`, "2:10", /NUL/],
   ["prose", "Dear reader,\nthis is no history.\n", "1:1", /neither an operation nor a log message/],
 

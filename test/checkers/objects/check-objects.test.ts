@@ -23,7 +23,7 @@ describe("consistency models for single operations", () => {
     });
     expect(causal).toMatchObject({ verdict: "valid" });
     expect(converged!.why).toMatch(
-      /^read x = 2 by c0 wants write x 1 by c0 ordered before write x 2 by c1, and /,
+      /^read x = 2 by c0 requires write x 1 by c0 to precede write x 2 by c1, and /,
     );
     expect(converged!.witness).toMatchObject({ pattern: "CyclicCF", operations: { length: 4 } });
     expect(new Set(converged!.witness!.relations.map(({ kind }) => kind))).toEqual(
@@ -73,7 +73,7 @@ describe("consistency models for single operations", () => {
   it("are unknown if the budget is exhausted, and name the limit", () => {
     const results = judge("register", FORK, { maxBytes: 8 });
     expect(results["causal"]).toMatchObject({ verdict: "unknown", budget: { kind: "memory", limit: 8 } });
-    expect(results["causal-memory"]!.why).toMatch(/not known: more than 8 bytes of memory/);
+    expect(results["causal-memory"]!.why).toMatch(/is unknown: more than 8 bytes of memory/);
   });
 
   it("hold for a linearizable queue, and are decided by search otherwise", () => {

@@ -278,7 +278,7 @@ it("reports the expected total for a read of all accounts", () => {
   const [read] = judge(text, { model: "bank" }).levels["linearizable"]!.witness!.operations;
   expect(read).toMatchObject({
     invokeLine: 3,
-    expected: [{ text: "3 in all, no account below 0", isRule: true }],
+    expected: [{ text: "3 in total, no account below 0", isRule: true }],
   });
 });
 

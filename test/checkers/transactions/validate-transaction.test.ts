@@ -36,7 +36,7 @@ describe("transaction validation", () => {
     ["list-append", "[[:append 1]]", "h.edn:1:1: micro-operation 1 of this transaction: it must be a name"],
     ["rw-register", "[[:w :x nil]]", "so a write requires another value"],
     ["list-append", "[[:w :x 1]]", 'in a list-append history, it must be a read or a write, not "w"'],
-    ["list-append", "[[:apend :x 1]]", 'not "apend"\n  did you mean "append"?\n  accepted: r, append'],
+    ["list-append", "[[:apend :x 1]]", 'not "apend"\n  did you mean "append"?\n  expected: r, append'],
   ])("%s: %s", (model, value, report) => {
     expect(misfit(model, value)).toContain(report);
   });

@@ -22,7 +22,7 @@ it.each([
   ["linear(0..1, 1)", "from 2 to 10000"],
   ["linear(0..1, 20000)", "from 2 to 10000"],
   ["linear(5, 7)", '"5" is not a range'],
-  ["log(0..1, 3)", "above 0"],
+  ["log(0..1, 3)", "greater than 0"],
 ])("rejects %s", (text, problem) => {
   expect(parseValueList(text)).toMatchObject({
     ok: false,
