@@ -266,7 +266,7 @@ function createChangeCheck(
   const states = [initial, ...all];
   // Assume the combination of changes that queues the most requests.
   const slots = states.reduce((min, state) => Math.min(min, state.concurrency ?? Infinity), Infinity);
-  const isMaxInFlightFixed = all.every(({ maxInFlight }) => maxInFlight === undefined);
+  const isMaxInFlightFixed = all.every((change) => change.maxInFlight === undefined);
   const check = (change: Change): Ineffective =>
     program.ineffectiveOptions?.(
       {

@@ -86,8 +86,8 @@ describe("Porcupine operations", () => {
   });
 
   it.each(["1700000000003", 1_700_000_000_003])("apply the unit to a quoted time that ends at %j", (end) => {
-    const operation = { op: "write", key: "x", value: 1, start_ms: "1700000000000", end_ms: end };
-    const { entries } = recordingOf(JSON.stringify(operation));
+    const write = { op: "write", key: "x", value: 1, start_ms: "1700000000000", end_ms: end };
+    const { entries } = recordingOf(JSON.stringify(write));
     expect(entries.at(-1)!.timeUs).toBe(3_000);
   });
 

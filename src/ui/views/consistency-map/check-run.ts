@@ -3,11 +3,10 @@ import type { RunData } from "../../run/data/run-data.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import { useLevelsStore, type RunLevels } from "./levels-store.ts";
 import { nextLevelToCheck, withImpliedResults } from "./verdicts.ts";
-import workerAddress from "../../../../workers/judge.worker.ts?worker&url";
-import { startRemote, type Remote } from "../../run/engine/remote.ts";
-
 // Vite resolves this import to the URL of the built worker.
 // oxlint-disable-next-line import/default
+import workerAddress from "../../../../workers/judge.worker.ts?worker&url";
+import { startRemote, type Remote } from "../../run/engine/remote.ts";
 
 /**
  * Starts the checker's worker and returns its proxy.
