@@ -23,7 +23,7 @@ import { singleNode } from "./single-node/single-node.ts";
 import { spanner, spannerOptions } from "./spanner/index.ts";
 import { transactional, transactionalOptions } from "./transactional/index.ts";
 import { twoPhaseOptions } from "./two-phase-commit/options.ts";
-import { twoPhase } from "./two-phase-commit/two-phase.ts";
+import { twoPhase } from "./two-phase-commit/two-phase-commit.ts";
 
 /**
  * All protocols, by the value of `program` in a scenario. The web app's engine starts with `registry.on-demand.ts`

@@ -1,5 +1,5 @@
 import { createProgramEntry, type ProgramEntry } from "../runtime/index.ts";
-import { balancer } from "./load-balancer/balancer.ts";
+import { balancer } from "./load-balancer/load-balancer.ts";
 import { balancerCalls, balancerOptions, balancerProblems } from "./load-balancer/schema.ts";
 import { cache } from "./cache/cache.ts";
 import { cacheCalls, cacheOptions, cacheProblems } from "./cache/options.ts";

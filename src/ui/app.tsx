@@ -2,7 +2,7 @@ import { Suspense, type ReactElement, type ReactNode } from "react";
 import { isEmbedded } from "./shared/navigation/is-embedded.ts";
 import { onDemand } from "./shared/components/on-demand.tsx";
 import { Announcer } from "./shared/components/announcer.tsx";
-import { useDeniedCopy } from "./shared/components/copy-text.ts";
+import { useDeniedCopy } from "./shared/browser/copy-text.ts";
 import { Hatches } from "./shared/components/hatches.tsx";
 import { findScenario, firstScenario } from "./shared/catalog/scenarios.ts";
 import { RunPage } from "./pages/run/run-page.tsx";

@@ -1,3 +1,4 @@
+import { posix } from "node:path";
 import { describe, expect, test } from "vitest";
 import { determinismViolations } from "./determinism.ts";
 import { engineLayers, importViolations, layerOf } from "./import-table.ts";
@@ -17,6 +18,25 @@ describe("the source", () => {
 
   test("imports only what the table allows", () => {
     expect(lines(importViolations(".", modules))).toEqual([]);
+  });
+
+  test("has no import cycle between the folders of ui/views, apart from types and lazy imports", () => {
+    const folderOf = (path: string): string | undefined => /^src\/ui\/views\/([^/]+)\//.exec(path)?.[1];
+    let edges = modules.flatMap(({ path, ast }) =>
+      ast.program.body.flatMap((statement) => {
+        if (statement.type !== "ImportDeclaration" || statement.importKind === "type") return [];
+        const [from, to] = [path, posix.join(posix.dirname(path), statement.source.value)].map(folderOf);
+        return from === undefined || to === undefined || from === to ? [] : [{ path, from, to }];
+      }),
+    );
+    expect(edges).not.toEqual([]);
+    // Repeatedly remove the imports of folders that import no other. Whatever remains leads into a cycle.
+    for (let before = Infinity; edges.length < before;) {
+      before = edges.length;
+      const importers = new Set(edges.map(({ from }) => from));
+      edges = edges.filter(({ to }) => importers.has(to));
+    }
+    expect(edges).toEqual([]);
   });
 
   test("uses only deterministic constructs in the engine", () => {

@@ -1,4 +1,4 @@
-import { createPersistedStore } from "../../shared/components/persisted-store.ts";
+import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
 import { decodeFirstValid, findSubmissionCodes } from "./submission-code.ts";
 import type { Answers } from "../../run/state/answers-store.ts";
 

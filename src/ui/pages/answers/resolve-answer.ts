@@ -1,7 +1,7 @@
 import { details } from "virtual:gallery-details";
 import { findScenario } from "../../shared/catalog/scenarios.ts";
 import { findExercise } from "../../views/exercises/exercise.ts";
-import { exerciseHash } from "../../views/exercises/exercise-state.ts";
+import { exerciseHash } from "../../views/common/exercise-state.ts";
 import { runHash } from "../../shared/navigation/route.ts";
 import type { GivenAnswer, Question } from "../../run/state/answers-store.ts";
 

@@ -5,7 +5,7 @@ import { EngineStopped } from "../run/engine-stopped.tsx";
 import { InputErrors } from "../run/input-errors-on-demand.tsx";
 import { RunResult } from "../../views/common/run-result.tsx";
 import { Logo } from "../../shared/components/icons.tsx";
-import { useIsPhone } from "../../shared/components/use-media.ts";
+import { useIsPhone } from "../../shared/browser/use-media.ts";
 import { useVisit } from "../../shared/navigation/url.ts";
 import { useRouteError } from "../../shared/navigation/route-error-store.ts";
 import { isRunRoute, parseRoute, type RunRoute } from "../../shared/navigation/route.ts";

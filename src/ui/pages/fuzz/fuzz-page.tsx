@@ -7,10 +7,10 @@ import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { goTo } from "../../shared/navigation/url.ts";
 import { parseFuzzUrl } from "../../views/experiments/fuzz-url.ts";
 import { FailureList } from "./failure-list.tsx";
-import { checkedProperties } from "./search-failures.ts";
-import { SEARCH_MS, useFailures, type FailureSearch } from "./use-failures.ts";
-import "../threshold/boundary.css";
-import "./failures.css";
+import { checkedProperties } from "./run-fuzz.ts";
+import { SEARCH_MS, useFailures, type FailureSearch } from "./use-fuzz.ts";
+import "../threshold/threshold.css";
+import "./fuzz.css";
 
 /** Fuzzes faults, operations, and seeds to find a run that violates one of the scenario's properties. */
 export function FuzzPage({ of, query }: { readonly of: string; readonly query: string }): ReactNode {

@@ -1,7 +1,7 @@
 import { useState, type FormEvent, type ReactNode } from "react";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { serializeRunFile, savedFileName } from "../../run/link/run-file.ts";
-import { saveFile } from "../../shared/components/save-file.ts";
+import { saveFile } from "../../shared/browser/save-file.ts";
 import { storedRunHash } from "../../shared/navigation/route.ts";
 import type { StoredRun } from "../../run/saved-runs/database.ts";
 import { loadStoredRun } from "../../run/saved-runs/load-stored-run.ts";

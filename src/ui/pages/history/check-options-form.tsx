@@ -2,7 +2,7 @@ import { useState, type ReactNode } from "react";
 import { levelsOf, modelNames, parseInitial } from "../../../checkers/index.ts";
 import type { Value } from "../../../history/index.ts";
 import type { CheckReport, HistoryCheckOptions } from "../../../checkers/report/index.ts";
-import { useIsPhone } from "../../shared/components/use-media.ts";
+import { useIsPhone } from "../../shared/browser/use-media.ts";
 
 interface Props {
   readonly question: HistoryCheckOptions;

@@ -3,7 +3,7 @@ import { writeReport, type CheckReport } from "../../../checkers/report/index.ts
 import { CheckedHistory } from "../../views/check-report/checked-history.tsx";
 import { ErrorLine } from "../run/error-line.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
-import { saveFile } from "../../shared/components/save-file.ts";
+import { saveFile } from "../../shared/browser/save-file.ts";
 import { replaceUrl } from "../../shared/navigation/url.ts";
 import { isFile } from "../../shared/navigation/is-file.ts";
 import { historyHash, type LinkedHistory } from "./history-link.ts";

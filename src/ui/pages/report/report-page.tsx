@@ -2,7 +2,7 @@ import { useState, type ReactNode } from "react";
 import type { CheckReport } from "../../../checkers/report/index.ts";
 import { CheckedHistory } from "../../views/check-report/checked-history.tsx";
 import { CopyByHand } from "../../shared/components/manual-copy-dialog.tsx";
-import { useDeniedCopy } from "../../shared/components/copy-text.ts";
+import { useDeniedCopy } from "../../shared/browser/copy-text.ts";
 import { Hatches } from "../../shared/components/hatches.tsx";
 import { VerdictShape } from "../../shared/components/verdict-mark.tsx";
 import "./report.css";

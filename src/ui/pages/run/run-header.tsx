@@ -14,7 +14,7 @@ import {
 import { Popover } from "../../shared/components/popover.tsx";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { ThemeToggles } from "../../shared/components/theme-toggles.tsx";
-import { useIsNarrow } from "../../shared/components/use-media.ts";
+import { useIsNarrow } from "../../shared/browser/use-media.ts";
 import { openSweep } from "../../views/experiments/open-experiment.ts";
 import { closeMap, openMap } from "../../views/consistency-map/open-map.ts";
 import { hasLesson, useLesson } from "../../run/state/lesson-store.ts";

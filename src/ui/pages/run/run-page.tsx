@@ -15,7 +15,7 @@ import { useMapHistory } from "../../views/consistency-map/open-map.ts";
 import { sendToEngine } from "../../run/engine/connection.ts";
 import { announce, clearAnnouncement } from "../../shared/components/announcer.tsx";
 import { onDemand, onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
-import { useIsNarrow, useIsPhone } from "../../shared/components/use-media.ts";
+import { useIsNarrow, useIsPhone } from "../../shared/browser/use-media.ts";
 import type { RunRoute } from "../../shared/navigation/route.ts";
 import { useOpenRoute } from "../open-run/use-open-route.ts";
 import { useShare } from "../../views/share/share-store.ts";

@@ -1,4 +1,4 @@
-import { useIsTall } from "../../shared/components/use-media.ts";
+import { useIsTall } from "../../shared/browser/use-media.ts";
 import { useView } from "../../run/state/view-store.ts";
 
 /**

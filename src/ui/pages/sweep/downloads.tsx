@@ -9,7 +9,7 @@ import {
   type ResultRecord,
 } from "../../../experiments/index.ts";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
-import { saveFile } from "../../shared/components/save-file.ts";
+import { saveFile } from "../../shared/browser/save-file.ts";
 import type { SweepScenario } from "./use-sweep-scenario.ts";
 import type { Sweep } from "./use-sweep.ts";
 

@@ -2,7 +2,7 @@ import { useRef, type ReactNode } from "react";
 import { formatTime } from "../../../base/index.ts";
 import type { Mitigation, MitigationRun } from "../../../experiments/index.ts";
 import { linearScale } from "../../shared/components/linear-scale.ts";
-import { useSize } from "../../shared/components/use-size.ts";
+import { useSize } from "../../shared/browser/use-size.ts";
 import { formatRequestRate } from "./threshold-labels.ts";
 
 /** Height of the plot, and total height including the bracket below it. */

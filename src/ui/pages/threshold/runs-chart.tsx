@@ -2,7 +2,7 @@ import { useRef, type ReactNode } from "react";
 import { pluralize } from "../../../base/index.ts";
 import type { LoadSearchPlan } from "../../../experiments/index.ts";
 import { linearScale } from "../../shared/components/linear-scale.ts";
-import { useSize } from "../../shared/components/use-size.ts";
+import { useSize } from "../../shared/browser/use-size.ts";
 import { formatRateBound, formatTestedLoad } from "./threshold-labels.ts";
 import { BAND_HEIGHT, BandLegend, LoadBand, topOfBand } from "./load-band.tsx";
 import { columnsNear, columnPosition, runColumns, type RunColumn } from "./run-columns.ts";

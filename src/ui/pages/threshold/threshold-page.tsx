@@ -15,7 +15,7 @@ import { RunsChart } from "./runs-chart.tsx";
 import type { ThresholdRun } from "./search-threshold.ts";
 import { useThresholdSearch } from "./use-threshold-search.ts";
 import { runColumns } from "./run-columns.ts";
-import "./boundary.css";
+import "./threshold.css";
 
 /**
  * Finds the highest load at which a system recovers from a fault on its own. Runs execute in the browser and

@@ -6,7 +6,7 @@ import type { FaultSpans } from "./fault-spans.ts";
 import { FlightIndex } from "./flight-index.ts";
 import { isMessage, NO_CAUSE } from "./kinds.ts";
 import { LaneIndex } from "./lane-index.ts";
-import { KeyEventIndex } from "./key-events.ts";
+import { KeyEventIndex } from "./key-events/key-events.ts";
 import { NodeHistory } from "./node-history.ts";
 import { Operations } from "./operations.ts";
 import type { Note, RecordedEntry } from "./progress.ts";

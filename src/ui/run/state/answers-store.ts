@@ -1,5 +1,5 @@
 import type { Prediction } from "../../shared/catalog/scenarios.ts";
-import { createPersistedStore } from "../../shared/components/persisted-store.ts";
+import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
 
 /** The part of a question that is needed to tally its answers. */
 export type Question = Pick<Prediction, "question" | "choices" | "answer">;

@@ -1,5 +1,5 @@
 import { useEffect, useState, type ReactNode } from "react";
-import { copyText } from "./copy-text.ts";
+import { copyText } from "../browser/copy-text.ts";
 import { CopyIcon, DoneIcon } from "./icons.tsx";
 
 interface Props {

@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { saveFile } from "./save-file.ts";
+import { saveFile } from "../browser/save-file.ts";
 
 interface Props {
   readonly text: string;

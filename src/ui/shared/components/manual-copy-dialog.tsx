@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { useDeniedCopy } from "./copy-text.ts";
+import { useDeniedCopy } from "../browser/copy-text.ts";
 import { Dialog } from "./dialog.tsx";
 import "./manual-copy-dialog.css";
 

@@ -1,6 +1,6 @@
 import { useMemo } from "react";
 import type { BranchInfo } from "../../../session/index.ts";
-import { useIsTall } from "../../shared/components/use-media.ts";
+import { useIsTall } from "../../shared/browser/use-media.ts";
 import { useCompared, useRun } from "../../run/state/run-store.ts";
 import { branchRows, visibleBranches, type BranchRow } from "./branch-tree.ts";
 

@@ -3,7 +3,7 @@ import { formatInteger } from "../../shared/format/time.ts";
 import { goToEvent } from "../../run/state/go-to.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import { MESSAGE_FAMILIES, type Completion, type MessageFamily, type RunBins } from "./run-bins.ts";
-import type { BinCounter } from "./time-bins.ts";
+import type { BinCounter } from "../common/time-bins.ts";
 
 /** One line of a chart. The dash pattern distinguishes lines without relying on color. */
 export interface Series {

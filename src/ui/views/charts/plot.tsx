@@ -1,11 +1,11 @@
 import { line, curveStepAfter, scaleLinear } from "d3";
 import { memo, useEffect, useMemo, useRef, type MouseEvent, type ReactNode } from "react";
 import { axisDigits, formatSeconds } from "../../shared/format/time.ts";
-import { useSize } from "../../shared/components/use-size.ts";
+import { useSize } from "../../shared/browser/use-size.ts";
 import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
 import type { Chart, Series } from "./chart.ts";
-import { binOf, isolatedBins, type TimeBins } from "./time-bins.ts";
+import { binOf, isolatedBins, type TimeBins } from "../common/time-bins.ts";
 
 interface Props {
   readonly chart: Chart;

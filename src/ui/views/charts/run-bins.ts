@@ -5,7 +5,7 @@ import { isDrop, isMessage, NO_CAUSE } from "../../run/data/kinds.ts";
 import { quantile } from "../../run/data/link-records.ts";
 import type { Outcome } from "../../run/data/operations.ts";
 import type { RunData } from "../../run/data/run-data.ts";
-import { BinCounter, binOf, timeBins, type TimeBins } from "./time-bins.ts";
+import { BinCounter, binOf, timeBins, type TimeBins } from "../common/time-bins.ts";
 
 export type MessageFamily = Exclude<TagInfo["family"], "timer">;
 export const MESSAGE_FAMILIES: readonly MessageFamily[] = ["append", "vote", "client", "other"];

@@ -14,7 +14,7 @@ import { StrongerLevel } from "./stronger-level.tsx";
 import { WitnessChart } from "./witness-chart.tsx";
 import { formatInteger } from "../../shared/format/time.ts";
 import { HistoryChart } from "./history-chart.tsx";
-import "./judgement.css";
+import "./check-report.css";
 
 /** Returns the consistency level that decided the verdict, which is shown first. */
 export function firstLevel({ levels, verdict }: CheckReport): string {

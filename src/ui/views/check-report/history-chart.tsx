@@ -1,7 +1,7 @@
 import { useMemo, useRef, useState, type MouseEvent, type ReactNode } from "react";
 import type { Fault, ReportedOperation } from "../../../checkers/report/index.ts";
 import { useTextWidth } from "../consistency-map/use-text-width.ts";
-import { useSize } from "../../shared/components/use-size.ts";
+import { useSize } from "../../shared/browser/use-size.ts";
 import { createAxis, hasTimestamps, type Axis } from "./axis.ts";
 import { laneByCaller } from "./caller-lanes.ts";
 import { Faults, Ticks } from "./chart-marks.tsx";

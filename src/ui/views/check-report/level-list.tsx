@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import type { CheckReport } from "../../../checkers/report/index.ts";
-import { useIsNarrow } from "../../shared/components/use-media.ts";
+import { useIsNarrow } from "../../shared/browser/use-media.ts";
 import { VerdictShape } from "../../shared/components/verdict-mark.tsx";
 
 interface Props {

@@ -1,7 +1,7 @@
 import { useId, useMemo, useRef, useState, type MouseEvent, type ReactNode } from "react";
 import type { Fault, ReportedOperation, ReportedWitness } from "../../../checkers/report/index.ts";
 import { useTextWidth } from "../consistency-map/use-text-width.ts";
-import { useSize } from "../../shared/components/use-size.ts";
+import { useSize } from "../../shared/browser/use-size.ts";
 import { createAxis, hasTimestamps, defaultAxisKind, type Axis } from "./axis.ts";
 import { hasRelationLabels, layoutArrows } from "./chart-arrows.ts";
 import { layoutChart } from "./chart-layout.ts";

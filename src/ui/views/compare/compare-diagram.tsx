@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { ConeLine } from "../diagram/cone-line.tsx";
 import { DiagramFilter, SpaceTimePlot } from "../diagram/space-time.tsx";
 import { ZoomTools } from "../diagram/zoom-tools.tsx";
-import { useIsPhone } from "../../shared/components/use-media.ts";
+import { useIsPhone } from "../../shared/browser/use-media.ts";
 import { ComparedRunProvider, useIsComparedRunActive } from "./compared-run-provider.tsx";
 import "./compare.css";
 

@@ -2,7 +2,7 @@ import { useEffect, useMemo, type ReactNode } from "react";
 import { commitPrediction, isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { formatInteger } from "../../shared/format/time.ts";
 import { dismiss, notify } from "../../shared/notice/notice-store.ts";
-import { useIsPhone } from "../../shared/components/use-media.ts";
+import { useIsPhone } from "../../shared/browser/use-media.ts";
 import { callsMultipleSystems } from "../../run/data/groups.ts";
 import { useCompared, useRun } from "../../run/state/run-store.ts";
 import { useView } from "../../run/state/view-store.ts";

@@ -1,4 +1,4 @@
-import { createPersistedStore } from "../../shared/components/persisted-store.ts";
+import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
 
 /** Names of the lessons that the user has completed. */
 export const useCompletedLessons = createPersistedStore<{ readonly names: readonly string[] }>(

@@ -1,5 +1,5 @@
 import type { Course } from "virtual:gallery-details";
-import { createPersistedStore } from "../../shared/components/persisted-store.ts";
+import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
 
 /** Courses that the user has created or opened, newest first. */
 export const useSavedCourses = createPersistedStore<{ readonly paths: readonly Course[] }>(

@@ -15,7 +15,7 @@ import { layoutLanes } from "./lanes.ts";
 import type { Palette } from "./drawing/palette.ts";
 import type { Scene } from "./scene.ts";
 import { currentLogicalTimes } from "./logical-time-cache.ts";
-import { currentSearch } from "./search-cache.ts";
+import { currentSearch } from "./filter/search-cache.ts";
 import { currentTimeWindow } from "./view.ts";
 
 /**

@@ -5,7 +5,7 @@ import type { RunData } from "../../run/data/run-data.ts";
 import type { LaneOverflow } from "./lane-window.ts";
 import type { Lane } from "./lanes.ts";
 import type { Palette } from "./drawing/palette.ts";
-import type { Search } from "./search.ts";
+import type { Search } from "./filter/search.ts";
 
 /** All inputs for one render of the diagram. Rebuilt for each render. */
 export interface Scene {

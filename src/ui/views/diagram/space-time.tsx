@@ -1,7 +1,7 @@
 import { Suspense, useCallback, useEffect, useId, useRef, useState, type ReactNode } from "react";
 import { onDemand } from "../../shared/components/on-demand.tsx";
-import { useIsPhone } from "../../shared/components/use-media.ts";
-import { useSize } from "../../shared/components/use-size.ts";
+import { useIsPhone } from "../../shared/browser/use-media.ts";
+import { useSize } from "../../shared/browser/use-size.ts";
 import { useFilter, useFilterBar } from "../../run/state/filter-store.ts";
 import { useDifference } from "../../run/state/difference-store.ts";
 import { useSide } from "../../run/state/sides.ts";
@@ -25,7 +25,7 @@ import { useRun } from "../../run/state/run-store.ts";
 import { currentTimeWindow } from "./view.ts";
 import "./space-time.css";
 
-const FilterBar = onDemand(async () => (await import("./filter-bar.tsx")).FilterBar);
+const FilterBar = onDemand(async () => (await import("./filter/filter-bar.tsx")).FilterBar);
 
 /** Distance scrolled per key press, in pixels. */
 const KEY_PX = 45;

@@ -1,4 +1,4 @@
-import { useRetry } from "../../shared/components/use-retry.ts";
+import { useRetry } from "../../shared/browser/use-retry.ts";
 import { useFilter } from "../../run/state/filter-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { currentLogicalTimes } from "./logical-time-cache.ts";

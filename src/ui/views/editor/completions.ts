@@ -7,7 +7,7 @@ import {
 } from "@codemirror/autocomplete";
 import type { EditorView } from "@codemirror/view";
 import { currentScenarioSchema } from "./scenario-schema.ts";
-import { completionLocations, type YamlLocation } from "./yaml-location.ts";
+import { completionLocations, type YamlLocation } from "../common/yaml-location.ts";
 import { suggestionsAt, type Suggestion } from "./suggest.ts";
 
 /** Returns completions at the cursor, from the schema and the names defined in the scenario. */

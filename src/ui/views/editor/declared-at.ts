@@ -1,5 +1,5 @@
 import { schemasAt, type JsonSchema } from "../../../session/index.ts";
-import type { YamlLocation } from "./yaml-location.ts";
+import type { YamlLocation } from "../common/yaml-location.ts";
 
 /**
  * Returns the schemas declared at a path. Unlike `schemasAt`, does not expand unions, so a union's own description is

@@ -1,6 +1,6 @@
 import { schemasAt, type JsonSchema } from "../../../session/index.ts";
 import { declaredAt } from "./declared-at.ts";
-import type { YamlLocation } from "./yaml-location.ts";
+import type { YamlLocation } from "../common/yaml-location.ts";
 import { formatScenarioValue } from "./suggest.ts";
 
 /** Schema documentation for a key or value. */

@@ -1,7 +1,7 @@
 import { hoverTooltip } from "@codemirror/view";
 import { explain, type Explanation } from "./explain.ts";
 import { currentScenarioSchema } from "./scenario-schema.ts";
-import { yamlLocationAt } from "./yaml-location.ts";
+import { yamlLocationAt } from "../common/yaml-location.ts";
 
 /** Tooltip with the schema description of the key or value under the pointer. */
 export const hoverHelp = hoverTooltip((view, offset) => {

@@ -1,5 +1,5 @@
 import { knownPaths, type JsonSchema } from "../../../session/index.ts";
-import type { YamlLocation } from "./yaml-location.ts";
+import type { YamlLocation } from "../common/yaml-location.ts";
 
 /** Node selectors for faults. A test checks that they match the engine's. */
 export const SELECTORS: Readonly<Record<string, string>> = {

@@ -1,6 +1,6 @@
 import { useEffect, useState, type ReactNode } from "react";
 import { hasLesson, startWriting, useLesson } from "../../run/state/lesson-store.ts";
-import { useIsUnsolvedExercise } from "../exercises/exercise-state.ts";
+import { useIsUnsolvedExercise } from "../common/exercise-state.ts";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import { setView } from "../../run/state/view-store.ts";
@@ -11,7 +11,7 @@ import { Problem, ProblemList } from "./problem-list.tsx";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { seek } from "../../run/state/player.ts";
 import { explanationAt } from "./hover-help.ts";
-import { entryOnLine } from "./yaml-location.ts";
+import { entryOnLine } from "../common/yaml-location.ts";
 import "./editor.css";
 
 export function ScenarioEditor(): ReactNode {

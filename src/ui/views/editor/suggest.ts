@@ -1,7 +1,7 @@
 import { schemasAt, type JsonSchema } from "../../../session/index.ts";
 import { declaredAt } from "./declared-at.ts";
 import { keyNamesFor, namesFor } from "./names.ts";
-import type { YamlLocation } from "./yaml-location.ts";
+import type { YamlLocation } from "../common/yaml-location.ts";
 
 /** A completion suggestion. */
 export interface Suggestion {

@@ -2,8 +2,8 @@ import type { ReactNode } from "react";
 import { DoneIcon } from "../../shared/components/icons.tsx";
 import { useCompletedLessons } from "../courses/progress.ts";
 import { exercises } from "./exercise.ts";
-import { exerciseHash, exerciseStorageKey } from "./exercise-state.ts";
-import "./mistakes.css";
+import { exerciseHash, exerciseStorageKey } from "../common/exercise-state.ts";
+import "./exercises.css";
 
 /** Lists the exercises by protocol and number, with a check mark for solved ones. */
 export function ExerciseList(): ReactNode {

@@ -1,16 +1,16 @@
 import { useEffect, useState, type FormEvent, type ReactNode } from "react";
 import { formatWordList } from "../../shared/format/list.ts";
-import { saveLessonAnswer } from "../lesson/save-answer.ts";
+import { saveLessonAnswer } from "../common/save-answer.ts";
 import { useLesson } from "../../run/state/lesson-store.ts";
 import { markLessonCompleted, useCompletedLessons } from "../courses/progress.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { exerciseAfter, findExercise, type Exercise } from "./exercise.ts";
 import { Explanation } from "./explanation.tsx";
-import { exerciseFile, exerciseHash, exerciseStorageKey } from "./exercise-state.ts";
+import { exerciseFile, exerciseHash, exerciseStorageKey } from "../common/exercise-state.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import { dismiss, notify } from "../../shared/notice/notice-store.ts";
 import { setView } from "../../run/state/view-store.ts";
-import "./mistakes.css";
+import "./exercises.css";
 
 /**
  * Side panel for a bug-finding exercise. Shows the task, then the question once a check is violated, then the

@@ -3,7 +3,7 @@ import { scenarioFile } from "../../shared/catalog/scenarios.ts";
 import type { OpenRequest } from "../../run/link/run-origin.ts";
 import { findExercise } from "./exercise.ts";
 import { exerciseText } from "./exercise-text.ts";
-import { exerciseFile } from "./exercise-state.ts";
+import { exerciseFile } from "../common/exercise-state.ts";
 
 const TASK =
   "The code of this cluster breaks one rule of its protocol. Inject faults until a check is violated, then say which rule it is.";

@@ -1,5 +1,5 @@
 import { currentScenarioRef } from "../../run/worker-pool/current-scenario.ts";
-import { isUnsolvedExercise } from "../exercises/exercise-state.ts";
+import { isUnsolvedExercise } from "../common/exercise-state.ts";
 import { notify } from "../../shared/notice/notice-store.ts";
 import { goTo } from "../../shared/navigation/url.ts";
 import { sweepHash } from "./sweep-url.ts";

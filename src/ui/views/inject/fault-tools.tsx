@@ -3,7 +3,7 @@ import type { RunInfo } from "../../../session/index.ts";
 import { BranchesButton } from "../branches/branch-names.tsx";
 import { redo, undo } from "../../run/engine/run-controller.ts";
 import { RedoIcon, UndoIcon } from "../../shared/components/icons.tsx";
-import { useIsPhone } from "../../shared/components/use-media.ts";
+import { useIsPhone } from "../../shared/browser/use-media.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { InjectLabel } from "./inject-label.tsx";
 import { InjectMenu } from "./on-demand.ts";

@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState, type PointerEvent, type ReactNode } from "react";
 import { inject } from "../../run/engine/run-controller.ts";
 import { announce } from "../../shared/components/announcer.tsx";
-import { suppressTextSelection } from "../../shared/components/suppress-selection.ts";
+import { suppressTextSelection } from "../../shared/browser/suppress-selection.ts";
 import type { NodeGroup } from "../../run/data/groups.ts";
 import type { Point } from "../topology/layout/topology-layout.ts";
 import {

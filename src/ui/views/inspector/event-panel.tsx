@@ -7,7 +7,7 @@ import { formatWordList } from "../../shared/format/list.ts";
 import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";
-import { useRetry } from "../../shared/components/use-retry.ts";
+import { useRetry } from "../../shared/browser/use-retry.ts";
 import { coneCounts } from "../../run/data/cone-counts.ts";
 import { isMessage, NO_CAUSE } from "../../run/data/kinds.ts";
 import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";

@@ -63,7 +63,7 @@ function openingLine(view: View): string | undefined {
 export function endOpening(answer: number | "skipped", selection: Selection): void {
   commitPrediction(answer, "");
   // The opening has already requested the lesson panel, which includes this module.
-  void import("./save-answer.ts").then(
+  void import("../common/save-answer.ts").then(
     ({ saveLessonAnswer }) => saveLessonAnswer(answer, ""),
     () => undefined,
   );

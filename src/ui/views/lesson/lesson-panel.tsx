@@ -1,5 +1,5 @@
 import { lazy, Suspense, type ReactNode } from "react";
-import { useExerciseName } from "../exercises/exercise-state.ts";
+import { useExerciseName } from "../common/exercise-state.ts";
 import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import { setView } from "../../run/state/view-store.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";

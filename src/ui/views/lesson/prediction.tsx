@@ -6,10 +6,10 @@ import { play } from "../../run/state/player.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import type { Prediction } from "../../shared/catalog/scenarios.ts";
 import { AWAITING_PREDICTION_TEXT } from "../playback/play-actions.ts";
-import { saveLessonAnswer } from "./save-answer.ts";
+import { saveLessonAnswer } from "../common/save-answer.ts";
 import { askedAtUs, commitPrediction, isExplained, useLesson } from "../../run/state/lesson-store.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
-import { narratedKinds, recentKeyEvents } from "../../run/data/recent-key-events.ts";
+import { narratedKinds, recentKeyEvents } from "../../run/data/key-events/recent-key-events.ts";
 import { goToEvent } from "../../run/state/go-to.ts";
 
 /**

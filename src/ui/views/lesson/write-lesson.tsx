@@ -1,6 +1,6 @@
 import { useState, type FormEvent, type ReactNode } from "react";
 import { edit } from "../../run/engine/run-controller.ts";
-import { saveFile } from "../../shared/components/save-file.ts";
+import { saveFile } from "../../shared/browser/save-file.ts";
 import { currentRunOrigin, setRunOrigin } from "../../run/link/run-origin.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";

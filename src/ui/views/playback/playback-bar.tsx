@@ -22,7 +22,7 @@ import { Timeline } from "./timeline.tsx";
 import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import { Popover } from "../../shared/components/popover.tsx";
 import { formatSpeed, sliderToSpeed, speedToSlider } from "../../shared/format/speed.ts";
-import { useIsPhone } from "../../shared/components/use-media.ts";
+import { useIsPhone } from "../../shared/browser/use-media.ts";
 import "./playback-bar.css";
 
 /** The playback bar: play, step, and speed controls, and the timeline. */

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState, type ReactNode } from "react";
 import { fitCanvas } from "../../shared/components/fit-canvas.ts";
-import { useSize } from "../../shared/components/use-size.ts";
+import { useSize } from "../../shared/browser/use-size.ts";
 import { themeKey, useTheme } from "../../shared/theme/theme-store.ts";
 import { drawPreview } from "./draw-preview.ts";
 import { previewOf, acquirePreviewEngine, type PreviewRun } from "./preview-engine.ts";

@@ -1,6 +1,6 @@
 import type { RunInfo } from "../../../session/index.ts";
 import { exportRun } from "../../run/engine/run-controller.ts";
-import { saveFile } from "../../shared/components/save-file.ts";
+import { saveFile } from "../../shared/browser/save-file.ts";
 
 /** Saves the current run's scenario as a file. */
 export async function saveScenario({ fileName, text }: RunInfo): Promise<void> {

@@ -1,5 +1,5 @@
 import { useEffect, useState, type RefObject } from "react";
-import { useSize } from "../../shared/components/use-size.ts";
+import { useSize } from "../../shared/browser/use-size.ts";
 
 export interface VirtualRows {
   readonly first: number;

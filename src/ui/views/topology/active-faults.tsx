@@ -3,7 +3,7 @@ import { formatFaultLabel } from "../../../base/index.ts";
 import { formatTimestamp } from "../../shared/format/time.ts";
 import { fitNames } from "../../shared/components/fit-text.ts";
 import { Popover } from "../../shared/components/popover.tsx";
-import { useSize } from "../../shared/components/use-size.ts";
+import { useSize } from "../../shared/browser/use-size.ts";
 import { faultsAt } from "../../run/data/partitions.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";

@@ -1,5 +1,5 @@
 import type { InputError } from "../../../base/index.ts";
-import { yamlLocationAt, type YamlLocation } from "../editor/yaml-location.ts";
+import { yamlLocationAt, type YamlLocation } from "../common/yaml-location.ts";
 import { formatWordList } from "../../shared/format/list.ts";
 
 type Path = readonly (string | number)[];

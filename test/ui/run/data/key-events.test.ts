@@ -1,6 +1,10 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { KeyEventIndex, KEY_EVENT_KINDS, type KeyEventKind } from "../../../../src/ui/run/data/key-events.ts";
+import {
+  KeyEventIndex,
+  KEY_EVENT_KINDS,
+  type KeyEventKind,
+} from "../../../../src/ui/run/data/key-events/key-events.ts";
 
 const note = (
   event: number,

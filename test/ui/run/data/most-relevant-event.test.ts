@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { RunReport } from "../../../../src/session/index.ts";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
-import { mostRelevantEvent } from "../../../../src/ui/run/data/most-relevant-event.ts";
+import { mostRelevantEvent } from "../../../../src/ui/run/data/key-events/most-relevant-event.ts";
 import { infoOf } from "./run-info.ts";
 import { chunkOf } from "./records.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { recentKeyEvents } from "../../../../src/ui/run/data/recent-key-events.ts";
-import { MAJOR_EVENT_KINDS } from "../../../../src/ui/run/data/key-events.ts";
+import { recentKeyEvents } from "../../../../src/ui/run/data/key-events/recent-key-events.ts";
+import { MAJOR_EVENT_KINDS } from "../../../../src/ui/run/data/key-events/key-events.ts";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
 import { infoOf } from "./run-info.ts";
 import { chunkOf } from "./records.ts";

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { FaultNote } from "../../../../src/runtime/index.ts";
 import type { Progress } from "../../../../src/session/index.ts";
 import { faultsAt, partitionsAt } from "../../../../src/ui/run/data/partitions.ts";
-import { NARRATED_KINDS } from "../../../../src/ui/run/data/key-events.ts";
+import { NARRATED_KINDS } from "../../../../src/ui/run/data/key-events/key-events.ts";
 import { Operations, formatClientOperation, outcomeAt } from "../../../../src/ui/run/data/operations.ts";
 import { NO_NODE } from "../../../../src/ui/run/data/kinds.ts";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";

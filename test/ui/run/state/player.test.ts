@@ -15,7 +15,7 @@ import {
 } from "../../../../src/ui/run/state/player.ts";
 import { useRun } from "../../../../src/ui/run/state/run-store.ts";
 import { setView } from "../../../../src/ui/run/state/view-store.ts";
-import { KEY_EVENT_KINDS } from "../../../../src/ui/run/data/key-events.ts";
+import { KEY_EVENT_KINDS } from "../../../../src/ui/run/data/key-events/key-events.ts";
 import { infoOf } from "../data/run-info.ts";
 import { chunkOf } from "../data/records.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test, vi } from "vitest";
-import { createPersistedStore } from "../../../../src/ui/shared/components/persisted-store.ts";
+import { createPersistedStore } from "../../../../src/ui/shared/browser/persisted-store.ts";
 
 function storageOf(start: Readonly<Record<string, string>>): Map<string, string> {
   const kept = new Map(Object.entries(start));

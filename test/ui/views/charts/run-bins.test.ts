@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { RunBins } from "../../../../src/ui/views/charts/run-bins.ts";
-import { binOf, isolatedBins, timeBins } from "../../../../src/ui/views/charts/time-bins.ts";
+import { binOf, isolatedBins, timeBins } from "../../../../src/ui/views/common/time-bins.ts";
 import { EventKind, isDrop, isMessage, NO_CAUSE } from "../../../../src/ui/run/data/kinds.ts";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
 import { infoOf } from "../../run/data/run-info.ts";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { Search } from "../../../../src/ui/views/diagram/search.ts";
+import { Search } from "../../../../src/ui/views/diagram/filter/search.ts";
 import { EventKind, NO_NODE } from "../../../../src/ui/run/data/kinds.ts";
 import { RunData } from "../../../../src/ui/run/data/run-data.ts";
 import { eventFilter } from "../../../../src/ui/views/tables/event-filter.ts";

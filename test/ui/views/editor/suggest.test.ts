@@ -8,7 +8,7 @@ import {
   entryOnLine,
   yamlLocationAt,
   completionLocations,
-} from "../../../../src/ui/views/editor/yaml-location.ts";
+} from "../../../../src/ui/views/common/yaml-location.ts";
 import { suggestionsAt } from "../../../../src/ui/views/editor/suggest.ts";
 import { isThorough } from "../../../thorough.ts";
 

@@ -4,7 +4,7 @@ import { parse, stringify } from "yaml";
 import { createRun, parseScenario } from "../../../../src/scenario/index.ts";
 import { exerciseText } from "../../../../src/ui/views/exercises/exercise-text.ts";
 import { exerciseAfter, exercises, findExercise } from "../../../../src/ui/views/exercises/exercise.ts";
-import { REVEALING_SETTINGS } from "../../../../src/ui/views/exercises/exercise-state.ts";
+import { REVEALING_SETTINGS } from "../../../../src/ui/views/common/exercise-state.ts";
 
 const all = exercises.flatMap(([, group]) => group);
 const folder = "scenarios/known-bad";

@@ -1,6 +1,6 @@
 import { Dialog } from "radix-ui";
 import { useEffect, useId, useMemo, useRef, useState, type KeyboardEvent, type ReactNode } from "react";
-import { useIsPhone } from "../../../shared/components/use-media.ts";
+import { useIsPhone } from "../../../shared/browser/use-media.ts";
 import { setView } from "../../../run/state/view-store.ts";
 import { commandItems } from "./commands.ts";
 import { faultItems } from "./fault-items.ts";

@@ -9,7 +9,7 @@ import {
   type KeyEvent,
   type KeyEventKind,
   type KeyEventIndex,
-} from "../../../run/data/key-events.ts";
+} from "../../../run/data/key-events/key-events.ts";
 import {
   Operations,
   formatClientOperation,

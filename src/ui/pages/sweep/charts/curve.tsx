@@ -1,7 +1,7 @@
 import { useRef, type ReactNode } from "react";
 import type { PreparedSweep, Variations } from "../../../../experiments/index.ts";
 import { linearScale, type LinearScale } from "../../../shared/components/linear-scale.ts";
-import { useSize } from "../../../shared/components/use-size.ts";
+import { useSize } from "../../../shared/browser/use-size.ts";
 import { bottomMargin, LABEL_GAP, labelOffset, labelWidth, leftMargin, useTextSize } from "./margins.ts";
 import { isPartial, getCellEstimate, worstDecile, type Measure, type CellEstimate } from "../measure.ts";
 import {

@@ -1,7 +1,7 @@
 import { useRef, type ReactNode } from "react";
 import type { PreparedSweep } from "../../../../experiments/index.ts";
 import { linearScale, type LinearScale } from "../../../shared/components/linear-scale.ts";
-import { useSize } from "../../../shared/components/use-size.ts";
+import { useSize } from "../../../shared/browser/use-size.ts";
 import { bottomMargin, LABEL_GAP, labelOffset, labelWidth, leftMargin, useTextSize } from "./margins.ts";
 import { isMoreBetter, getCellEstimate, type Measure } from "../measure.ts";
 import { formatMeasureNumber, measureTitle, formatCombination } from "../measure-labels.ts";

@@ -1,6 +1,6 @@
 import { useRef, type ReactNode } from "react";
 import type { PreparedSweep, Variations } from "../../../../experiments/index.ts";
-import { useSize } from "../../../shared/components/use-size.ts";
+import { useSize } from "../../../shared/browser/use-size.ts";
 import { AxisValues, estimateScale } from "../charts/curve.tsx";
 import { bottomMargin, LABEL_GAP, labelOffset, leftMargin, useTextSize } from "../charts/margins.ts";
 import { isPartial, getCellEstimate, type Measure } from "../measure.ts";

@@ -1,5 +1,5 @@
 import { useId, useRef, type ReactNode } from "react";
-import { useSize } from "../../../shared/components/use-size.ts";
+import { useSize } from "../../../shared/browser/use-size.ts";
 import type { Operation } from "../../../run/data/operations.ts";
 import { useTextWidth } from "../use-text-width.ts";
 import { BAR_HEIGHT, BAR_LABEL_GAP } from "./witness-arrow.ts";

@@ -2,7 +2,7 @@ import { useEffect, useMemo, type ReactNode } from "react";
 import { parse } from "yaml";
 import { pluralize } from "../../../../base/index.ts";
 import { loadScenarioSchema, useScenarioSchema } from "../../editor/scenario-schema.ts";
-import { REVEALING_SETTINGS, useIsUnsolvedExercise } from "../../exercises/exercise-state.ts";
+import { REVEALING_SETTINGS, useIsUnsolvedExercise } from "../../common/exercise-state.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { baselineOf } from "../baseline.ts";
 import { ParameterField } from "./parameter-field.tsx";

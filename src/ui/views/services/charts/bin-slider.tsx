@@ -1,5 +1,5 @@
 import { useState, type KeyboardEvent, type ReactNode } from "react";
-import { binOf, type TimeBins } from "../../charts/time-bins.ts";
+import { binOf, type TimeBins } from "../../common/time-bins.ts";
 import { formatSeconds } from "../../../shared/format/time.ts";
 import { pause, seek } from "../../../run/state/player.ts";
 import { usePlayhead } from "../../../run/state/playhead-store.ts";

@@ -1,4 +1,4 @@
-import type { TimeBins } from "../../charts/time-bins.ts";
+import type { TimeBins } from "../../common/time-bins.ts";
 import { cacheLoad, formatWholePercent, hitRatio, readsOf, type CacheLoad } from "../data/cache-load.ts";
 import type { CallGroup } from "../data/call-graph.ts";
 import { binSpan, loadBins } from "../data/load-bins.ts";

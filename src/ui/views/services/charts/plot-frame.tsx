@@ -1,11 +1,11 @@
 import { scaleLinear } from "d3";
 import { useEffect, useRef, type MouseEvent, type ReactNode } from "react";
 import { formatFaultLabel } from "../../../../base/index.ts";
-import { binOf, type TimeBins } from "../../charts/time-bins.ts";
+import { binOf, type TimeBins } from "../../common/time-bins.ts";
 import { axisDigits, formatSeconds } from "../../../shared/format/time.ts";
 import { CHAR_WIDTH_EM, shortName } from "../../../shared/components/short-name.ts";
-import { useIsPhone } from "../../../shared/components/use-media.ts";
-import { useSize } from "../../../shared/components/use-size.ts";
+import { useIsPhone } from "../../../shared/browser/use-media.ts";
+import { useSize } from "../../../shared/browser/use-size.ts";
 import { isInstant } from "../../../run/data/fault-spans.ts";
 import { playheadNow, usePlayhead } from "../../../run/state/playhead-store.ts";
 import { useRun } from "../../../run/state/run-store.ts";

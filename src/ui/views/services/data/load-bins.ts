@@ -1,4 +1,4 @@
-import { timeBins, type TimeBins } from "../../charts/time-bins.ts";
+import { timeBins, type TimeBins } from "../../common/time-bins.ts";
 import { BIN_US } from "./latencies.ts";
 
 export interface LoadBins extends TimeBins {

@@ -1,7 +1,7 @@
 import { useMemo, useRef, type ReactNode } from "react";
 import { formatInteger, formatMean, formatSeconds } from "../../../shared/format/time.ts";
-import { useSize } from "../../../shared/components/use-size.ts";
-import { useIsPhone } from "../../../shared/components/use-media.ts";
+import { useSize } from "../../../shared/browser/use-size.ts";
+import { useIsPhone } from "../../../shared/browser/use-media.ts";
 import { usePlayhead } from "../../../run/state/playhead-store.ts";
 import { useSelection } from "../../../run/state/selection-store.ts";
 import { useTheme } from "../../../shared/theme/theme-store.ts";

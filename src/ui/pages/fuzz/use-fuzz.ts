@@ -1,0 +1,92 @@
+import { useEffect, useRef, useState } from "react";
+import { formatInputError, type InputError, type Result } from "../../../base/index.ts";
+import type { FuzzResult, FuzzedScenario } from "../../../experiments/index.ts";
+import { startWorkerPool } from "../../run/worker-pool/worker-pool.ts";
+import { loadRunSource, type ScenarioRef, type RunSource } from "../../run/worker-pool/run-source.ts";
+import { checkedProperties, searchFailures } from "./run-fuzz.ts";
+
+/** Wall-clock duration of a search. */
+export const SEARCH_MS = 60_000;
+
+export interface FailureSearch {
+  readonly phase: "running" | "done" | "failed";
+  readonly from?: RunSource;
+  readonly document?: FuzzedScenario;
+  readonly found?: FuzzResult;
+  /** Elapsed wall-clock time. */
+  readonly spentMs: number;
+  readonly error?: string;
+}
+
+const START: FailureSearch = { phase: "running", spentMs: 0 };
+
+/** The last search that found a failure, cached for when the user navigates back from that failure. */
+let last: { readonly of: string; readonly round: number; readonly search: FailureSearch } | undefined;
+
+interface Failures extends FailureSearch {
+  /** Sequence number of the search, also used as its seed. */
+  readonly round: number;
+  readonly stop: () => void;
+  /** Starts the next search. */
+  readonly again: () => void;
+}
+
+/** Fuzzes the scenario identified by the URL for one minute. */
+export function useFailures(address: ScenarioRef): Failures {
+  const of = JSON.stringify(address);
+  const [known] = useState(() => (last?.of === of ? last : undefined));
+  const [round, setRound] = useState(known?.round ?? 1);
+  const [search, setSearch] = useState(known?.search ?? START);
+  const stop = useRef<() => void>(() => undefined);
+  useEffect(() => {
+    if ((search.found?.failures.length ?? 0) > 0) last = { of, round, search: { ...search, phase: "done" } };
+  }, [of, round, search]);
+  useEffect(() => {
+    if (round === known?.round) return;
+    const pool = startWorkerPool();
+    const startMs = performance.now();
+    let isOver = false;
+    const update = (patch: Partial<FailureSearch>): void => {
+      if (!isOver) setSearch((before) => ({ ...before, ...patch, spentMs: performance.now() - startMs }));
+    };
+    const end = (phase: FailureSearch["phase"], error?: string): void => {
+      update({ phase, ...(error === undefined ? {} : { error }) });
+      isOver = true;
+      clearInterval(clock);
+      pool.stop();
+    };
+    const clock = setInterval(() => {
+      if (performance.now() - startMs > SEARCH_MS) end("done");
+      else update({});
+    }, 500);
+    stop.current = () => end("done");
+    const run = async (): Promise<void> => {
+      const from = await loadRunSource(address);
+      if (!from.ok) throw new Error(from.error);
+      update({ from: from.value });
+      const [read] = await pool.doAll(
+        [from.value.source],
+        async (api, source): Promise<Result<FuzzedScenario, readonly InputError[]>> => api.subject(source),
+      );
+      if (read?.ok !== true) throw new Error(read?.error.map(formatInputError).join("\n"));
+      update({ document: read.value });
+      if (checkedProperties(read.value.subject).length === 0) return end("done");
+      await searchFailures(
+        pool,
+        read.value.subject,
+        String(round),
+        () => isOver,
+        (found) => update({ found }),
+      );
+    };
+    run().catch((error: unknown) => end("failed", error instanceof Error ? error.message : String(error)));
+    return () => end("done");
+    // The page is remounted whenever the URL changes.
+    // oxlint-disable-next-line react/exhaustive-deps
+  }, [round]);
+  const again = (): void => {
+    setSearch(START);
+    setRound(round + 1);
+  };
+  return { ...search, round, stop: () => stop.current(), again };
+}

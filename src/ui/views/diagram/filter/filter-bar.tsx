@@ -1,0 +1,167 @@
+import type { KeyboardEvent, ReactNode } from "react";
+import { formatInteger } from "../../../shared/format/time.ts";
+import { useRetry } from "../../../shared/browser/use-retry.ts";
+import { announce } from "../../../shared/components/announcer.tsx";
+import { formatEventLabel } from "../../../run/data/event-labels.ts";
+import { filterNow, setFilter, useFilter, type DiagramFilter } from "../../../run/state/filter-store.ts";
+import { playheadNow, usePlayhead } from "../../../run/state/playhead-store.ts";
+import { pause, seekEvent } from "../../../run/state/player.ts";
+import { runNow, useRun } from "../../../run/state/run-store.ts";
+import { select } from "../../../run/state/selection-store.ts";
+import { useSeenEvent } from "../../../run/state/use-seen-event.ts";
+import { useLaneWindow } from "../lane-window.ts";
+import { MessageFilter, NodeFilter } from "./filter-menus.tsx";
+import { currentSearch } from "./search-cache.ts";
+import "./filter-bar.css";
+
+/** Toolbar above the diagram: event search, message and node filters, timestamp kind, and lane height. */
+export function FilterBar(): ReactNode {
+  return (
+    <search className="filter-bar" aria-label="Search and filter of the diagram">
+      <SearchField />
+      <MessageFilter />
+      <NodeFilter />
+      <Timestamps />
+      <LaneHeights />
+    </search>
+  );
+}
+
+function SearchField(): ReactNode {
+  const search = useFilter((state) => state.search);
+  const found = useSearchStatus();
+  const onKeyDown = (event: KeyboardEvent): void => {
+    if (event.key === "Enter") goToMatch(event.shiftKey ? -1 : 1);
+    else if (event.key === "Escape" && filterNow().search !== "") setFilter({ search: "" });
+    else return;
+    event.preventDefault();
+    event.stopPropagation();
+  };
+  return (
+    <div className="filter-search">
+      <input
+        type="search"
+        value={search}
+        placeholder="n4 RequestVote dropped"
+        aria-label="Find in the diagram"
+        onChange={(event) => setFilter({ search: event.currentTarget.value })}
+        onKeyDown={onKeyDown}
+      />
+      <button type="button" className="small" disabled={!found.isAny} onClick={() => goToMatch(-1)}>
+        Previous
+      </button>
+      <button type="button" className="small" disabled={!found.isAny} onClick={() => goToMatch(1)}>
+        Next
+      </button>
+      <output className="quiet">{found.text}</output>
+    </div>
+  );
+}
+
+/** Returns the search status: the number of matches among played events, and which one is at the playhead. */
+function useSearchStatus(): { readonly isAny: boolean; readonly text: string } {
+  const info = useRun((state) => state.info);
+  const data = useRun((state) => state.data);
+  const event = usePlayhead((state) => (state.isPlaying ? -1 : state.event));
+  const seenEvent = useSeenEvent();
+  useFilter((state) => state.search);
+  useRun((state) => (state.done ? 0 : state.version));
+  const now = info === undefined || data === undefined ? undefined : currentSearch(info, data);
+  const isComplete = now?.isComplete ?? true;
+  useRetry(!isComplete);
+  if (now === undefined) return { isAny: false, text: "" };
+  const count = now.search.count(seenEvent + 1);
+  const more = isComplete ? "" : " so far";
+  if (count === 0) return { isAny: false, text: `nothing found${more}` };
+  const at =
+    event >= 0 && now.search.isMatch(event) ? `${formatInteger(now.search.count(event + 1))} of ` : "";
+  return { isAny: true, text: `${at}${formatInteger(count)}${at === "" ? " found" : ""}${more}` };
+}
+
+/** Moves the playhead and selection to the next or previous match among played events. */
+function goToMatch(direction: 1 | -1): void {
+  const { info, data } = runNow();
+  if (info === undefined || data === undefined) return;
+  const search = currentSearch(info, data)?.search;
+  if (search === undefined) return;
+  const { event, seenEvent } = playheadNow();
+  const found = direction > 0 ? search.next(event + 1, seenEvent + 1) : search.previous(event);
+  if (found < 0) {
+    announce(direction > 0 ? "No later match" : "No earlier match");
+    return;
+  }
+  pause();
+  seekEvent(found);
+  select({ kind: "event", event: found });
+  announce(formatEventLabel(info, data, found));
+}
+
+type Choices = readonly (readonly [DiagramFilter["timestamps"], string])[];
+
+const COMPUTED: Choices = [
+  ["own", "no timestamps"],
+  ["lamport", "Lamport"],
+  ["vector", "vector"],
+];
+
+/** Choices when nodes record their own timestamps. Computed ones are not offered because they could contradict them. */
+const OWN: Choices = [
+  ["own", "node timestamps"],
+  ["none", "no timestamps"],
+];
+
+function Timestamps(): ReactNode {
+  const timestamps = useFilter((state) => state.timestamps);
+  const hasStamps = useRun((state) => state.version > 0 && (state.data?.stamps.size ?? 0) > 0);
+  const choices = hasStamps ? OWN : COMPUTED;
+  return (
+    <>
+      <select
+        aria-label="Timestamps"
+        value={choices.some(([value]) => value === timestamps) ? timestamps : choices[0]![0]}
+        onChange={(event) =>
+          setFilter({ timestamps: event.currentTarget.value as DiagramFilter["timestamps"] })
+        }
+      >
+        {choices.map(([value, word]) => (
+          <option key={value} value={value}>
+            {word}
+          </option>
+        ))}
+      </select>
+      {timestamps === "vector" && <VectorOrder />}
+    </>
+  );
+}
+
+/** Up to this many nodes, every lane is already tall enough for its name. */
+const MANY_NODES = 12;
+
+function LaneHeights(): ReactNode {
+  const isTall = useLaneWindow((state) => state.isTall);
+  const isMany = useRun((state) => (state.info?.nodes.length ?? 0) > MANY_NODES);
+  if (!isMany) return null;
+  return (
+    <select
+      aria-label="Lanes"
+      value={isTall ? "named" : "all"}
+      onChange={(event) =>
+        useLaneWindow.setState({ isTall: event.currentTarget.value === "named", fromPx: undefined })
+      }
+    >
+      <option value="all">fit all lanes</option>
+      <option value="named">label every lane</option>
+    </select>
+  );
+}
+
+/** Lists the nodes in the order of a vector timestamp's components. */
+function VectorOrder(): ReactNode {
+  const nodes = useRun((state) => state.info?.nodes);
+  const names = nodes?.map(({ name }) => name).join(" ") ?? "";
+  return (
+    <span className="vector-order" title={names}>
+      counts of {names}
+    </span>
+  );
+}

@@ -1,0 +1,117 @@
+import type { RunInfo } from "../../../../session/index.ts";
+import { formatClientOperation, type Operation } from "../../../run/data/operations.ts";
+import { rank } from "../../../run/data/rank.ts";
+import type { RunData } from "../../../run/data/run-data.ts";
+import { eventFilter, type EventFilter } from "../../tables/event-filter.ts";
+import { hasWord, searchWords, tokensOf } from "../../tables/search-words.ts";
+
+/** Number of operations to search between deadline checks. */
+const BATCH_SIZE = 500;
+
+/**
+ * Incremental search over a run. Matches events whose node, message, timer or kind contains every query word, as well
+ * as faults and operation invocations whose text does. Events are matched by class, so counting and navigation stay
+ * fast with millions of events. Operations are searched in batches.
+ */
+export class Search {
+  readonly #data: RunData;
+  readonly #info: RunInfo;
+  readonly #words: readonly string[];
+  /** Filters for event classes and for individual events. */
+  readonly #classFilter: EventFilter | undefined;
+  readonly #filter: EventFilter | undefined;
+  #isWanted = new Uint8Array(0);
+  /** Sorted event indexes of the faults and operations that match although their class does not. */
+  readonly #faults: number[] = [];
+  readonly #operations: number[] = [];
+  #seenFaults = 0;
+  #seenOperations = 0;
+
+  constructor(info: RunInfo, data: RunData, text: string) {
+    this.#info = info;
+    this.#data = data;
+    this.#words = searchWords(text);
+    this.#classFilter = eventFilter(info, text);
+    this.#filter = eventFilter(info, text, data.faults.texts);
+  }
+
+  /** Searches data added since the last call, for about `budgetMs` at most. Returns false if more remains. */
+  extend(budgetMs: number): boolean {
+    this.#extendClasses();
+    this.#extendFaults();
+    const { all } = this.#data.operations;
+    const endMs = performance.now() + budgetMs;
+    while (this.#seenOperations < all.length && performance.now() < endMs) {
+      const end = Math.min(all.length, this.#seenOperations + BATCH_SIZE);
+      for (; this.#seenOperations < end; this.#seenOperations++) this.#look(all[this.#seenOperations]!);
+    }
+    return this.#seenOperations === all.length;
+  }
+
+  /** Returns the number of matches before record `end`. */
+  count(end: number): number {
+    const { classes } = this.#data;
+    const others = rank(this.#faults, end) + rank(this.#operations, end);
+    return classes.countWanted(this.#isWanted, end) + others;
+  }
+
+  /** Returns the first match in [`from`, `end`), or -1 if none. */
+  next(from: number, end: number): number {
+    const found = [
+      this.#data.classes.nextWanted(this.#isWanted, from, end),
+      this.#faults[rank(this.#faults, from)] ?? -1,
+      this.#operations[rank(this.#operations, from)] ?? -1,
+    ].filter((event) => event >= 0 && event < end);
+    return found.length === 0 ? -1 : Math.min(...found);
+  }
+
+  /** Returns the last match before record `end`, or -1 if none. */
+  previous(end: number): number {
+    return Math.max(
+      this.#data.classes.previousWanted(this.#isWanted, end),
+      this.#faults[rank(this.#faults, end) - 1] ?? -1,
+      this.#operations[rank(this.#operations, end) - 1] ?? -1,
+    );
+  }
+
+  isMatch(event: number): boolean {
+    return this.next(event, event + 1) === event;
+  }
+
+  #extendClasses(): void {
+    const { list } = this.#data.classes;
+    if (this.#isWanted.length === list.length || this.#classFilter === undefined) return;
+    // All records of a class have the same searchable text, so testing the first is enough.
+    this.#isWanted = Uint8Array.from(list, ({ first }) =>
+      this.#classFilter!(this.#data.columns, first) ? 1 : 0,
+    );
+  }
+
+  #extendFaults(): void {
+    const { texts } = this.#data.faults;
+    if (texts.size === this.#seenFaults) return;
+    this.#seenFaults = texts.size;
+    this.#faults.length = 0;
+    for (const event of texts.keys()) {
+      const isMatch = this.#filter?.(this.#data.columns, event) === true;
+      if (isMatch && !this.#isKnown(event)) this.#faults.push(event);
+    }
+  }
+
+  #look(operation: Operation): void {
+    const tokens = tokensOf(formatClientOperation(operation, "open"));
+    tokens.push(this.#info.nodes[operation.node]?.name.toLowerCase() ?? "");
+    if (!this.#hasAll(tokens) || this.#isKnown(operation.invokeEvent)) return;
+    // Operations invoked by the same event count as one match.
+    if (this.#operations[this.#operations.length - 1] !== operation.invokeEvent)
+      this.#operations.push(operation.invokeEvent);
+  }
+
+  #isKnown(event: number): boolean {
+    return this.#isWanted[this.#data.classes.classOf(event)] === 1;
+  }
+
+  #hasAll(tokens: readonly string[]): boolean {
+    return this.#words.length > 0 && this.#words.every((word) => hasWord(tokens, word));
+  }
+}

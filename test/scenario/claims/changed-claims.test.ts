@@ -1,0 +1,70 @@
+import { expect, it } from "vitest";
+import { createRun, parseScenario, type Scenario, type SettingText } from "../../../src/scenario/index.ts";
+import { applyChange } from "../../../src/session/change.ts";
+
+const TEXT = `lightcone: 2
+title: Test
+services: { api: { concurrency: 100, serviceTime: 5ms } }
+clients: { users: { calls: api, rate: 20/s, mix: { read: 100 } } }
+network: { latency: 1ms }
+run: { until: 1s }
+params: { serviceTime: { path: services.api.serviceTime, range: [1ms, 1s] } }
+claims:
+  - { description: "Requests are fast.", expect: "metric(latency p50) < 10ms" }
+  - { description: "Slow work is fast.", with: { serviceTime: 50ms, clients.users.policy.timeout: 1s }, expect: "metric(latency p50) < 10ms" }
+`;
+const WITH: readonly SettingText[] = [
+  ["services.api.serviceTime", "50ms"],
+  ["clients.users.policy.timeout", "1s"],
+];
+
+function parse(set: readonly SettingText[]): Scenario {
+  const parsed = parseScenario(TEXT, "test.yaml", { set });
+  if (!parsed.ok) throw new Error(JSON.stringify(parsed.error));
+  return parsed.value;
+}
+
+it.each<[string, readonly SettingText[], string]>([
+  [
+    "a changed setting",
+    [["serviceTime", "20ms"]],
+    "Condition of a claim is not met with the changed settings",
+  ],
+  ["the settings of its `with`", WITH, "Claim is false"],
+  ["its `with` and another seed", [...WITH, ["seed", "2"]], "Claim is false"],
+  ["its `with` and an unchanged value", [...WITH, ["network.latency", "1ms"]], "Claim is false"],
+  [
+    "more than its `with`",
+    [...WITH, ["run.until", "2s"]],
+    "Condition of a claim is not met with the changed settings",
+  ],
+])("a claim that fails with %s makes the run invalid", (_, set, title) => {
+  const run = createRun(parse(set));
+  run.advance();
+  const { verdict, summary } = run.result();
+  expect([verdict, summary.others.at(-1)?.title]).toEqual(["invalid", title]);
+});
+
+it("compares a series of edits with the original scenario", () => {
+  let recipe = { scenario: parse([]), seed: "1" };
+  const after = (path: string, value: string): boolean => {
+    const changed = applyChange(recipe, { do: "set", path, value });
+    if (changed.ok) recipe = changed.value;
+    return recipe.scenario.claims[0]!.isForOtherSettings === true;
+  };
+  expect([after("serviceTime", "20ms"), after("title", "Other"), after("serviceTime", "5ms")]).toEqual([
+    true,
+    true,
+    false,
+  ]);
+});
+
+it("quotes the condition of an undecided claim, not its description, if the settings have changed", () => {
+  const run = createRun(parse([["serviceTime", "1s"]]));
+  run.advance();
+  const { summary } = run.result();
+  expect([summary, ...summary.others].at(-1)).toMatchObject({
+    title: "Condition of a claim is undecided with the changed settings",
+    detail: "metric(latency p50) < 10ms",
+  });
+});

@@ -1,0 +1,53 @@
+import { expect, it } from "vitest";
+import { parseScenario } from "../../../src/scenario/index.ts";
+import { documentJsonSchema } from "../../../src/scenario/schema/json-schema.ts";
+import { metricNames } from "../../../src/scenario/metrics/metric-names.ts";
+import { TERM_ALIASES } from "../../../src/scenario/schema/aliases.ts";
+
+it("maps every alias from another tool to an existing key, value or metric", () => {
+  const format = JSON.stringify(documentJsonSchema());
+  const names = Object.values(TERM_ALIASES).flatMap((candidates) =>
+    candidates.flatMap((candidate) => (metricNames.includes(candidate) ? [] : candidate.split("."))),
+  );
+  expect(names.filter((name) => !format.includes(`"${name}"`))).toEqual([]);
+});
+
+it.each([
+  ["c: { program: cache, calls: s, maxSize: 5 }", "", '"nearest":"capacity"'],
+  [
+    "b: { program: load-balancer, calls: s, unhealthyThreshold: 2 }",
+    "",
+    "use unhealthyThreshold in healthCheck",
+  ],
+  ["c: { program: cache, calls: s }", "faults: [{ at: 1s, flush: c }]", "use admin with command: purge"],
+  ["", "faults: [{ at: 1s, reconfigure: s, to: { replicas: 3 } }]", "list spare nodes in initiallyDown"],
+  [
+    "k: { program: stream, consumerGroups: { g: { consumer: s, session: 9s } } }",
+    "",
+    '"nearest":"sessionTimeout"',
+  ],
+  ["k: { program: stream, sessionTimeout: 9s }", "", "use sessionTimeout in one of the consumerGroups"],
+  ["k: { program: stream, acks: async }", "", "durable decides"],
+  ["db: { program: primary-backup, options: { acks: async } }", "", "use mode: async"],
+  ["db: { program: primary-backup, options: { acks: all } }", "", "use mode: sync"],
+  ["", "faults: [{ at: 1s, load: u, rate: 5/s }]", '"nearest":"to"'],
+  ["", "faults: [{ at: 1s, reconfigure: s, set: { concurrency: 2 } }]", '"nearest":"to"'],
+  ["k: { program: kafka }", "", '"nearest":"stream"'],
+  ["c: { program: memcached, calls: s }", "", '"nearest":"cache"'],
+  ["db: { latency: 5ms }", "", '"nearest":"serviceTime"'],
+  ["", "faults: [{ at: 1s, scale: s, to: 3 }]", "list spare nodes in initiallyDown"],
+  ["", "faults: [{ at: 1s, autoscale: s }]", "list spare nodes in initiallyDown"],
+  ["a: { autoscale: { max: 5 } }", "", "list spare nodes in initiallyDown"],
+  ["a: { errorRate: 1% }", "", "a packet-loss fault"],
+  ["a: { calls: s, timeout: 1s }", "", "use timeout in policy"],
+  ["a: { distribution: exponential(1ms) }", "", '"nearest":"serviceTime"'],
+  ["c: { program: cache, calls: s, maxItems: 5 }", "", '"nearest":"capacity"'],
+  ["b: { program: load-balancer, calls: s, maxConnections: 5 }", "", '"nearest":"connections"'],
+  ["", "params: { n: 10 }", "a map with keys from { path, range, choices, label }"],
+])("suggests a correction for %s%s", (service, rest, suggestion) => {
+  const parsed = parseScenario(
+    `lightcone: 2\ntitle: T\nservices: { s: {}, ${service} }\nclients: { u: { calls: s } }\nrun: { until: 2s }\n${rest}`,
+    "test.yaml",
+  );
+  expect(JSON.stringify(parsed.ok ? [] : parsed.error).replaceAll('\\"', "")).toContain(suggestion);
+});
