@@ -67,7 +67,9 @@ export function parseDurationRange(text: string | number): Result<readonly [numb
   if (!low.ok) return err({ problem: low.error.problem, accepted });
   const high = parts.length === 1 ? low : parseDuration(parts[1]!);
   if (!high.ok) return err({ problem: high.error.problem, accepted });
-  if (low.value < 0 || high.value < low.value)
+  if (low.value < 0)
+    return err({ problem: `the range "${shorten(String(text))}" must not start below 0`, accepted });
+  if (high.value < low.value)
     return err({ problem: `the range "${shorten(String(text))}" must not end before it starts`, accepted });
   return ok([low.value, high.value]);
 }

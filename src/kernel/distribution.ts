@@ -216,7 +216,7 @@ export function parseDistribution(text: string | number): Parsed {
 }
 
 function parseTerm(text: string, depth: number): Parsed {
-  if (depth > MAX_DEPTH) return parseError(`the distribution has more than ${MAX_DEPTH} levels`);
+  if (depth > MAX_DEPTH) return parseError(`the distribution is nested more than ${MAX_DEPTH} levels deep`);
   const terms = splitTopLevel(text, "+");
   if (terms.length > 1) return collect(terms, depth, (parts) => ({ kind: "sum", parts }));
   const call = /^([a-zA-Z]+)\s*\((.*)\)$/s.exec(text);

@@ -60,6 +60,9 @@ describe("durations", () => {
   it("accepts only ascending ranges", () => {
     expect(parseDurationRange("150ms..300ms")).toEqual({ ok: true, value: [150_000, 300_000] });
     expect(parseDurationRange("150ms")).toEqual({ ok: true, value: [150_000, 150_000] });
+    expect(parseDurationRange("-1s..2s")).toMatchObject({
+      error: { problem: 'the range "-1s..2s" must not start below 0' },
+    });
     for (const text of ["300ms..150ms", "1ms..2ms..3ms", "-1ms..1ms", "150..300ms"]) {
       expect(parseDurationRange(text).ok).toBe(false);
     }

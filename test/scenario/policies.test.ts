@@ -55,6 +55,7 @@ describe("a policy in a scenario", () => {
     ["{ retry: {}, retryBudget: { maxTokens: 5, retryCost: 14 } }", /the retry budget never allows a retry/],
     ["{ order: [circuitBreaker, retri] }", /unknown order "retri"\n {2}did you mean "retry"/],
     ["{ retry: { maxAtempts: 3 } }", /unknown key "maxAtempts"\n {2}did you mean "maxAttempts"/],
+    ["{ retry: { jitter: 80%..20% } }", /the range "80%..20%" must not end before it starts/],
     [
       "{ retry: { jitter: ful } }",
       /"ful" must be a percentage range or a jitter strategy[^]*expected: 0%..100%/,

@@ -24,7 +24,7 @@ import { applyReadyWrites } from "./visibility.ts";
 export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
   name: "causal",
   messages: MESSAGES,
-  timers: ["digest", "patience"],
+  timers: ["digest", "wait-timeout"],
   readsWallClock: () => false,
   ineffectiveOptions: (_, { hasSessionTokens, hasWrites, replicas }) => {
     const isAlone = replicas === 1 && "the system has only one node";
@@ -42,7 +42,7 @@ export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
     { observed: { hasEarlyWrite, hasConflict, hasSessionWrite, hasFullBatch } },
     neverFired,
   ) => ({
-    dependencyTimeout: neverFired("patience"),
+    dependencyTimeout: neverFired("wait-timeout"),
     // Without dependencies, a write is applied twice, which changes the outcome of conflicts.
     dependencies:
       hasEarlyWrite !== true && hasConflict !== true && "no write arrived before its dependencies",

@@ -107,7 +107,7 @@ function acknowledgeWrite(
 function wait(state: CausalState, client: NodeId, request: ClientRequest, ctx: Context): void {
   const timer = ++state.waits;
   state.waiting.push({ client, request, timer });
-  ctx.setTimer("patience", state.options.dependencyTimeout, timer);
+  ctx.setTimer("wait-timeout", state.options.dependencyTimeout, timer);
   const { origin, number } = firstMissing(state, seenBy(request))!;
   ctx.annotate(
     "session-waits",
@@ -122,7 +122,7 @@ export function serveWaiting(state: CausalState, ctx: Context): void {
   state.waiting = waiting.filter(({ request }) => firstMissing(state, seenBy(request)) !== undefined);
   for (const waiter of waiting) {
     if (state.waiting.includes(waiter)) continue;
-    ctx.cancelTimer("patience", waiter.timer);
+    ctx.cancelTimer("wait-timeout", waiter.timer);
     execute(state, waiter.client, waiter.request, ctx);
   }
 }

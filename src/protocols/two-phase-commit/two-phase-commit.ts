@@ -39,7 +39,7 @@ export const twoPhase: Program<TwoPhaseState, TwoPhaseMessage, TwoPhaseOptions> 
     Abort: { family: "other" },
   },
   readsWallClock: () => false,
-  timers: ["work", "patience", "decide", "timeout"],
+  timers: ["work", "wait-timeout", "decide", "timeout"],
   workTimers: ["work", "decide"],
   minReplicas: 2,
   init: start,
@@ -51,7 +51,7 @@ export const twoPhase: Program<TwoPhaseState, TwoPhaseMessage, TwoPhaseOptions> 
   },
   onTimer(state, name, ctx) {
     if (name === "work") prepare(state, ctx);
-    else if (name === "patience") abortUnilaterally(state, ctx);
+    else if (name === "wait-timeout") abortUnilaterally(state, ctx);
     else if (name === "decide") commit(state, ctx);
     else abort(state, ctx);
   },
@@ -77,10 +77,10 @@ export const twoPhase: Program<TwoPhaseState, TwoPhaseMessage, TwoPhaseOptions> 
   untriggeredOptions: ({ options }, neverFired) => ({
     bug:
       (options.bug === "unilateral-abort" &&
-        neverFired("patience") &&
+        neverFired("wait-timeout") &&
         "`participantTimeout` never expired") ||
       (options.bug === "send-before-sync" && neverFired("decide") && "no decision to commit"),
-    participantTimeout: neverFired("patience"),
+    participantTimeout: neverFired("wait-timeout"),
     coordinatorTimeout: neverFired("timeout"),
   }),
   assumptions: [
@@ -95,7 +95,7 @@ function start(options: TwoPhaseOptions, ctx: Context): TwoPhaseState {
     ctx.setTimer("timeout", options.coordinatorTimeout);
   } else {
     ctx.setTimer("work", ctx.sampleUs(options.prepareTime));
-    ctx.setTimer("patience", options.participantTimeout);
+    ctx.setTimer("wait-timeout", options.participantTimeout);
   }
   return createState(options, isCoordinator, "working", ctx);
 }
@@ -122,7 +122,7 @@ function createState(
 
 /** Prepares (RMPrepare). The vote is sent once it is durable, after which only the transaction manager can decide. */
 function prepare(state: TwoPhaseState, ctx: Context): void {
-  if (state.options.bug !== "unilateral-abort") ctx.cancelTimer("patience");
+  if (state.options.bug !== "unilateral-abort") ctx.cancelTimer("wait-timeout");
   enter(state, "prepared", ctx);
 }
 
@@ -135,7 +135,7 @@ function abortUnilaterally(state: TwoPhaseState, ctx: Context): void {
 /** Adopts the decision, whatever the current phase (RMRcvCommitMsg, RMRcvAbortMsg). */
 function onOutcome(state: TwoPhaseState, outcome: Outcome, ctx: Context): void {
   ctx.cancelTimer("work");
-  ctx.cancelTimer("patience");
+  ctx.cancelTimer("wait-timeout");
   enter(state, outcome, ctx);
 }
 

@@ -261,6 +261,8 @@ function parseJitter(text: string | number): Result<Jitter, QuantityError> {
   const parts = String(text).split("..").map(parseFraction);
   const [low = Number.NaN, high = low] = parts;
   if (parts.length <= 2 && low <= high) return ok([low, high]);
+  if (parts.length === 2 && low > high)
+    return err({ problem: `the range "${text}" must not end before it starts`, accepted: JITTERS });
   return err({ problem: `"${text}" must be a percentage range or a jitter strategy`, accepted: JITTERS });
 }
 

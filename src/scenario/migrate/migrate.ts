@@ -93,7 +93,7 @@ export function explainOldNames(errors: readonly InputError[], { text, file }: Y
   const yaml = parsed.value;
   const explained = visitScenario(yaml).renames.map(({ offset, old, replacement }): InputError => {
     const { line, col } = yaml.lines.linePos(offset);
-    const problem = `"${old}" is version 1 syntax; version 2 uses "${replacement}"`;
+    const problem = `"${old}" was renamed in format version 2`;
     return { file: yaml.file, line, column: col, problem, found: old, nearest: replacement };
   });
   const byLine = new Map<number, InputError[]>();

@@ -331,6 +331,7 @@ const FAULT: Rule = {
       muted: "disabled",
       about: "target",
       over: "ramp",
+      timer: { values: { patience: "wait-timeout" } },
       to: (get("ask") ?? get("admin")) === undefined ? { keys: SERVICE } : "command",
     },
   }),

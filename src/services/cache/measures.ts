@@ -24,7 +24,7 @@ export const cacheMeasures = {
   evicted: counter("entries evicted", ({ evicted }) => evicted),
   writes: counter("write requests", ({ writes }) => writes),
   entries: { ...gauge("entries", ({ entries }) => entries.size), role: "warmth" },
-  room: gauge("capacity in entries", ({ options }) => options.capacity),
+  limit: gauge("capacity in entries", ({ options }) => options.capacity),
   unwritten: gauge(
     "keys whose acknowledged value the store does not have yet",
     ({ unwritten }) => unwritten.size,

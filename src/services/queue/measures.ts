@@ -81,7 +81,7 @@ export const queueMeasures = {
     role: "backlog",
     whilePaused: "requests",
   },
-  room: gauge("maximum queue length, or 0 if unbounded", ({ options: { maxLength } }) =>
+  limit: gauge("maximum queue length, or 0 if unbounded", ({ options: { maxLength } }) =>
     maxLength === Infinity ? 0 : maxLength,
   ),
   out: gauge(

@@ -90,7 +90,7 @@ export const serviceMeasures = {
   },
   active: gauge("slots in use", ({ inUse }) => inUse.present),
   slots: gauge("slots", ({ capacity }) => capacity.present),
-  room: gauge("limit on requests in flight, or 0 if unbounded", (state) => inFlightLimit(state) ?? 0),
+  limit: gauge("limit on requests in flight, or 0 if unbounded", (state) => inFlightLimit(state) ?? 0),
   "time inside": {
     ...counter("total time that requests have spent in the service, µs", ({ occupancy }, nowUs) =>
       areaUntil(occupancy, nowUs),

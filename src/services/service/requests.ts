@@ -102,7 +102,7 @@ export function onRequest(state: ServiceState, client: NodeId, request: ClientRe
   counts.waited++;
   if (state.queue.length > 0) state.hadBacklog = true;
   joinQueue(state.queue, options.queueDiscipline, state.jobs, handle);
-  if (hasQueueTimeout(options)) ctx.setTimer("patience", remainingWaitUs(job, nowUs), handle);
+  if (hasQueueTimeout(options)) ctx.setTimer("wait-timeout", remainingWaitUs(job, nowUs), handle);
 }
 
 function limitWait(state: ServiceState, job: Job, nowUs: number, ctx: Context): void {
@@ -185,7 +185,7 @@ export function onCancel(state: ServiceState, message: Cancel, ctx: Context): vo
   depart(state, job, nowUs);
   if (job.time === undefined) {
     leaveQueue(state.queue, state.jobs, handle);
-    if (hasQueueTimeout(state.options)) ctx.cancelTimer("patience", handle);
+    if (hasQueueTimeout(state.options)) ctx.cancelTimer("wait-timeout", handle);
   } else {
     stopWork(state, handle, ctx);
     changeRunning(state, -1, nowUs);
@@ -388,7 +388,7 @@ function startNext(state: ServiceState, nowUs: number, ctx: Context): void {
     handle = takeNext(queue, order, jobs)
   ) {
     const job = jobs.at[handle]!;
-    if (hasQueueTimeout(options)) ctx.cancelTimer("patience", handle);
+    if (hasQueueTimeout(options)) ctx.cancelTimer("wait-timeout", handle);
     const reason = dropReasonAtSlot(state, job, nowUs);
     if (reason === undefined) {
       startService(state, handle, job, nowUs, ctx);

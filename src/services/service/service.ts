@@ -64,7 +64,7 @@ function reconfigureService(state: ServiceState, to: Partial<ServiceOptions>, ct
     for (const handle of waitingHandles(state.queue, jobs)) {
       const job = jobs.at[handle]!;
       job.queueTimeoutUs = ctx.sampleUs(to.queueTimeout);
-      ctx.setTimer("patience", remainingWaitUs(job, nowUs), handle);
+      ctx.setTimer("wait-timeout", remainingWaitUs(job, nowUs), handle);
     }
   }
   fillFreeSlots(state, ctx);
@@ -108,7 +108,7 @@ const littlesLaw: Invariant<ServiceState> = {
 export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel, ServiceOptions> = {
   name: "service",
   messages: { ...CLIENT_MESSAGES, Cancel: { family: "client" } },
-  timers: ["work", "progress", "pause", "patience", ...RPC_TIMERS],
+  timers: ["work", "progress", "pause", "wait-timeout", ...RPC_TIMERS],
   workTimers: ["work", "progress", "pause"],
   ignoresWallClock: true,
   init: (options, ctx) => createService(options, ctx),
@@ -133,7 +133,7 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
 
   onTimer(state, name, ctx, key) {
     if (name === "work") onWorkDone(state, key, ctx);
-    else if (name === "patience") onQueueTimeout(state, key, ctx);
+    else if (name === "wait-timeout") onQueueTimeout(state, key, ctx);
     else if (name === "progress") onProgress(state, ctx);
     else if (name === "pause") onPause(state, ctx);
     else {

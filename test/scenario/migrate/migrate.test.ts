@@ -213,6 +213,12 @@ describe("settings and faults from links and command lines", () => {
     });
   });
 
+  it("convert the timer of a counterexample", () => {
+    expect(parseFaultYaml("{ fire: n1, timer: patience }")).toMatchObject({
+      value: { "fire-timer": "n1", timer: "wait-timeout" },
+    });
+  });
+
   it("convert an injected fault", () => {
     expect(parseFaultYaml("{ ask: n1, to: transfer-leadership, about: n2 }")).toEqual({
       ok: true,

@@ -35,7 +35,7 @@ const wordsOf = (load: RunLoad): string =>
   formatForScreenReader(formatSystemLabels(load, load.groups[0]!, ROWS - 1)!);
 
 test("shows a cache's hit ratio, including stale hits", () => {
-  const load = loadWith("cache", { hits: 80, stale: 10, misses: 10 }, { entries: 5, room: 10 });
+  const load = loadWith("cache", { hits: 80, stale: 10, misses: 10 }, { entries: 5, limit: 10 });
   expect(wordsOf(load)).toBe("90% hit ratio, 10 misses/s, 10 stale");
   const [ratio] = createLoadChart(load, load.groups[0]!, 10_000_000, false).rows();
   expect(ratio!.says(0)[0]).toBe("–");
@@ -53,7 +53,7 @@ test("shows 100% and 0% only for exact values", () => {
 });
 
 test("shows a queue's length, oldest message age and dead letters", () => {
-  const levels = { "queue-length": 12, queued: 12, out: 3, age: 2_500_000, "dead-letters": 1, room: 50 };
+  const levels = { "queue-length": 12, queued: 12, out: 3, age: 2_500_000, "dead-letters": 1, limit: 50 };
   const load = loadWith("queue", { offered: 20, redelivered: 4 }, levels);
   expect(wordsOf(load)).toBe("12 queued, oldest: 2.5 s, 3 with consumers, 1 dead letter, 4 redelivered");
   const now = queueLoad(load, load.groups[0]!, ROWS - 1);

@@ -33,7 +33,7 @@ export function cacheLoad(
     writes: rate("writes"),
     evicted: rate("evicted"),
     entries: level("entries"),
-    room: level("room", Math.max(0, row)),
+    room: level("limit", Math.max(0, row)),
     unwritten: level("unwritten"),
   };
 }

@@ -49,8 +49,8 @@ export function queueLoad(
     dead: level("dead-letters"),
     lost: level("lost"),
     ageUs: Math.max(0, ...load.levels("age", nodes, row)),
-    room: level("room", Math.max(0, row)),
-    replicaRoom: Math.max(0, ...load.levels("room", nodes, Math.max(0, row))),
+    room: level("limit", Math.max(0, row)),
+    replicaRoom: Math.max(0, ...load.levels("limit", nodes, Math.max(0, row))),
   };
 }
 

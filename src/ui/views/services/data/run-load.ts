@@ -315,7 +315,7 @@ export class RunLoad {
       waiting: level("queued"),
       busy: level("active"),
       slots,
-      room: level("room", Math.max(0, row)),
+      room: level("limit", Math.max(0, row)),
       inside,
       staysUs: departed > 0 ? departedUs / departed : undefined,
       isSteady: Math.abs(departedUs / 1e6 - inside) < MAX_LITTLE_ERROR * inside,
