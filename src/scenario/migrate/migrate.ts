@@ -44,7 +44,7 @@ interface Rename {
 /** The state of one pass over a YAML text. */
 interface Pass {
   readonly yaml: YamlText;
-  /** The scenario as plain data. `yaml` may be just one of its values. */
+  /** The whole scenario as plain data, also when `yaml` holds only the value of one setting. */
   readonly data: unknown;
   /** Whether to apply `Rule.text`. */
   readonly rewritesText: boolean;
@@ -240,7 +240,14 @@ function visitSettings(map: unknown, pass: Pass): void {
     const { path, rule } = resolveSetting(name, plain, data);
     replaceScalar(key, path, pass);
     visitSettingValue(value, rule, pass);
-    if (name.endsWith(".program")) data = withValueAt(data, parsePath(name) ?? [name], plain);
+    const parsed = parseYaml(
+      isCollection(plain)
+        ? JSON.stringify(plain.toJS(pass.yaml.document, { maxAliasCount: -1 }))
+        : String(plain),
+      "",
+    );
+    const target = parsePath(paramPaths(data).get(name) ?? name) ?? [name];
+    if (parsed.ok) data = withValueAt(data, target, parsed.value.data);
   }
 }
 

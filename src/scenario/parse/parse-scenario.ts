@@ -53,13 +53,18 @@ export function parseScenario(
   const migrated = migrateScenario(read.value);
   if (!migrated.ok) return migrated;
   const parsed = parseCurrentVersion(migrated.value.yaml, options);
-  return parsed.ok ? parsed : err(parsed.error.map(migrated.value.locate));
+  if (!parsed.ok) return err(parsed.error.map(migrated.value.locate));
+  // The conversion can move lines, and reports refer to the user's file.
+  if (valueAtPath(read.value.data, ["faults", "length"]) === parsed.value.document.faults.length)
+    recordFaultLines(parsed.value, read.value);
+  return parsed;
 }
 
 /**
  * Converts the text of a version 1 scenario to version 2, preserving its comments and layout.
  *
- * @returns The new text, undefined if the scenario is already version 2, or the errors of an invalid scenario.
+ * @returns The new text, undefined if the scenario is already version 2, or errors if the scenario, a claim's settings
+ *   or a parameter's choice would be invalid.
  */
 export function migrateSource(
   source: string | Uint8Array,
@@ -67,9 +72,22 @@ export function migrateSource(
 ): Result<string | undefined, readonly InputError[]> {
   const parsed = parseScenario(source, file);
   if (!parsed.ok) return parsed;
-  const { text } = parsed.value;
+  const { text, claimsElsewhere, params } = parsed.value;
   const original = readYaml(source, file);
-  return ok(original.ok && original.value.text === text ? undefined : text);
+  if (original.ok && original.value.text === text) return ok(undefined);
+  // One old key can have several new names, so a claim or a parameter that switches between them cannot be converted.
+  const variants = [
+    ...claimsElsewhere.map(({ set }) => set),
+    ...params.flatMap(({ name, choices = [] }) => choices.map((choice) => [[name, choice] as const])),
+  ];
+  for (const set of variants) {
+    const variant = parseScenario(text, file, { set });
+    if (variant.ok) continue;
+    const settings = set.map((setting) => setting.join("=")).join(", ");
+    const problem = `the variant ${settings} would be invalid in version 2, so convert it by hand: ${variant.error[0]!.problem}`;
+    return err([{ file, line: 0, column: 0, problem }]);
+  }
+  return ok(text);
 }
 
 function parseCurrentVersion(yaml: YamlText, options: ParseOptions): Result<Scenario, readonly InputError[]> {

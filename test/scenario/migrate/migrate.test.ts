@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { migrateScenarioName } from "../../../src/base/index.ts";
+import { lineOf } from "../../../src/scenario/compile/fault-lines.ts";
 import { parseFaultYaml } from "../../../src/scenario/edit/append-fault.ts";
 import { migrateSource, parseScenario, type Scenario } from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
@@ -138,6 +139,27 @@ claims:
     expect(migrate(scenario(1, "{ calls: db }", before))).toBe(scenario(2, "{ calls: db }", after));
   });
 
+  it.each([
+    "params: { opens: { path: services.api.policy.breaker.opens, choices: [3, 50%] } }",
+    'claims: [{ say: s, with: { services.api.policy.breaker.opens: 50% }, expect: "metric(attempts) > 0" }]',
+  ])("refuses a variant that switches between two new keys: %s", (rest) => {
+    const migrated = migrateSource(
+      scenario(1, "{ calls: db, policy: { breaker: { opens: 3 } } }", rest),
+      "test.yaml",
+    );
+    expect(migrated).toMatchObject({
+      error: [{ problem: expect.stringContaining("=50% would be invalid") as string }],
+    });
+  });
+
+  it.each(['"{ program: queue, calls: db }"', "{ program: queue, calls: db }"])(
+    "follows a claim that replaces a service with %s",
+    (queue) => {
+      const claims = `claims: [{ say: s, with: { services.api: ${queue}, services.api.room: 3 }, expect: "metric(attempts) > 0" }]`;
+      expect(migrate(scenario(1, "{ calls: db }", claims))).toContain("services.api.maxLength: 3");
+    },
+  );
+
   it("does not rename a service, parameter or tenant that is named like an old key", () => {
     const text = `lightcone: 1
 title: T
@@ -158,6 +180,15 @@ describe("errors", () => {
     const text = scenario(1, "{ slots: 2, work: 1ms, room: many }");
     const column = text.split("\n")[3]!.indexOf("many") + 1;
     expect(errorsOf(text)).toMatchObject([{ line: 4, column }]);
+  });
+
+  it("locate a fault in the version 1 text, although the conversion adds a line", () => {
+    const text = scenario(
+      1,
+      "\n    calls: db\n    policy:\n      breaker:\n        late: counts",
+      "faults: [{ at: 0s, restart: api }]",
+    );
+    expect(lineOf(open(text), 0)).toBe(text.split("\n").length);
   });
 
   it("reject both names of one key", () => {
