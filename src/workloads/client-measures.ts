@@ -35,7 +35,7 @@ export const clientMeasures: Readonly<Record<string, Measure>> = {
   ...Object.fromEntries(
     Object.keys(LATENCY_COMPONENT).map((part) => [
       `${part}-time`,
-      { says: `${part} time of successful operations, µs`, kind: "counter" },
+      { description: `${part} time of successful operations, µs`, kind: "counter" },
     ]),
   ),
 };

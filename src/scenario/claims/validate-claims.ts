@@ -1,5 +1,5 @@
 import { diagnosticInText, type Diagnostic } from "../parse/diagnostic.ts";
-import { valueAtPath } from "../parse/source-location.ts";
+import { valueAtPath, withValueAt } from "../parse/source-location.ts";
 import type { Sections } from "../parse/parsed-sections.ts";
 import { parseSettingValue } from "../settings/setting-value.ts";
 import { findSetting, type SettingText } from "../settings/settings.ts";
@@ -24,7 +24,7 @@ export function validateClaims(
 ): ValidatedClaims {
   const problems: Diagnostic[] = [];
   const parsed = written.flatMap(({ description, expect, with: settings = {} }, index) => {
-    const unknown = Object.keys(settings).flatMap((name) => validateSettingName(yaml, name, index));
+    const unknown = validateSettingNames(yaml, settings, index);
     problems.push(...unknown);
     const claim = parseClaim(description, expect, known);
     if (!claim.ok && known.areReplicasKnown && known.areClientsKnown)
@@ -112,6 +112,17 @@ export function hasOtherSettings(
     return hasScalar || keys.length === 0 || keys.some((key) => differs([...path, key]));
   };
   return differs(["run", "until"]) || MODEL_SECTIONS.some((section) => differs([section]));
+}
+
+/** Validates the settings in order, because one of them can replace the system that a later one refers to. */
+function validateSettingNames(yaml: ScenarioData, settings: Readonly<Record<string, unknown>>, index: number): Diagnostic[] {
+  let { data } = yaml;
+  return Object.entries(settings).flatMap(([name, value], position, all) => {
+    const path = findSetting({ ...yaml, data }, name);
+    if ("problem" in path) return validateSettingName(yaml, name, index);
+    if (position < all.length - 1) data = withValueAt(data, path, typeof value === "string" ? parseSettingValue(value) : value);
+    return [];
+  });
 }
 
 function validateSettingName(yaml: ScenarioData, name: string, index: number): Diagnostic[] {

@@ -5,7 +5,7 @@ import { withoutOverridden } from "../settings/setting-conflicts.ts";
 
 /** A bug in the simulator or in a program that aborted a run, with the information needed to reproduce it. */
 export class InternalError extends Error {
-  override readonly name = "RunBug";
+  override readonly name = "InternalError";
   readonly seed: string;
   /** Index of the event whose handler threw. */
   readonly event: number;

@@ -123,7 +123,7 @@ const network = z.strictObject({
     .record(name, names)
     .default({})
     .describe(
-      "Named groups of nodes. A region can be used wherever several nodes can be named: in links, faults, metrics, `initiallyDown`, `clocks`, `cpuPerEvent`, `nodeOptions`, `tenantWeights` and `overrides`. In a region, a system or client group stands for all of its nodes.",
+      "Named groups of nodes. A region can be used wherever several nodes can be named: in links, faults, metrics, `initiallyDown`, `clocks`, `cpuPerEvent`, `nodeOptions`, `weights` and `overrides`. In a region, a system or client group stands for all of its nodes.",
     ),
   links: z
     .array(keyedUnion("a link", linkForms))
