@@ -21,11 +21,11 @@ export default function runBatch(
 }
 
 /**
- * Creates a job runner and disables allocation-site pretenuring for the whole process.
+ * Creates a job runner and disables V8's allocation-site pretenuring for the whole process.
  *
- * V8 tracks which allocation sites produce long-lived objects and allocates those directly in the old generation. It
- * misclassifies parts of a run as long-lived. They then keep the finished run alive until the next full collection,
- * which doubles the time of a short run.
+ * With pretenuring, V8 allocates objects directly in the old generation if their allocation site tends to produce
+ * long-lived objects. V8 misclassifies some objects of a run as long-lived. Those objects keep the finished run in
+ * memory until the next full garbage collection, which doubles the time of a short run.
  */
 function createRunner(): JobRunner {
   setFlagsFromString("--no-allocation-site-pretenuring");

@@ -9,7 +9,6 @@
 export interface Histogram {
   count: number;
   sum: number;
-  /** Sum of the squared values. */
   squares: number;
   /** The minimum and maximum. They are Infinity and -Infinity while the histogram is empty. */
   least: number;
@@ -89,7 +88,6 @@ function bucketMidpoint(bucket: number): number {
   return (bucket - (shift << SUB_BITS)) * width + (width - 1) / 2;
 }
 
-/** Powers of two. */
 const POWERS = new Float64Array(54);
 POWERS.forEach((_, index) => (POWERS[index] = index === 0 ? 1 : POWERS[index - 1]! * 2));
 

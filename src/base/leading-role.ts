@@ -11,7 +11,7 @@ export function isLeadingRole(role: string): boolean {
 
 /**
  * Returns whether `role` is a leader role that excludes other nodes from accepting writes. A Paxos proposer does not
- * qualify, because it leads for only one command.
+ * qualify, because it leads only for a single command.
  */
 export function isExclusiveLeadingRole(role: string): boolean {
   return isLeadingRole(role) && role !== "proposer";

@@ -37,7 +37,7 @@ export function timeUntilCount(curve: RateCurve, fromUs: number, count: number):
   return rate === 0 ? undefined : sinceUs - fromUs + left / rate;
 }
 
-/** Returns the integral of the rate over a time span: the inverse of `waitFor`. */
+/** Returns the integral of the rate over a time span: the inverse of `timeUntilCount`. */
 export function countBetween(curve: RateCurve, fromUs: number, toUs: number): number {
   let count = 0;
   for (let sinceUs = fromUs, next = pointsUntil(curve, fromUs); sinceUs < toUs; next++) {

@@ -1,6 +1,7 @@
 /**
- * Gallery scenarios that were renamed in version 2, by their old names. The rest of the conversion is in `scenario/migrate`; this
- * part is separate because the web app resolves a link before it loads the engine.
+ * Maps the old names of the gallery scenarios that were renamed in version 2 to their current names. The rest of the
+ * migration is in `scenario/migrate`. This table is separate because the web app resolves scenario links before it
+ * loads the engine.
  */
 const NAMES: ReadonlyMap<string, string> = new Map([
   ["caches/a-purge-storm", "caches/purge-storm"],

@@ -42,8 +42,8 @@ export class Budget {
   }
 
   /**
-   * Runs `work` for at most `steps` steps. Also returns `running` if the budget is exhausted; check `exceeded` to
-   * distinguish the two cases.
+   * Runs `work` for at most `steps` steps. Returns `running` if the work is unfinished, either because it used those
+   * steps or because the budget is exhausted. Check `exceeded` to distinguish the two cases.
    */
   run<Answer extends string>(work: Interruptible<Answer>, steps: number): Answer | "running" {
     const end = work.steps + steps;
@@ -97,8 +97,8 @@ export class Budget {
   }
 
   /**
-   * Charges the steps of a finished subtask. A stop request propagates to this budget, but the subtask's own step and
-   * memory limits do not.
+   * Adds the steps used by a finished subtask's budget to this budget. If `shouldStop` ended the subtask, this budget
+   * is also marked as exceeded. A subtask that only exceeded its own step or memory limit does not have that effect.
    */
   absorb(aside: Budget): void {
     if (aside.exceeded?.kind === "stopped") this.exceeded ??= aside.exceeded;

@@ -8,8 +8,12 @@ import { checkObjectLevels } from "./objects/check-objects.ts";
 import { checkTransactions, styleOf } from "./transactions/index.ts";
 
 /**
- * Returns `transactions` if the model supports only transactions, or if the history contains a transaction that the
- * model does not treat as a single multi-step operation. Otherwise, returns `objects`.
+ * Returns the family of consistency levels that applies to a history. The family is `transactions` in two cases:
+ *
+ * - The model supports only transactions.
+ * - The history contains a transaction, and the model does not treat transactions as single multi-step operations.
+ *
+ * Otherwise, the family is `objects`.
  */
 export function familyOf(operations: readonly Operation[], model: AnyModel): Family {
   const modelHandlesTransactions = model.operations.includes(TRANSACTION);
@@ -20,9 +24,9 @@ export function familyOf(operations: readonly Operation[], model: AnyModel): Fam
 }
 
 /**
- * Checks a history against the named consistency levels of its family, or against all of them. The operations must be
- * valid for the model (see `validateHistoryForModel`). The contents of a history never cause an exception. A level that exhausts its
- * budget is reported as `unknown`.
+ * Checks a history against the named consistency levels, or against all levels of its family (single-object or
+ * transactional). The operations must be valid for the model (see `validateHistoryForModel`). The contents of a history
+ * never cause an exception. A level that exhausts its budget is reported as `unknown`.
  */
 export function checkLevels(
   operations: readonly Operation[],

@@ -15,9 +15,9 @@ export interface FinalReads {
 const READS = ["read", "get"];
 
 /**
- * Reports the convergence observed in a history. For each key, it compares every process's last read among those that
- * began after all writes to the key had ended. An indeterminate write counts as ended when its client timed out,
- * although it may take effect later. Sets are compared without regard to order.
+ * Reports, for each key, whether the processes' final reads agree. A process's final read is its last read that began
+ * after all writes to the key had ended. An indeterminate write counts as ended when its client timed out, although it
+ * may take effect later. Sets are compared without regard to order.
  */
 export function describeConvergence(operations: readonly Operation[]): FinalReads[] {
   const keys = new Map<string | undefined, Operation[]>();

@@ -82,10 +82,13 @@ export function parseInitial(text: string): Result<Value, InputError> {
 }
 
 /**
- * Resolves an initial value against a history. If the value is an object whose property names are keys of the history,
- * or parts of the model's object, each gets its own value and the rest get the value of `*`, or null. Any other value
- * applies to every object. Returns an error for a name that is not in the history or a value that the model cannot
- * hold.
+ * Resolves a user-supplied initial value against a history.
+ *
+ * - A JSON object whose property names are keys of the history, or parts of the model's object, assigns a value to each
+ *   name. Unlisted keys or parts get the value of `*`, or null.
+ * - Any other value is the initial value of every key.
+ *
+ * Returns an error for a name that is not in the history or a value that the model cannot hold.
  */
 export function resolveInitialValue(
   value: Value,
@@ -142,8 +145,8 @@ const MAX_SUGGESTED_KEYS = 8;
 
 /**
  * Infers an initial value from values that were read from a key but never written to it. Returns a single value if all
- * keys agree, or else an object in the form that `initialOf` accepts. Returns undefined if there is no candidate or if
- * a key has several.
+ * keys agree, or else an object with one value per key, as `resolveInitialValue` accepts. Returns undefined if there is
+ * no such value or if a key has several.
  */
 export function suggestInitial(operations: readonly Operation[]): Value | undefined {
   const written = new Set<string>();

@@ -3,11 +3,13 @@ import type { TransactionStyle } from "./transactions/validate-transaction.ts";
 
 /**
  * A sequential specification: the results that a single copy of an object returns when it executes one operation at a
- * time. Operations on different keys are independent, so a model describes the object at one key.
+ * time. Operations on different keys are independent, so a model describes the object at one key. States are immutable.
  *
- * A model receives three kinds of operations: `ok` operations, whose result is known; a `cas` that is `fail` without an
- * error, which found a value other than the expected one; and `info` operations, whose result is unknown and for which
- * the model computes the effect of executing them now. States are immutable.
+ * A model receives three kinds of operations:
+ *
+ * - An `ok` operation, whose result is known.
+ * - A `cas` that is `fail` without an error, which found a value other than the expected one.
+ * - An `info` operation, whose result is unknown. The model computes the effect of executing it now.
  */
 export interface Model<State> {
   readonly name: string;
@@ -48,22 +50,23 @@ export interface Model<State> {
   /** Formats a state for display. */
   describe(state: State): string;
   /**
-   * Describes a result that is wrong in every order, as the rest of a sentence that starts with the operation. Returns
-   * undefined if the problem depends on the order. `operations` contains all operations on the same key.
+   * Describes a result that is wrong in every order, such as a set element that was never added. The text continues a
+   * sentence whose subject is the operation. Returns undefined if the problem depends on the order. `operations`
+   * contains all operations on the same key.
    */
   blame?(operation: Operation, operations: readonly Operation[]): string | undefined;
   /** Returns whether the operation never changes the state. */
   isObserver(operation: Operation): boolean;
 
   /**
-   * Read and write accessors for objects whose state is an observable string, starting as `init`. Levels weaker than
-   * linearizability use them to derive the reads-from relation. Without them, those levels need a search or a stronger
-   * level that holds.
+   * Read and write accessors for objects whose state is an observable string, starting as `init`. The checks for levels
+   * weaker than linearizability use them to derive the reads-from relation. Without the accessors, such a level must be
+   * decided by a search or inferred from a stronger level that holds.
    */
   readonly texts?: TextAccess;
   /**
-   * Returns whether an operation on a grow-only set reads the whole set; all other operations are adds. Defining this
-   * makes every level checkable.
+   * Returns whether an operation on a grow-only set reads the whole set. All other operations are adds. If a model
+   * defines this method, every consistency level can be checked.
    */
   isSetRead?(operation: Operation): boolean;
 
@@ -75,8 +78,8 @@ export interface Model<State> {
    */
   learn?(operations: readonly Operation[]): Model<State>;
   /**
-   * Returns the text of the element that a queue operation enqueues or dequeues. Shrinking removes all operations on
-   * one element together.
+   * Returns the text of the element that a queue operation enqueues or dequeues. When a witness is minimized, all
+   * operations on one element are removed together.
    */
   elementOf?(operation: Operation): string;
 
@@ -88,12 +91,15 @@ export interface Model<State> {
    */
   narrow?(operations: readonly Operation[]): Model<unknown>;
   /**
-   * Returns a fast decision procedure for the operations on one key, complete or not, if the model has one. The
-   * procedure returns whether the first `entries` entries of the history are linearizable, or undefined if a search is
-   * required.
+   * Returns a fast decision procedure for the operations on one key, if the model has one. The procedure returns
+   * whether the first `entries` entries of the history are linearizable. It may return undefined, in which case a
+   * search is required.
    */
   decide?(operations: readonly Operation[]): ((entries: number) => boolean | undefined) | undefined;
-  /** Returns a predicate that rejects indeterminate operations that cannot help explain any observed result. */
+  /**
+   * Returns a filter for indeterminate operations. The filter returns false for an operation that cannot help explain
+   * any observed result, so that the search can ignore it.
+   */
   findUseful?(operations: readonly Operation[]): (info: Operation) => boolean;
   /**
    * Returns a key that is equal only for operations with the same effect in every state. Default: the name, type, input
@@ -103,8 +109,8 @@ export interface Model<State> {
   /** Returns whether the resulting state is independent of the previous state. */
   overwrites?(operation: Operation): boolean;
   /**
-   * Returns false only if no sequence of non-overwriting operations leads from `state` to the state that `observer`
-   * saw.
+   * Returns whether the state that `observer` read may be reachable from `state` without an overwriting operation. It
+   * may return false only if that is impossible.
    */
   canLeadTo?(state: State, observer: Operation): boolean;
   /**

@@ -8,17 +8,18 @@ import { toCanonicalJson, type Operation, type Value } from "../history/index.ts
 export interface Staleness {
   readonly read: Operation;
   /**
-   * The number of writes that began after the value's own write was acknowledged and were acknowledged before the read
-   * began.
+   * The number of newer writes that the read missed. A write counts if it began after the returned value's write was
+   * acknowledged, and was itself acknowledged before the read began.
    */
   readonly versions: number;
   /**
-   * The time from the first of those acknowledgments to the read's invocation, in microseconds. It is 0 if there are no
-   * such writes or the history has no timestamps.
+   * The time from the acknowledgment of the first missed write to the read's invocation, in microseconds. It is 0 if
+   * the read missed no write or the history has no timestamps.
    */
   readonly us: number;
   /**
-   * The entry that acknowledged the value's write: -1 for the initial value, or Infinity for an indeterminate write.
+   * The index of the history entry that acknowledged the write of the returned value. It is -1 for the initial value
+   * and Infinity for an indeterminate write.
    */
   readonly since: number;
 }
@@ -46,7 +47,8 @@ function measureKey(operations: readonly Operation[], initial: Value): Staleness
   if (operations.some(({ f }) => f === "append")) return [];
   const writes = operations.filter((one) => one.type !== "fail" && writtenText(one) !== undefined);
   const initialTexts = initial === null ? ["null", '""'] : [toCanonicalJson(initial)];
-  // For each value, its writes in order of invocation, with the latest acknowledgment up to each.
+  // For each value, list its writes in invocation order. `since` is the latest acknowledgment entry among a write and
+  // those before it in the list.
   const sources = new Map(initialTexts.map((text) => [text, [{ invokeEntry: -1, since: -1 }]]));
   for (const write of writes.toSorted((a, b) => a.invokeEntry - b.invokeEntry)) {
     const text = writtenText(write)!;

@@ -46,7 +46,10 @@ export class StoppedAtStartup extends Error {
 
 const CALL_WORK = new Script("work()");
 
-/** Lets Node deliver pending signals. Only the second turn of the event loop is guaranteed to follow a poll phase. */
+/**
+ * Lets Node deliver pending signals. It waits for two turns of the event loop, because only the second is guaranteed to
+ * follow a poll phase.
+ */
 export async function pollSignals(): Promise<void> {
   await setImmediate();
   await setImmediate();
@@ -55,11 +58,12 @@ export async function pollSignals(): Promise<void> {
 /**
  * Cancels a long computation on a wall-clock limit, Ctrl+C or another termination signal.
  *
- * A signal cancels all open instances, and any instance created while one of them is still open. The CLI keeps one
- * instance open for the life of the process, so no signal is lost between the phases of a command. A second signal
- * after the grace period exits immediately.
+ * An instance is open until it is disposed. A signal cancels all open instances. Instances created afterward are
+ * canceled immediately, as long as any canceled instance is still open. The CLI keeps one instance open for the life of
+ * the process, so no signal is lost between the phases of a command. A second signal after the grace period exits
+ * immediately.
  *
- * `Other` lists additional stop reasons.
+ * The type parameter `Other` lists additional stop reasons.
  */
 export class Cancellation<Other extends string = never> {
   static readonly #open = new Set<Cancellation<string>>();
@@ -85,8 +89,8 @@ export class Cancellation<Other extends string = never> {
   }
 
   /**
-   * Whether a signal has arrived without interrupting any work, because only the outermost instance has been open since
-   * then.
+   * Whether a signal has arrived but has not interrupted any work. This is the case if only the CLI's outermost
+   * instance has been open since the signal.
    */
   static get isSignalLate(): boolean {
     return Cancellation.#graceEndMs < Infinity && !Cancellation.#isHandled;
@@ -94,7 +98,7 @@ export class Cancellation<Other extends string = never> {
 
   /**
    * Returns whether the grace period after a signal has expired. If so, the caller must abandon its work and report
-   * that.
+   * that it was interrupted.
    */
   static abandonIfOverdue(): boolean {
     const isOverdue = performance.now() > Cancellation.#graceEndMs;
@@ -137,7 +141,8 @@ export class Cancellation<Other extends string = never> {
    * @returns The result of `work`, or undefined if it was aborted.
    */
   async runInterruptibly<T extends object>(work: () => T, deadlineMs = Infinity): Promise<T | undefined> {
-    // Node drops an undelivered signal when the script starts, so nothing slow may come between the poll and the script.
+    // Node drops an undelivered signal when the `vm` script starts, so nothing slow may run between `pollSignals` and
+    // the script.
     const context = createContext({ work });
     await pollSignals();
     const leftMs = Math.max(1, Math.ceil(Math.min(Cancellation.#graceEndMs, deadlineMs) - performance.now()));

@@ -1,4 +1,7 @@
-/** Stops the main thread before its heap is exhausted. Node does this for a worker thread, but V8 aborts the process for the main one. */
+/**
+ * Stops the main thread before its heap is exhausted. Node stops a worker thread cleanly at its heap limit, but when
+ * the main thread reaches the limit, V8 aborts the process.
+ */
 import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
@@ -27,7 +30,7 @@ export function checkHeap(): void {
 function oldGenerationUsage(): number {
   let usedBytes = 0;
   for (const space of getHeapSpaceStatistics()) {
-    // The heap limit includes three semispaces, of which the new space has two.
+    // V8's heap limit includes three semispaces, but `new_space` reports only two of them.
     if (space.space_name === "new_space") youngBytes = Math.max(youngBytes, 1.5 * space.space_size);
     else usedBytes += space.space_used_size;
   }

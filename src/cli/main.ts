@@ -29,7 +29,8 @@ try {
   await pollSignals();
   if (Cancellation.isSignalLate)
     process.stderr.write("The signal came too late to stop the command: the output is complete.\n");
-  // Unread output would keep the process alive.
+  // After a signal, exit once the grace period ends even if stdout still has unread output, which would otherwise keep
+  // the process alive.
   void cancellation.reached.then(() =>
     setTimeout(() => process.stdout.writableLength > 0 && exitIncomplete(EXIT.unknown), GRACE_MS).unref(),
   );
@@ -61,7 +62,10 @@ function describeInternalError(error: unknown, args: readonly string[]): string 
   return `Internal error: this is a bug in Lightcone, not in your scenario.\n${text}\n${replay}`;
 }
 
-/** The cause has the stack of the handler that threw. */
+/**
+ * Formats an error that may come from a plugin. Prints the stack of the error's `cause`, if it has one, because that
+ * stack shows the handler that threw.
+ */
 function describePluginError(error: unknown, text: string): string {
   const details =
     error instanceof Error && error.cause instanceof Error

@@ -44,9 +44,12 @@ import { withMetrics } from "./sweep/with-metrics.ts";
  *   UI ──▶ comlink ── postMessage ──▶ Web Worker ──▶ `createExperimentWorker`
  */
 export interface ExperimentWorker {
-  /** Runs the matrix cell with the given row and column IDs. */
+  /** Runs one cell of the store-by-fault matrix. `store` and `fault` are the IDs of its row and column. */
   cell(store: string, fault: string, seed: string): MatrixCell;
-  /** Searches for a distinguishing history for at most `budgetMs` of wall-clock time. */
+  /**
+   * Searches for a history that satisfies one consistency model and violates another, for at most `budgetMs` of
+   * wall-clock time.
+   */
   find(
     wanted: HistoryQuery,
     budgetMs: number,
@@ -66,9 +69,15 @@ export interface ExperimentWorker {
     source: SweepSource,
     factors: readonly Factor[],
   ): Result<readonly Factor[], readonly InputError[]>;
-  /** Runs as many leading jobs as fit in `budgetMs`, and at least one. Throws like `row`. */
+  /**
+   * Runs the jobs in order until `budgetMs` has elapsed, and returns the rows of those that ran (at least one). Throws
+   * if a job's settings are invalid.
+   */
   rows(source: SweepSource, jobs: readonly SweepJob[], budgetMs: number): SweepRow[];
-  /** Returns the time at which to open a run that was selected for one of its metrics, checks or claims. */
+  /**
+   * Returns the position at which the UI should open a run: the key event for the metric, check or claim named by
+   * `about`.
+   */
   moment(source: SweepSource, job: SweepJob, about: string): RunPosition;
   /** Returns the fuzz target of a scenario, with its title and the engine version. */
   subject(source: SweepSource): Result<FuzzedScenario, readonly InputError[]>;
@@ -78,7 +87,10 @@ export interface ExperimentWorker {
    * first.
    */
   row(source: SweepSource, job: SweepJob): SweepRow;
-  /** Returns the mitigations that a lesson, or the next one, applies to a run that does not recover. */
+  /**
+   * Returns the mitigations to try on a run that does not recover. They come from the scenario's lesson or from the
+   * next lesson.
+   */
   mitigations(source: SweepSource, next: SweepSource | undefined): MitigationSet | undefined;
   mitigationRun(source: SweepSource, mitigation: Mitigation, seed: string): MitigationRun;
 }

@@ -1,4 +1,7 @@
-/** A search's condition may ignore failed requests and discarded messages, so a recommended setting is reported with them. */
+/**
+ * Counts the failed requests and discarded messages in an experiment's runs. A search condition may ignore both, so
+ * they are reported alongside the setting that the search recommends.
+ */
 import { pluralize, formatPercent } from "../base/index.ts";
 import type { SweepRow } from "./sweep/sweep.ts";
 
@@ -23,7 +26,7 @@ interface Loss {
   readonly isLowerBound: boolean;
 }
 
-/** A smaller fraction of failed requests is not reported. */
+/** Failed requests are reported only if they exceed this fraction of the completed requests. */
 const MIN_REPORTED_FRACTION = 0.01;
 
 /** Returns the counts with the requests of `row` added. */
@@ -39,7 +42,8 @@ export function addRequests(
       kind: unflushed > 0 ? "write" : "message",
       fates: Array.from(new Set([...(losses.get(name)?.fates ?? []), ...Object.keys(fates)])).sort(),
       count: (losses.get(name)?.count ?? 0) + discarded + unflushed,
-      // A cache counts only the latest write of each key.
+      // The count is a lower bound for a write-behind cache, which counts only the latest write of each key, and for a
+      // stream with several consumer groups.
       isLowerBound: unflushed > 0 || consumerGroups > 1,
     });
   return {

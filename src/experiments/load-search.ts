@@ -73,7 +73,7 @@ interface VariedLoad {
   readonly param?: Param;
 }
 
-/** Returns the load to vary: the rate that has a parameter, or else the highest rate. */
+/** Returns the client rate to vary: the first that the scenario exposes as a parameter, or else the highest. */
 export function variedLoad({ document, params }: Scenario): Result<VariedLoad, string> {
   const rates = clientGroupsOf(document).flatMap(({ path, workload }) =>
     "rate" in workload ? [{ path: `${path.join(".")}.rate`, rate: workload.rate }] : [],
@@ -112,7 +112,7 @@ function toPerSecond(perUs: number): number {
   return Number((perUs * 1e6).toPrecision(12));
 }
 
-/** `orders`: `3 × 4 concurrency, maxInFlight for 130 each`. */
+/** Describes each service's capacity as a name and a text, such as `orders` and `3 × 4 slots, maxInFlight 130`. */
 function describeServices({ document }: Scenario): LoadSearchPlan["held"] {
   return Object.entries(document.services ?? {}).flatMap(([name, { nodes, options }]) => {
     const { concurrency, maxInFlight } = options as {

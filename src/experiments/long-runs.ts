@@ -1,7 +1,7 @@
 /**
- * A search's conclusion covers only runs of the scenario's duration. These checks repeat its decisive settings with
- * much longer runs. They need no detector for a particular cause, so they also find a slight overload, a slowly
- * draining reserve or a warm-up.
+ * A search's conclusion covers only runs of the scenario's duration. These checks repeat the settings that decide the
+ * conclusion with much longer runs. They do not look for a particular cause, so they catch any slow effect, such as a
+ * slight overload, a buffer that fills slowly or a warm-up.
  */
 import { pluralize, formatDuration, parseDuration } from "../base/index.ts";
 import { proportionInterval } from "./statistics/proportion.ts";
@@ -10,13 +10,16 @@ import type { LongRun, SweepRow } from "./sweep/sweep.ts";
 /** The outcome of the long runs at one setting. */
 export interface LongRunResult {
   readonly untilUs: number;
-  /** Number of runs in which the condition held over the whole run and did not fail in the last time span. */
+  /** Number of runs in which the condition held over the whole run and did not fail in the run's final time window. */
   readonly passed: number;
   /** Total number of runs, including `undecided` ones. */
   readonly runs: number;
   readonly undecided: number;
   /**
-   * How the long runs contradict the runs of the scenario's duration: either a success or a failure is only temporary.
+   * How the long runs contradict the runs of the scenario's own duration:
+   *
+   * - `fails-later`: the condition holds in short runs but not in long ones.
+   * - `fails-early`: the condition fails in short runs but holds in long ones.
    */
   readonly contradiction?: "fails-later" | "fails-early";
   /** Evidence from the first contradicting run. */
@@ -34,7 +37,7 @@ export type Expectation =
   | { readonly kind: "reliable"; readonly probability: number; readonly confidence: number }
   | { readonly kind: "holds" | "fails" };
 
-/** The number of runs that ends a check if they all have the same outcome. */
+/** The check ends after this many runs if they all have the same outcome. */
 const MIN_RUNS = 8;
 const MAX_RUNS = 32;
 /** Long runs are expensive, and a few of them often decide a check. */
@@ -86,9 +89,10 @@ export class LongRunCheck {
     return this.#skipped;
   }
 
-  /** Records the row of a job with `isLong`. */
+  /** Records the result of one long run (a job with `isLong` set). */
   take({ longRun, longRunSkipped, evidence }: SweepRow): void {
-    // Other long runs stayed within the limits, so this one may have collapsed.
+    // This run was skipped although earlier long runs stayed within the limits, so the system may have collapsed. Count
+    // it as undecided.
     if (longRunSkipped !== undefined && this.#runs.length > 0) {
       this.#runs.push({ passed: undefined, evidence: longRunSkipped });
       return;
@@ -122,9 +126,14 @@ export class LongRunCheck {
 }
 
 /**
- * Returns the outcome of a long run, based on the whole run. That can dilute a late failure, so a success is undecided
- * if the last time span fails. If a failure is expected, a failing last span confirms it: the whole run may pass only
- * because it has more requests, as with a lower bound on a count.
+ * Returns whether the condition held in a long run, or undefined if that is undecided. The condition is evaluated over
+ * the whole run and over its final time window.
+ *
+ * - If it fails over the whole run, the result is false.
+ * - If it holds over the whole run but fails in the final window, the result is undecided, because the whole run can
+ *   dilute a late failure.
+ * - If a failure is expected, a failing final window is enough for false. The whole run may pass only because it has
+ *   more requests, as with a lower bound on a count.
  */
 function outcomeOf({ whole, last }: LongRun, { kind }: Expectation): boolean | undefined {
   if (whole === "invalid" || (kind === "fails" && last === "invalid")) return false;
@@ -139,7 +148,7 @@ export interface Scope {
   readonly extendedToUs?: number;
 }
 
-/** Returns the scope that also covers the run of `row`. */
+/** Returns `scope` updated with the duration of the run in `row`. */
 export function widenScope(scope: Scope, { untilUs, extendedTo }: SweepRow): Scope {
   if (untilUs === undefined) return scope;
   const extended = extendedTo === undefined ? undefined : parseDuration(extendedTo);
@@ -158,7 +167,7 @@ export function formatScope({ untilUs, extendedToUs }: Scope): string {
   return ` for runs of ${formatDuration(untilUs)}${extension}`;
 }
 
-/** States how the counts of a search for an expression differ from those of a sweep with the same claim. */
+/** A note that explains why a search counts a condition's passes differently than a sweep counts the same claim. */
 export const COUNTING_NOTE =
   "Unlike in a sweep, failed requests count as infinitely slow unless the condition allows them (a mean allows 1%), requests in flight at the end count with their eventual outcome, and a run that ends in a transient is extended or undecided.";
 

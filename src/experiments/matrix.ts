@@ -90,7 +90,7 @@ export function strongestOf(verdicts: Readonly<Record<string, string>>): readonl
   return satisfied.filter((name) => !implied.has(name));
 }
 
-/** A store's CAP and PACELC classification, derived from its row. */
+/** A store's CAP and PACELC classification, derived from its results under the faults of the store-by-fault matrix. */
 export interface CapClassification {
   /** During a partition: whether the store stayed linearizable (C), stayed available (A), or neither. */
   readonly partitioned: "C" | "A" | "neither";
@@ -107,9 +107,10 @@ const MIN_AVAILABILITY = 0.95;
 const MAX_LOCAL_WRITE_RATIO = 1.5;
 
 /**
- * Classifies a store by CAP (Gilbert & Lynch 2002) and PACELC (Abadi 2012), from its row's cells in any order and the
- * fault-free single-node cell. Returns undefined while cells are missing, and for the single node, which has no other
- * replica to wait for.
+ * Classifies a store by CAP (Gilbert & Lynch 2002) and PACELC (Abadi 2012). `cells` holds the store's result for each
+ * fault, in any order. `singleNode` is the fault-free result of the single-node store, which is the latency baseline.
+ * Returns undefined while results are missing, and for the single-node store itself, which has no other replica to wait
+ * for.
  */
 export function classifyCap(
   cells: readonly MatrixCell[],

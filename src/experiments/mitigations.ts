@@ -45,8 +45,9 @@ export interface MitigationRun {
 }
 
 /**
- * Returns the mitigations among a scenario's claims. If it has none, uses those of the next lesson, provided that it
- * has the same systems and clients at the same load. Returns undefined if there are none.
+ * Returns the mitigations that a scenario's claims describe. If there are none, it uses those of the next lesson,
+ * provided that this lesson has the same systems and clients when run at the same load. Returns undefined if neither
+ * has any.
  */
 export function findMitigations(source: SweepSource, next?: SweepSource): MitigationSet | undefined {
   const asked = parseCombination(source, []);
@@ -102,7 +103,7 @@ export function runMitigation(source: SweepSource, { set, atUs }: Mitigation, se
   };
 }
 
-/** Returns the recovery claims whose settings do not change the load. */
+/** Returns a mitigation for each claim about recovery that overrides settings other than the load. */
 function mitigationsOf(source: SweepSource, scenario: Scenario, load: string): Mitigation[] {
   const baseline = enabledFaults(scenario);
   const known = new Set(baseline.map(faultKey));

@@ -27,13 +27,18 @@ export function isNemesis(name: string): boolean {
 }
 
 /**
- * Assigns an unused number to each named process, in order of appearance.
+ * Assigns an unused number to each named client process, in order of appearance, and drops the entries of other named
+ * processes.
  *
- * A named process is treated as a client, with two exceptions: the nemesis, and a process with only `info` entries,
- * which is how Jepsen records processes that only report events. Dropping all named processes would work for Jepsen's
- * own files, but many recorders name their clients `alice` or `worker-1`, and the resulting empty history would
- * trivially pass. An `info` entry for an operation that clients invoke also marks a client, because dropping it would
- * lose an indeterminate write.
+ * A named process is a client unless one of these applies:
+ *
+ * - It is the nemesis.
+ * - It has only `info` entries, none of which is for an operation that clients invoke. This is how Jepsen records
+ *   processes that only report events. An `info` entry for a client operation must be kept, because it may be an
+ *   indeterminate write.
+ *
+ * Dropping all named processes would work for Jepsen's own files. But many recorders name their clients `alice` or
+ * `worker-1`, and the resulting empty history would trivially pass.
  */
 export function numberProcesses(entries: readonly LocatedEntry[]): {
   entries: LocatedEntry[];

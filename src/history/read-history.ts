@@ -109,7 +109,10 @@ const EMPTY: Recording = {
   faults: [],
 };
 
-/** Converts the result of a session format parser to a recording without real-time order. */
+/**
+ * Converts a history parsed from a session-based format (such as dbcop's or Cobra's) to a recording. These formats have
+ * no real-time order.
+ */
 export function fromSessions(read: Result<ParsedSessions, InputError[]>): Result<Recording, InputError[]> {
   if (!read.ok) return read;
   return ok({ ...read.value, notes: [NO_CLOCK, ...read.value.notes], hasClock: false, faults: [] });
@@ -203,7 +206,10 @@ function readEntryFile(
   return toRecording(read, format, fileName, options);
 }
 
-/** A Jepsen export starts with a title and the saved run. Both are comments, so EDN accepts a file that ends inside them. */
+/**
+ * Matches a Jepsen-format export that was cut off inside its header (a title line and the saved run). Both lines are
+ * EDN comments, so the parser alone would not notice the truncation.
+ */
 const TRUNCATED_EXPORT_HEADER = /^;[^\n]*\n; lightcone\.run=[^\n]*$/;
 
 function toRecording(
@@ -262,7 +268,10 @@ function describeAmbiguousCas({ f, line }: LocatedEntry): string {
   return `Each failed cas is treated as having no effect, not as an observation of the value, because in line ${line} a ${f} failed without an error too.`;
 }
 
-/** Reports pairing errors. If the entries were sorted by time, prefers the timestamp errors that caused them. */
+/**
+ * Reports errors in the pairing of invocations and completions. If sorting by time broke the pairing because a
+ * process's timestamps decrease, reports those timestamps instead.
+ */
 function findOrderErrors(file: string, lines: readonly LocatedEntry[], ordered: TimeOrder): InputError[] {
   const orderErrors = checkPairing(file, ordered.entries);
   if (orderErrors.length === 0 || !ordered.isReordered) return orderErrors;

@@ -46,7 +46,7 @@ export function sampleUs(distribution: Distribution, random: RandomStream): numb
   return roundAndClampUs(draw(distribution, random));
 }
 
-/** Rounds a sample to whole microseconds and clamps it between 0 and `LONGEST_US`. */
+/** Rounds a sample to whole microseconds and clamps it between 0 and `MAX_SAMPLE_US`. */
 function roundAndClampUs(us: number): number {
   // Equivalent to Math.round here, but avoids its branch, which is unpredictable for random inputs.
   return us >= 0.5 ? Math.min(Math.floor(us + 0.5), MAX_SAMPLE_US) : 0;

@@ -1,18 +1,6 @@
 import { assert } from "../base/index.ts";
 
-/**
- * The queue of pending events, ordered by (time, sequence number).
- *
- * It is a monotone radix heap over the hexadecimal digits of the time. An event is in bucket (level, digit), where
- * `level` is the most significant position at which its time differs from `floor`, and `digit` is its digit there. The
- * earliest events are held in a short sorted array, the run. No event may be scheduled before the last popped event, so
- * buckets only split into lower ones and each event moves at most once per digit.
- *
- * Events occupy slots in typed arrays, which avoids allocating an object per event. A canceled event is removed
- * immediately, so timers that are reset on every heartbeat do not accumulate.
- *
- * After `pop`, read the slot's fields from the public arrays and then call `release`.
- */
+/** A copy of the pending events, for a checkpoint. */
 export interface QueueSnapshot {
   readonly count: number;
   readonly nextSequence: number;
@@ -38,7 +26,11 @@ export interface EventFields {
 const IN_RUN = 255;
 const FREE = 254;
 const NONE = -1;
-/** A run that reaches RUN_LIMIT spills back into buckets. A bucket with at most DRAIN_LIMIT events becomes the run. */
+/**
+ * Size limits for the sorted run, the array that holds the earliest events. When it reaches RUN_LIMIT events, they move
+ * back into buckets. A bucket with at most DRAIN_LIMIT events is moved into the sorted run whole instead of being
+ * split.
+ */
 const RUN_LIMIT = 48;
 const DRAIN_LIMIT = 24;
 /** Times have 53 bits, split into 14 levels of 4 bits. Levels 8 and above are in the high 32-bit word. */
@@ -50,6 +42,20 @@ const TWO_32 = 4294967296;
 const WORDS = 6;
 const STALE_SLOT = "cannot cancel or reschedule a slot that has no pending event";
 
+/**
+ * The queue of pending events, ordered by (time, sequence number).
+ *
+ * It is a monotone radix heap over the hexadecimal digits of the time. Times are compared with a base time, the
+ * "floor". An event is in bucket (level, digit): `level` is the most significant position at which its time differs
+ * from the floor, and `digit` is its digit at that position. The earliest events are held in a short sorted array, the
+ * "sorted run" (`#run`). No event may be scheduled before the last popped event, so buckets only split into lower ones
+ * and each event moves at most once per digit.
+ *
+ * Each event occupies one index, its "slot", in a set of parallel typed arrays. This avoids allocating an object per
+ * event. A canceled event is removed immediately, so timers that are reset on every heartbeat do not accumulate.
+ *
+ * After `pop`, read the slot's fields from the public arrays and then call `release`.
+ */
 export class EventQueue {
   time: Float64Array;
   sequence: Float64Array;
@@ -92,7 +98,7 @@ export class EventQueue {
   #run = new Int32Array(256);
   #runHead = 0;
   #runTail = 0;
-  /** Events before this time belong in the run. */
+  /** Events before this time go into the sorted array `#run`. Later events go into buckets. */
   #runEndUs = 1;
 
   constructor(capacity = 256, firstSequence = 0) {
@@ -241,7 +247,7 @@ export class EventQueue {
 
   /** Copies the pending events in O(count). Payloads are immutable and are not copied. */
   snapshot(): QueueSnapshot {
-    // No sort is needed. The events due at `nowUs` are in the run, which is visited first and is already sorted.
+    // No sort is needed. The events due at `nowUs` are in the sorted array `#run`, which is visited first.
     const slots: number[] = [];
     this.forEachPending((slot) => slots.push(slot));
     const words = new Int32Array(slots.length * WORDS);
@@ -324,7 +330,10 @@ export class EventQueue {
     this.#bucketOf[slot] = IN_RUN;
   }
 
-  /** Searches from the end of the run, because most canceled events are timers far in the future. */
+  /**
+   * Removes a slot from the sorted array `#run`. Searches from the end, because most canceled events are timers far in
+   * the future.
+   */
   #removeFromRun(slot: number): void {
     const run = this.#run;
     const last = --this.#runTail;
@@ -338,9 +347,12 @@ export class EventQueue {
   }
 
   /**
-   * Moves an oversized run back into buckets, with `nowUs` as the new floor. Returns false if all its events are due
-   * now, or if the run was filled ahead of `nowUs`. In the latter case, `nowUs` is below the floor that the existing
-   * buckets are relative to.
+   * Moves the events of an oversized `#run` array back into buckets, and makes `nowUs` the heap's base time (the
+   * floor).
+   *
+   * Does nothing and returns false in two cases:
+   * - All events in `#run` are due now.
+   * - `#run` was filled ahead of time, so `nowUs` is below the floor that the existing buckets are relative to.
    */
   #spill(): boolean {
     const lastUs = this.time[this.#run[this.#runTail - 1]!]!;
@@ -366,7 +378,7 @@ export class EventQueue {
     this.#runTail = length;
   }
 
-  /** Refills the empty run from the lowest non-empty bucket. Returns false if the queue is empty. */
+  /** Refills the empty `#run` array from the lowest non-empty bucket. Returns false if the queue is empty. */
   #refill(): boolean {
     this.#runHead = this.#runTail = 0;
     while (this.#levelMask !== 0) {
@@ -387,8 +399,8 @@ export class EventQueue {
   }
 
   /**
-   * Moves a detached bucket list into the run in sorted order. A level 0 bucket can be large, but its events all have
-   * the same time.
+   * Moves the linked list of a just-emptied bucket into the `#run` array in sorted order. A level 0 bucket can be
+   * large, but its events all have the same time.
    */
   #drain(first: number, size: number): void {
     if (size > this.#run.length) this.#run = new Int32Array(size * 2);
@@ -413,7 +425,10 @@ export class EventQueue {
     if (size > DRAIN_LIMIT) run.subarray(0, tail).sort((a, b) => this.sequence[a]! - this.sequence[b]!);
   }
 
-  /** Redistributes a large detached bucket list into lower buckets, relative to the raised floor. */
+  /**
+   * Redistributes the linked list of a large, just-emptied bucket into lower buckets. The heap's base time (the floor)
+   * must already have been raised to that bucket.
+   */
   #split(first: number): void {
     for (let slot = first; slot !== NONE;) {
       const next = this.#next[slot]!;
@@ -422,7 +437,10 @@ export class EventQueue {
     }
   }
 
-  /** Sets the floor to the start of a bucket's time range, and the run's end to the exclusive end of that range. */
+  /**
+   * Sets the heap's base time (the floor) to the start of a bucket's time range, and `#runEndUs` to the exclusive end
+   * of that range.
+   */
   #raiseFloor(level: number, digit: number): void {
     if (level < LOW_LEVELS) {
       const shift = level * DIGIT_BITS;

@@ -82,7 +82,8 @@ export class Kernel {
   record(kind: number, node: number, peer: number, tag: number, cause: number, payload: unknown): void {
     const timeUs = this.queue.nowUs;
     const highUs = timeUs < 4294967296 ? 0 : timeUs / 4294967296;
-    // Exclude the tag, which depends on declaration order and on the wording of faults.
+    // Leave the tag (the message or timer name's index) out of the digest. It depends on declaration order and on the
+    // wording of faults.
     mixFour(this.digest, timeUs | 0, node | (peer << 16), highUs | (kind << 24), cause);
     if (this.trace.level !== "off") this.trace.append(timeUs, kind, node, peer, tag, cause, payload);
     this.current = this.events++;

@@ -40,7 +40,10 @@ export class RandomStreams {
     this.#seed = seed;
   }
 
-  /** Whether the next run should reseed these streams. If there are many, it is cheaper to create only those that it uses. */
+  /**
+   * Whether there are few enough streams for the next run to reseed and reuse them. With many streams, it is cheaper
+   * for that run to create only the ones it needs.
+   */
   get areFew(): boolean {
     return this.#entries.size <= MAX_REUSED_STREAMS;
   }

@@ -36,8 +36,8 @@ export const NO_CAUSE = 0xffffffff;
 export const NO_NODE = 0xffff;
 
 /**
- * Small enough for a payload array to fit in regular heap pages. An array of 16,384 elements needs its own pages and
- * was 20 times slower.
+ * Log2 of the records per chunk. A chunk's payload array must fit in the JavaScript engine's regular heap pages: an
+ * array of 16,384 elements needs its own pages and was 20 times slower.
  */
 const CHUNK_BITS = 12;
 const CHUNK_SIZE = 1 << CHUNK_BITS;

@@ -175,7 +175,10 @@ export function defineProgram<
   return toCustomProgram(createProgramEntry(withRoleNotes(program), schema));
 }
 
-/** Records every change of `roleOf` in the notes from which election metrics and claims such as `leaders()` are computed. */
+/**
+ * Wraps a program so that every change in the result of `roleOf` is recorded as an annotation. Election metrics and
+ * claims such as `leaders()` are computed from these annotations.
+ */
 function withRoleNotes<S, M extends Message, O>(program: Program<S, M, O>): Program<S, M, O> {
   const { roleOf, onDisk, onDisconnect, notes = [] } = program;
   if (roleOf === undefined) return program;
@@ -187,7 +190,7 @@ function withRoleNotes<S, M extends Message, O>(program: Program<S, M, O>): Prog
     return state;
   };
   const watch = (state: S, ctx: Context, handle: () => void): void => {
-    // `roleOf` may return part of the state, which the handler then modifies.
+    // Copy the fields first. `roleOf` may return part of the state, which the handler then modifies.
     const { role, term } = roleOf(state);
     handle();
     record(state, ctx, { role, term });

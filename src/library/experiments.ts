@@ -45,7 +45,7 @@ import {
 /** Values by parameter name or path: a list, or a series such as `"linear(0..0.3, 7)"` or `"log(1ms..1s, 4)"`. */
 export type VariedValues = Readonly<Record<string, readonly SettingValue[] | string>>;
 
-/** The engine's `set` pairs, replaced by an object. */
+/** An engine result with its `set` list of [name, value] pairs replaced by a `parameters` object. */
 export type WithParameters<T> = Omit<T, "set"> & {
   /** The values of the varied parameters, as text. */
   readonly parameters: Readonly<Record<string, string>>;

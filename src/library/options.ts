@@ -45,7 +45,10 @@ export function invalid(name: string, problem: string): InvalidInputError {
   return new InvalidInputError([{ ...at(name), problem }]);
 }
 
-/** Returns the value of an engine result, or throws its errors. These name CLI flags, which are converted to option names. */
+/**
+ * Returns the value of an engine result, or throws its errors. CLI flag names in the errors are converted to option
+ * names, such as `--max-runs` to `maxRuns`.
+ */
 export function unwrap<T>(result: Result<T, readonly InputError[]>): T {
   if (result.ok) return result.value;
   const toOption = (flag: string): string =>

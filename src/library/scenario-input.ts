@@ -50,7 +50,7 @@ export type Task<T> = Generator<undefined, T, undefined>;
 /** The name that errors use for a scenario that was passed as text or as an object. */
 const UNNAMED = "scenario";
 
-/** Wall time between two turns of the event loop, if the caller passed a signal. */
+/** If the caller passed an abort signal, a task yields to the event loop after this much wall time. */
 const TIME_SLICE_MS = 50;
 
 /** Resolves a scenario argument and runs a task on it. */
@@ -83,7 +83,10 @@ export function parseSource(source: SweepSource, later: LaterSettings = {}): Sce
   return unwrap(parseScenario(source.text, source.file, { set: source.set }));
 }
 
-/** Throws if a setting would be overridden by another one, or by `later`. */
+/**
+ * Throws if an override in `source.set` would itself be overridden, either by another entry or by one of the caller's
+ * `later` settings.
+ */
 export function checkSettings(source: SweepSource, later: LaterSettings): void {
   const conflicts = findSettingConflicts(source, later);
   if (conflicts.length > 0) unwrap({ ok: false, error: conflicts });
@@ -108,7 +111,8 @@ function toRegistry(programs: readonly CustomProgram[]): ProgramRegistry {
 }
 
 async function resolveInput(input: unknown): Promise<{ readonly file: string; readonly text: string }> {
-  // A scenario in YAML has a key, a brace or a line break, and a name has none.
+  // Distinguish YAML text from the name of a bundled scenario. YAML contains a key, a brace or a line break, and a name
+  // does not.
   if (typeof input === "string")
     return /:\s|[\n{]/.test(input) ? { file: UNNAMED, text: input } : readBundled(input);
   if (input instanceof Uint8Array) return { file: UNNAMED, text: unwrap(decodeScenarioFile(input, UNNAMED)) };

@@ -33,7 +33,10 @@ export interface Counterexample {
   readonly why: string;
   /** Virtual time of the violation, in microseconds. */
   readonly atUs: number;
-  /** The scenario as YAML. It declares the violation as expected, so its verdict is `valid` for as long as the violation occurs. */
+  /**
+   * The scenario as YAML. It lists the violation as expected, so running it gives the verdict `valid` as long as the
+   * violation still occurs.
+   */
   readonly scenario: string;
   /** False if shrinking reached its run limit. */
   readonly isSmallest: boolean;

@@ -32,7 +32,10 @@ export interface SimulateOptions extends ScenarioOptions {
   readonly seed?: string | number;
 }
 
-/** The same fields as the output of `lightcone run --json`, except for the wall time and the record for `rerun`. */
+/**
+ * The same fields as the output of `lightcone run --json`, except for the wall time and the data that `lightcone rerun`
+ * needs to repeat the run.
+ */
 export interface SimulationResult extends RunResult {
   /** Parts of the scenario that are valid but probably unintended. */
   readonly warnings: readonly string[];

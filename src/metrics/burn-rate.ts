@@ -43,8 +43,8 @@ export interface ResponseCounts {
 }
 
 /**
- * Builds `Answers` from the samples of a client group. Late in a run, samples are far apart, so each 100 ms in which a request
- * completes gets a row, too. Calls must be in time order.
+ * Builds `ResponseCounts` from the periodic samples of a client group. Late in a run, samples are far apart, so a row
+ * is also added for each 100 ms bin in which a request completes. Calls must be in time order.
  */
 export class ResponseCountSeries implements ResponseCounts {
   readonly timesUs: number[] = [];
@@ -52,7 +52,7 @@ export class ResponseCountSeries implements ResponseCounts {
   readonly bad: number[] = [];
   #succeeded = 0;
   #failed = 0;
-  /** The end of the bin of the latest completion, µs. */
+  /** The end of the 100 ms bin that contains the latest completion, µs. */
   #binEndUs = 0;
 
   addCompletions(timeUs: number, succeeded: number, failed: number): void {
@@ -68,7 +68,10 @@ export class ResponseCountSeries implements ResponseCounts {
     this.#addRow(timeUs, succeeded, failed);
   }
 
-  /** Adds the row of the latest completions, no later than `endUs`. */
+  /**
+   * Adds a row for the bin that contains the latest completions. The row's time is the end of that bin, capped at
+   * `endUs`.
+   */
   flush(endUs = Infinity): void {
     if (this.#binEndUs > 0) this.#addRow(Math.min(this.#binEndUs, endUs), this.#succeeded, this.#failed);
   }
@@ -81,23 +84,40 @@ export class ResponseCountSeries implements ResponseCounts {
   }
 }
 
-/** Returns the request rate per µs that a group had before the run, as known at the row `at`. Calls must be in time order. */
+/**
+ * Estimates the request rate per µs that a client group had before the run started, using the rows up to index `at`.
+ * Calls must be in time order.
+ */
 export type PriorRate = (answers: ResponseCounts, at: number) => number;
 
-/** An outage begins when this many more requests have failed than `HEALTHY_FAILURE_RATE` allows (a CUSUM test). */
+/**
+ * An outage begins when the failures exceed the number that `HEALTHY_FAILURE_RATE` allows by this many (a CUSUM test).
+ */
 const OUTAGE_FAILURES = 4;
 const HEALTHY_FAILURE_RATE = 0.1;
 
-/** The throughput of a closed loop has dropped when this many fewer requests have completed than `MIN_THROUGHPUT` of its rate requires. */
+/**
+ * The throughput of closed-loop clients counts as dropped when their completions fall this many requests short of
+ * `MIN_THROUGHPUT` times their normal rate (a CUSUM test).
+ */
 const MISSING_REQUESTS = 10;
 const MIN_THROUGHPUT = 2 / 3;
-/** A group that starts late is normal load once it has been healthy for this long, or for as long as it waited to start, µs. */
+/**
+ * A client group that starts late counts as normal load once it has been healthy for this long, µs. If its start time
+ * is smaller than this, the start time is used as the required duration.
+ */
 const MAX_SETTLING_US = 10_000_000;
 
 /**
- * Returns the request rate of a client group before the run: its `priorRate`, its configured rate after any warm-up, or else the rate
- * measured up to its first outage, drop in throughput or load change. If its outage follows soon after a late start, the group may be its cause, and its rate
- * is at most that of the clients that already called the same system. The times of faults and the length of the run do not matter.
+ * Returns an estimator of the request rate that a client group had before the run started. It uses the first of these
+ * that is available:
+ * 1. The group's `priorRate` setting.
+ * 2. Its configured rate after any warm-up.
+ * 3. The rate measured up to its first outage, drop in throughput or load change.
+ *
+ * A group that starts late and has an outage soon afterward may have caused that outage. Its estimate is then capped at
+ * the rate of the clients that were already calling the same system. The estimate does not depend on fault times or on
+ * the length of the run.
  *
  * @param all - The clients of all groups.
  */
@@ -148,8 +168,8 @@ export function priorRateOf(group: readonly ClientLoadPlan[], all: readonly Clie
 }
 
 /**
- * Returns the rate of a curve after its warm-up. A ramp that does not settle before the first outage can be
- * its cause, so it does not count, unless it starts from zero.
+ * Returns the normal request rate of a rate curve, which is the rate after its warm-up. A ramp that does not level off
+ * before the first outage may have caused that outage. Such a ramp is ignored, unless it starts from zero.
  */
 function normalRate(curve: RateCurve, fromUs: number, outageUs: number): number {
   const settledUs = settlingTimeUs(curve, fromUs);

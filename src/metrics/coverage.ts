@@ -4,15 +4,24 @@ import { toPercent } from "../base/index.ts";
 export interface Coverage {
   /** Requests that started in the metric's time span. */
   readonly requests: number;
-  /** Those that the value is computed from: the successful ones for a latency, the completed ones for availability. */
+  /**
+   * The requests that the value is computed from: successful requests for a latency metric, completed requests for
+   * availability.
+   */
   readonly covered: number;
-  /** Those that were still in flight at the end of the run. They are censored: neither covered nor failed. */
+  /** Requests that were still in flight at the end of the run. They are censored: neither covered nor failed. */
   readonly inFlight: number;
-  /** Those in flight for longer than any request of their kind took to complete. Absent if there are none. */
+  /**
+   * Requests that have been in flight for longer than any request of their kind took to complete. Absent if there are
+   * none.
+   */
   readonly overdue?: number;
 }
 
-/** Formats a coverage to be shown next to its value, such as "covers 83.6% of 1000 requests; 164 in flight". Empty without one. */
+/**
+ * Formats a coverage for display next to a metric's value, such as "covers 83.6% of 1000 requests; 164 in flight".
+ * Returns "" if there is no coverage or there were no requests.
+ */
 export function formatCoverage(coverage: Coverage | undefined): string {
   if (coverage === undefined || coverage.requests === 0) return "";
   const { requests, covered, inFlight } = coverage;
@@ -29,11 +38,15 @@ export const MIN_OVERDUE_US = 500_000;
 /** Returns true if requests were overdue, or so many were still in flight that a value computed from the others may be far off. */
 export function isCensored(coverage: Coverage | undefined): boolean {
   if (coverage === undefined) return false;
-  // One overdue request can block a closed-loop client, which then sends no more, so their fraction says nothing.
+  // Even one overdue request counts. It can block a closed-loop client, which then stops sending, so overdue requests
+  // stay a small fraction.
   return coverage.overdue !== undefined || coverage.inFlight > MAX_NORMAL_IN_FLIGHT * coverage.requests;
 }
 
-/** How to limit the requests in flight at the end. A `timeout` does not, because it ends only one attempt. */
+/**
+ * Advice on how to reduce the number of requests in flight at the end of a run. A `timeout` does not help, because it
+ * ends only one attempt.
+ */
 export const DEADLINE_ADVICE =
   "Give the clients a `deadline` (in their `policy`, if they have one) that is much shorter than the run";
 

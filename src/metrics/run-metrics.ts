@@ -26,15 +26,21 @@ export interface Tally {
 interface RequestCounts {
   started: number;
   failed: number;
-  /** Latencies of the started requests that succeeded, µs. The remaining requests are in flight. */
+  /**
+   * Latencies of the started requests that succeeded, µs. Started requests that neither succeeded nor failed are in
+   * flight.
+   */
   readonly latency: Histogram;
-  /** Sums of `ClientEntry.spent` over the same requests, µs. Empty until one of them has a breakdown. */
+  /**
+   * Sums of `ClientEntry.spent`, the latency breakdown, over the successful requests, µs. Empty until a request has a
+   * breakdown.
+   */
   readonly spentUs: number[];
-  /** Sum of the latencies of those without a breakdown, µs. */
+  /** Sum of the latencies of the successful requests that have no latency breakdown, µs. */
   storeOnlyUs: number;
   /** Requests that succeeded within the scope's time span, regardless of when they started. */
   completed: number;
-  /** Requests that ended within the part's time span with any outcome, whenever they started. */
+  /** Requests that ended within the scope's time span with any outcome, regardless of when they started. */
   ended: number;
 }
 
@@ -43,7 +49,10 @@ type Entry = Pick<RecordedEntry, "type" | "process" | "f" | "error" | "update" |
 /** The operation name under which updates are logged. */
 const UPDATE = "update";
 
-/** Whether the last entry of a request reports success. A cas that found another value succeeds by itself, but not as an update. */
+/**
+ * Whether the last history entry of a request reports success. A cas that found another value is a success as a
+ * standalone request, but a failure as the last step of a read-modify-write update.
+ */
 export function isSuccess(entry: Pick<Entry, "type" | "error" | "update">): boolean {
   return entry.update === undefined ? hasDefiniteResult(entry) : entry.type === "ok";
 }
@@ -110,7 +119,10 @@ export class RunMetrics implements Observer {
       }));
   }
 
-  /** Returns an observer that can continue from a checkpoint of this one, and that tallies only what starts by `lastStartUs`. */
+  /**
+   * Returns a new observer that can restore a checkpoint of this one. It tallies only the operations and requests that
+   * start by `lastStartUs`.
+   */
   forRequestsUntil(lastStartUs: number): RunMetrics {
     const parts = this.tallies.map(({ part }) => part);
     const metrics = new RunMetrics(0, parts, this.#groups);

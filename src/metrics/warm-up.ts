@@ -8,7 +8,7 @@ export const MIN_BASELINE_US = 2_000_000;
 export interface ClientLoadPlan {
   /** The system that it calls, if the run has several. */
   readonly calls?: string | undefined;
-  /** The request rate of its whole group before the run, per µs, if the scenario states it. */
+  /** The request rate of the client's whole group before the run, per µs, if the scenario states it. */
   readonly priorRate?: number | undefined;
   readonly fromUs: number;
   readonly untilUs: number | undefined;
@@ -16,7 +16,10 @@ export interface ClientLoadPlan {
   readonly rate: RateCurve | undefined;
 }
 
-/** Continues the warm-up of a client with a lasting `load` fault. Returns `plan` if the rate has settled by the time of that fault. */
+/**
+ * Treats a permanent `load` fault at `atUs` as part of the client's warm-up, and returns the plan with that ramp added.
+ * Returns `plan` unchanged if the rate has already settled by `atUs`.
+ */
 export function withWarmUp(
   plan: ClientLoadPlan,
   atUs: number,

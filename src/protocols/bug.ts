@@ -12,7 +12,10 @@ export function triggersBug<Bug extends string>(
   return options.bug === bug && (observed.hasTriggeredBug = true);
 }
 
-/** Returns the entry for `bug` in `Program.untriggeredOptions`. */
+/**
+ * Returns the entry for `bug` in `Program.untriggeredOptions`: the reason that the option had no effect, or false if it
+ * had one.
+ */
 export function untriggeredBug({ hasTriggeredBug }: BugEvidence): string | false {
   return !hasTriggeredBug && "same decisions as without the bug";
 }

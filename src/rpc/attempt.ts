@@ -82,8 +82,8 @@ export function backOff(caller: RpcClient, slot: number, call: Call, route: Rout
 }
 
 /**
- * Ends a call without a definite response. A redirect covers only one copy of one attempt, and another copy may already
- * be in a log, so only a read is known to have had no effect.
+ * Ends a call without a definite response. A read fails, because it has no side effects. Any other call is
+ * indeterminate, even after a redirect, because another copy of the request may already be in a log.
  */
 export function abandonCall(
   caller: RpcClient,

@@ -49,7 +49,10 @@ export interface Call extends Operation, Omit<CallOptions, "node"> {
    * monotonic clock.
    */
   sentUs: number;
-  /** The total backoff time before that attempt, and the start of the current backoff, in microseconds. */
+  /**
+   * The total backoff time before the attempt sent at `sentUs`, and the start time of the current backoff, in
+   * microseconds.
+   */
   pausedUs: number;
   pausedSinceUs: number;
   /** The time spent queued for the bulkhead, in microseconds. */

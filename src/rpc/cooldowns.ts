@@ -10,7 +10,10 @@ export function isAdaptiveCaller({ options: { policy } }: RpcClient): boolean {
   );
 }
 
-/** Returns the reactions of a caller's circuit breaker and rate limit. */
+/**
+ * Returns how often a caller's circuit breaker has opened and how often its rate limit has started a block (see
+ * `Reaction`).
+ */
 export function reactionsOf({ layers, options: { policy } }: RpcClient): Reaction[] {
   const reactions = limitReactions(layers?.limit === undefined ? [] : [layers.limit], policy?.rateLimit);
   if (layers?.breaker === undefined) return reactions;
@@ -26,7 +29,10 @@ export function reactionsOf({ layers, options: { policy } }: RpcClient): Reactio
   ];
 }
 
-/** Returns the reaction of rate limits that block their callers. */
+/**
+ * Returns how often the given rate limits have started a `blockDuration` block, as a `Reaction`. Empty if the policy
+ * never blocks.
+ */
 export function limitReactions(
   limits: Iterable<RateLimitState>,
   policy: RateLimitPolicy | undefined,
@@ -43,8 +49,8 @@ export function outstandingOf({ calls }: RpcClient): number[] {
 }
 
 /**
- * Returns the name of a reserve that a caller has partly spent: a retry budget that is neither nearly full nor
- * exhausted.
+ * Returns "retry budget" if the caller's retry budget is partly spent, meaning neither nearly full nor nearly
+ * exhausted. Otherwise returns undefined.
  */
 export function spentReserveOf({ layers, options: { policy } }: RpcClient): string | undefined {
   if (layers === undefined || policy?.retryBudget === undefined) return undefined;
@@ -61,8 +67,8 @@ export function callerBurst({ layers, options: { policy } }: RpcClient, nowUs: n
 }
 
 /**
- * A window may run out if it is ahead of its sustained rate by more than this many requests, or by a tenth of its
- * quota.
+ * A rate limit window is at risk of exhausting its quota if it is ahead of the sustained rate by more than this many
+ * requests, or by a tenth of the quota if that is less.
  */
 const MAX_BORROWED_REQUESTS = 10;
 

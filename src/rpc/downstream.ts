@@ -150,8 +150,8 @@ function slotOf({ options }: RpcClient, session: number): number {
 }
 
 /**
- * Routes by node, cached for the cluster that ran last. Creating them on every event would cost more than the call
- * itself.
+ * Cached routes by node ID. `contexts` records which cluster's node each entry was created for. Creating the routes on
+ * every event would cost more than the call itself.
  */
 const routes: (readonly Route[] | undefined)[] = [];
 const contexts: (Context | undefined)[] = [];

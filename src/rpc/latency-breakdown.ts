@@ -55,8 +55,8 @@ export function addRoundTrip(sum: LatencyBreakdown, roundTripUs: number, timing:
 }
 
 /**
- * Returns a server's latency breakdown plus the time between the request's arrival at the node and its delivery to the
- * program.
+ * Returns a server's latency breakdown, with the request's time at the node before the program saw it added in: its
+ * queueing time and its CPU time.
  */
 export function withReceiverTime(
   time: readonly number[],

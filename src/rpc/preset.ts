@@ -12,8 +12,8 @@ export interface UnknownPreset {
 }
 
 /**
- * Looks up a preset by a name such as `aws-sdk` or `aws-sdk@3.43`. A version matches every version that it is a prefix
- * of.
+ * Looks up a preset by a name such as `aws-sdk` or `aws-sdk@3.43`. A partial version such as `3.43` matches every
+ * `3.43.x`.
  */
 export function findPreset<P extends Versioned>(
   presets: Readonly<Record<string, P>>,

@@ -42,7 +42,10 @@ export interface RpcClientOptions {
   readonly timeoutUs: number;
   /** The timeout of the whole call, in microseconds from its start. */
   readonly deadlineUs: number;
-  /** The initial backoff when a node has no usable redirect, in microseconds. It doubles up to 16 times this value. */
+  /**
+   * The initial backoff in microseconds, used when a node redirects without naming a usable leader. It doubles up to 16
+   * times this value.
+   */
   readonly backoffUs: number;
   /** Whether failed attempts are retried. */
   readonly retry: boolean;
@@ -81,7 +84,9 @@ export interface RpcClient {
    * The number of sessions used. Each is a process in the history, and the k-th has the number `index + k * callers`.
    */
   processes: number;
-  /** A stack of session slots that are free for reuse. */
+  /**
+   * A stack of session slots that are free for reuse. A slot is the index of a session among this caller's sessions.
+   */
   idle: number[];
   /** Calls in flight, by session slot. */
   calls: DenseMap<Call>;
@@ -89,7 +94,7 @@ export interface RpcClient {
   hint: NodeId | undefined;
   /** The configuration number with which discovery announced `hint`. Set only if the caller uses discovery. */
   configuration?: number;
-  /** The index of the home replica. It advances when that replica does not respond. */
+  /** The index of the home replica, which target `sticky` calls. It advances when that replica does not respond. */
   home: number;
   /** The latest token of each session, by slot. */
   readonly tokens: PersistentMap<number, Value>;
@@ -205,8 +210,8 @@ export function onResponse(
   if (outcome === "info") return abandonCall(caller, slot, call, error ?? "unknown", route);
   if (outcome === "ok" || error === undefined) {
     setLeaderHint(caller, from);
-    // Most stores deduplicate attempts, but a service does not, so a failed `cas` may have observed another of its own
-    // attempts.
+    // A failed `cas` is ambiguous if the server does not deduplicate attempts, because an earlier attempt of the same
+    // call may have changed the value. Most stores deduplicate, but services do not.
     if (
       outcome === "fail" &&
       call.attempts > 1 &&
@@ -223,8 +228,8 @@ export function onResponse(
 }
 
 /**
- * Follows a leader hint immediately, as well as a redirect to the same node with a new token. A hop limit breaks
- * redirect loops.
+ * Handles a redirect. Resends immediately if the redirect names another node as the leader, or names the same node with
+ * a new token. Otherwise backs off. A hop limit breaks redirect loops.
  */
 function onRedirect(
   caller: RpcClient,
@@ -268,8 +273,8 @@ export function onCallTimer(
     call.hops = 0;
   }
   sendPlainAttempt(caller, slot, call, route, nowUs);
-  // Add the backoff only after the previous attempt has been saved. If that attempt gets a late response, this backoff
-  // did not delay it.
+  // Add the backoff to `pausedUs` only after `sendPlainAttempt` has saved the previous attempt's timing. If that
+  // attempt gets a late response, this backoff did not delay it.
   if (name === "backoff") call.pausedUs += nowUs - call.pausedSinceUs;
   return undefined;
 }
@@ -303,12 +308,12 @@ export function onDisconnect(caller: RpcClient, node: NodeId, route: Route): rea
   return ended;
 }
 
-/** Returns the cooldowns of a caller's policy at `nowUs`. */
+/** Returns the states in which a caller's policy restricts traffic at `nowUs`, such as an open circuit breaker. */
 export function cooldownsOf(caller: RpcClient, nowUs: number): Cooldown[] {
   return caller.layers === undefined ? [] : guarded.cooldowns(caller, nowUs);
 }
 
-/** Returns the countdowns of a caller's policy. */
+/** Returns a caller's progress toward exhausting its retry budget and opening its circuit breaker. */
 export function countdownsOf(caller: RpcClient): Countdown[] {
   return caller.layers === undefined ? [] : guarded.countdowns(caller);
 }

@@ -12,8 +12,9 @@ export const MAX_DOWNSTREAM_SYSTEMS = 16;
 export const SESSION_STEP = -65_536;
 
 /**
- * Returns the initial value of a node's call counter. A store remembers call ids across the node's restarts and drops
- * any that are not higher. The current time is high enough, because each call takes more than a microsecond.
+ * Returns the initial call id of a node's process. A store remembers call ids across the node's restarts and drops any
+ * id that is not higher than the last. The current time in microseconds is high enough, because each call takes more
+ * than a microsecond.
  */
 export function initialCallId(nowUs: number): number {
   return Math.max(0, nowUs);

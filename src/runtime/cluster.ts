@@ -50,7 +50,10 @@ export interface ClusterSpec {
   readonly untilUs: number;
   /** Sampling options. They affect neither the run nor its fingerprint. */
   readonly sampling?: Sampling | undefined;
-  /** Applies only if all measures are sampled. Does not affect the run. */
+  /**
+   * The gauges to track at every event, not only at samples. Applies only if all measures are sampled. Does not affect
+   * the run.
+   */
   readonly trackedLevels?: readonly TrackedGauge[];
 }
 
@@ -96,13 +99,13 @@ export class Cluster {
   readonly observer: Observer | undefined;
   /** Whether any invariant is being checked. */
   readonly isWatched: boolean;
-  /** The number of IDs assigned to conditions and fault spans so far. */
+  /** The number of IDs assigned to faults so far. A network fault's `Condition` uses the same ID. */
   conditionCount = 0;
 
   readonly #groups: Groups;
   /**
-   * Not created in the constructor, because V8 would then retain each cluster until the next full garbage collection,
-   * which costs 50 MB over a thousand short runs.
+   * This closure is not created in the constructor, because V8 would then retain each cluster until the next full
+   * garbage collection. That costs 50 MB over a thousand short runs.
    */
   readonly #names = (id: NodeId): string => this.nodes[id]?.name ?? "none";
   #byName: ReadonlyMap<string, Node> | undefined;
@@ -300,7 +303,10 @@ export class Cluster {
     return formatDigest(digest);
   }
 
-  /** Returns 16 hexadecimal digits over the current state of every node, including field names: comparable within one build only. */
+  /**
+   * Returns a hash of the current state of every node, as 16 hexadecimal digits. It includes field names, so hashes are
+   * comparable only within one build.
+   */
   stateHash(): string {
     const digest = createDigest();
     for (const node of this.nodes) {

@@ -24,8 +24,8 @@ export const EventKind = {
   /** A node is notified that its connection to `peer` has closed. The record's tag names the reason. */
   disconnect: 12,
   /**
-   * A time marker that `session` adds to a run that records only counts. It is not a real event and is not part of any
-   * fingerprint.
+   * A time marker that the `session` module adds to a run that records only counts. It is not a real event and is not
+   * part of any fingerprint.
    */
   moment: 13,
 } as const;

@@ -11,7 +11,10 @@ export interface CustomProgram {
   readonly name: string;
 }
 
-/** A global symbol, because a plugin may import another copy of the package than the CLI that loads it. */
+/**
+ * The key of a custom program's internals. It is a global symbol, because a plugin and the CLI that loads it may import
+ * different copies of the package.
+ */
 const DETAILS = Symbol.for("lightcone.program");
 
 interface WrappedProgram extends CustomProgram {

@@ -2,8 +2,8 @@ import { loadProtocols, protocols } from "../protocols/index.ts";
 import type * as whole from "./programs.ts";
 
 /**
- * Lazy version of `programs.ts`. It starts with the preloaded protocols and has all programs once a scenario needs
- * another one.
+ * Lazy version of `programs.ts`. It starts with only the preloaded protocols. When a scenario needs any other program,
+ * all programs are loaded.
  */
 export let programs: typeof whole.programs = protocols;
 

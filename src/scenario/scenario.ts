@@ -14,7 +14,10 @@ export interface Scenario {
   readonly document: ScenarioDocument;
   /** The scenario as plain data, with settings applied but without defaults. */
   readonly written: unknown;
-  /** The scenario as plain data, without settings and edits. Its claims were written for this version. */
+  /**
+   * The scenario as plain data, before settings and edits were applied. The claims were written for this unmodified
+   * scenario.
+   */
   readonly original: unknown;
   /** The entries of `faults` as written. */
   readonly writtenFaults: readonly Readonly<Record<string, unknown>>[];

@@ -28,7 +28,8 @@ export function respond(
   const { session, id, attempt } = request;
   const spent = time === undefined ? undefined : withReceiverTime(time, request);
   const { value, error, retryAfterUs, isStateless } = result;
-  // An unsupported operation fails for every copy of the request.
+  // A failure is indeterminate if another copy of the request may succeed. That does not apply to an unsupported
+  // operation, which fails for every copy.
   const outcome =
     result.outcome === "fail" && error !== "unsupported" ? failureOutcome(request) : result.outcome;
   const reply: { -readonly [field in keyof ClientReply]: ClientReply[field] } =
@@ -45,10 +46,10 @@ export function respond(
 }
 
 /**
- * Records a response to an at-most-once delivery. Returns whether it settles the delivery, which is the case if it is a
- * success or no other copy of the request can still succeed.
+ * Records a response to an at-most-once delivery. Returns whether the delivery's outcome is now final: either the
+ * response is a success, or no other copy of the request can still succeed.
  *
- * @param failedCopies - The copy that has failed so far, by the id of each duplicated request.
+ * @param failedCopies - For each request that the network duplicated, by id, the copy that has failed so far.
  */
 export function isFinalResponse(failedCopies: Map<number, number>, { id, copy }: ClientReply): boolean {
   if (copy !== undefined && (failedCopies.get(id) ?? copy) === copy) {

@@ -11,9 +11,9 @@ import type { ExportedFile, ExportFormat } from "./exports/format.ts";
  * - `open(source)` parses, validates and builds a scenario. On error, nothing changes.
  * - `advance(ms)` simulates for that much wall-clock time and returns what is new since the last call.
  * - `frame({ event })` returns the exact state after an event by replaying from the nearest checkpoint.
- * - `edit(change)` creates a branch that resumes from the last checkpoint before the change.
+ * - `edit(change)` creates a branch (a variant of the run) that resumes from the last checkpoint before the change.
  *
- * The run is computed ahead of the playhead, which the front end owns.
+ * The engine computes the run ahead of the playback position, which only the front end tracks.
  */
 export interface SessionApi {
   /**
@@ -40,7 +40,7 @@ export interface SessionApi {
   event(index: number, branch?: number): Promise<EventDetail | undefined>;
   /**
    * Edits the active branch's scenario by creating and activating a new branch. The run before the edit remains as its
-   * own branch. Repeated edits of the same setting or fault amend the branch instead.
+   * own branch. Editing the same setting or fault again replaces the new branch instead of adding another.
    */
   edit(change: Change): Promise<Result<RunInfo, readonly InputError[]>>;
   /** Activates the branch before the last edit. `redo` reverses this. */
@@ -85,7 +85,8 @@ export type Change =
   | { readonly do: "set"; readonly path: string; readonly value: string }
   | { readonly do: "seed"; readonly seed: string }
   /**
-   * With `usesFileSeed`, the run uses the seed in the text if that seed changed or the text is a different scenario.
+   * Replaces the scenario text. With `usesFileSeed`, the run switches to the seed in the new text if that seed has
+   * changed or the text is a different scenario.
    */
   | { readonly do: "text"; readonly text: string; readonly usesFileSeed?: boolean | undefined };
 
@@ -128,7 +129,10 @@ export interface SavedRun {
   /** The seed of `main`. */
   readonly seed: string;
   readonly set: readonly (readonly [path: string, value: string])[];
-  /** All branches except `main`, with parents before children. `parent` uses the same numbering as `shown`. */
+  /**
+   * All branches except `main`, with parents before children. In each, `parent` is 0 for `main`, or i for
+   * `branches[i - 1]`.
+   */
   readonly branches: readonly SavedBranch[];
   /** The active branch: 0 for `main`, or i for `branches[i - 1]`. */
   readonly shown: number;
@@ -165,8 +169,8 @@ export interface RunInfo {
   /** The call graph between systems and client groups, by name. Empty if the run has only one system. */
   readonly calls: readonly { readonly from: string; readonly to: string }[];
   /**
-   * Whether the run records only metrics (`run.record: metrics`). It then has ten periodic records per second and no
-   * history.
+   * Whether the run records only metrics (`run.record: metrics`). It then has no history, and its trace has only ten
+   * periodic records per second.
    */
   readonly isCounted: boolean;
   /** The per-node time series. Empty if no system is a service. */
@@ -180,16 +184,19 @@ export interface RunInfo {
   readonly params: readonly ParamInfo[];
   /** Whether edits removed the reference to the original lesson or replaced the whole scenario. */
   readonly isLessonDetached?: boolean;
-  /** Whether `predict` was written for this branch instead of inherited from the original scenario. */
+  /**
+   * Whether the prediction question (`predict`) was written for this branch instead of inherited from the original
+   * scenario.
+   */
   readonly hasOwnQuestion?: boolean;
   /**
-   * The run that `predict` was written for, if its settings or seed differ from this run's. The correct choice may then
-   * be different.
+   * The run that the prediction question (`predict`) was written for. Set only if that run's settings or seed differ
+   * from this run's, in which case the correct choice may be different here.
    */
   readonly questionWrittenFor?:
     | { readonly branch: number; readonly text: string; readonly seed: string }
     | undefined;
-  /** The lesson's claims about variants, each with its overrides by parameter name or path. */
+  /** The lesson's claims that apply to other settings, each with those settings by parameter name or path. */
   readonly claimsElsewhere: readonly {
     readonly description: string;
     readonly set: readonly (readonly [path: string, value: string])[];
@@ -209,20 +216,23 @@ export interface RunInfo {
    * data.
    */
   readonly historyModel?: string;
-  /** The system that those clients call, if it is not the store itself. */
+  /** The system that the clients of `historyModel` call, if they reach the store through another system. */
   readonly historyFront?: string;
   readonly assumptions: readonly string[];
   /** Annotation kinds that count as key events, in addition to those common to all programs. */
   readonly moments: readonly string[];
-  /** This run's branch ID, and all branches except those replaced by an amendment. */
+  /**
+   * This run's branch ID, and the list of all branches. The list omits a branch that was replaced by a later edit of
+   * the same setting or fault.
+   */
   readonly branch: number;
   readonly branches: readonly BranchInfo[];
   /** A notice about how the run was opened, such as that the link came from another engine version. */
   readonly notice?: string;
   /**
-   * The branch whose first `keepRecords` records, `keepNotes` annotations and `keepHistory` history entries this run
-   * reuses, so that they are not sent again. It is this branch itself if it was active before. The counts are 0 after
-   * `open`.
+   * The ID of the branch whose data the caller can reuse for this run: its first `keepRecords` trace records,
+   * `keepNotes` annotations and `keepHistory` history entries. These are not sent again. If this branch was active
+   * before, `keepFrom` is its own ID. The counts are 0 after `open`.
    */
   readonly keepFrom: number;
   readonly keepRecords: number;
@@ -263,7 +273,7 @@ export interface NodeInfo {
   readonly slo?: number;
   /** For a client, its configured load. */
   readonly load?: ClientLoadPlan;
-  /** Whether the client has no timeout or deadline, initially or after a `change`. */
+  /** Whether the client has no timeout or deadline, initially or after a `reconfigure` fault. */
   readonly hasNoTimeout?: true;
   /** Whether the node's system needs a majority on one side of a partition. */
   readonly needsMajority?: true;
@@ -277,8 +287,9 @@ export interface NodeInfo {
 }
 
 /**
- * A time series of one node: a `SampleColumn`, or the result of a `TrackedGauge` since the previous sample. For
- * example, `peak queued` is the exact maximum of `queued`.
+ * Identifies a time series of one node. It is either a sampled value (`SampleColumn`) or a result that a `TrackedGauge`
+ * computes over each sampling interval. For example, `peak queued` is the exact maximum of `queued` since the previous
+ * sample.
  */
 export interface MeasureInfo {
   readonly node: number;
@@ -322,12 +333,13 @@ export interface Progress {
   readonly history: readonly RecordedEntry[];
   readonly violations: readonly ViolationInfo[];
   /**
-   * All faults so far, replacing the previous list. Always present once a run with faults has stopped, and usually
-   * before.
+   * All faults so far, replacing the previous list. Present in most updates, and always once a run with faults has
+   * stopped.
    */
   readonly faults?: readonly FaultSpan[];
   /**
-   * Messages that have no record because they were neither handled nor dropped. Present once a traced run has stopped.
+   * Messages that were sent but neither handled nor dropped, and so have no trace record. Present once a traced run has
+   * stopped.
    */
   readonly pending?: readonly Pick<PendingMessage, "from" | "to" | "tag" | "cause" | "dueUs" | "arrivalUs">[];
   readonly computedUs: number;
@@ -396,7 +408,10 @@ export interface FollowQuery {
   readonly key: string;
   /** The update to follow. Default: all requests for the key. */
   readonly operationId?: number;
-  /** The event at which the search for an update starts, or at which the search for a key's requests ends. */
+  /**
+   * With `operationId`, the event at which the search starts. Otherwise, the event at which the search for the key's
+   * requests ends.
+   */
   readonly event: number;
   /** When following an update, the previous result to continue from. */
   readonly before?: FollowResult;
@@ -540,7 +555,10 @@ export interface RunReport {
   };
   readonly checks: readonly CheckView[];
   readonly claims: readonly {
-    /** Whether the scenario was changed, in which case the verdict applies to `expect` but not to `say`. */
+    /**
+     * Whether the scenario was changed since the claim was written. The verdict then applies to `expect`, but not
+     * necessarily to `description`.
+     */
     readonly isForOtherSettings?: true;
     readonly description: string;
     readonly expect: string;
@@ -555,7 +573,7 @@ export interface RunReport {
   readonly whyUnknown?: Readonly<Record<string, string>>;
   /** Caveats by metric name, such as "an upper bound". */
   readonly metricNotes?: Readonly<Record<string, string>>;
-  /** For each latency and availability metric, the requests that it is computed from. */
+  /** For each latency or availability metric, the requests that it is computed from. */
   readonly coverage: Readonly<Record<string, Coverage>>;
   /** Whether the system recovers after its last fault. Absent for a run without faults or load. */
   readonly recovery?: Recovery;

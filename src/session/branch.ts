@@ -3,12 +3,13 @@ import type { Recipe } from "./change.ts";
 import type { Timeline } from "./timeline.ts";
 
 /**
- * A branch in the tree: its recipe, the changes from its parent, and how much of its run has been computed and sent.
+ * A branch in the tree of runs: its recipe (scenario and seed), the changes from its parent, and how much of its run
+ * has been computed and sent.
  */
 export interface Branch extends Recipe {
   readonly id: number;
   name: string;
-  /** Whether the user named the branch. An amendment preserves such a name. */
+  /** Whether the user named the branch. A branch that replaces this one keeps such a name. */
   isNamed: boolean;
   readonly parent: number | undefined;
   /** The changes from the parent's recipe to this one. */
@@ -21,7 +22,10 @@ export interface Branch extends Recipe {
   /** The targets of undo and redo. */
   readonly before: number | undefined;
   after: number | undefined;
-  /** Whether a later branch amended this one. A replaced branch is hidden from the tree unless it is active. */
+  /**
+   * Whether a later edit of the same setting or fault replaced this branch. A replaced branch is hidden from the tree
+   * unless it is active.
+   */
   isReplaced: boolean;
   /** The current overrides that can be expressed on the command line. */
   readonly set: RunInfo["set"];
@@ -71,8 +75,8 @@ export function newBranch(
 }
 
 /**
- * Returns the part of a new branch that the caller has already received as the common prefix with another branch.
- * Violations are few and are always sent again.
+ * Returns how much of a new branch's data the caller already has, because the branch shares a prefix with the given
+ * branch. Violations are few, so they are always sent again.
  */
 export function sharedWith(
   { sent }: Branch,

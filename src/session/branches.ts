@@ -9,11 +9,11 @@ import { Timeline, type TimelineOptions } from "./timeline.ts";
 
 /** Maximum total number of cached events for inactive branches (about 250 MB). */
 const MAX_CACHED_EVENTS = 2_000_000;
-/** Keeps the tree readable and links quick to open. */
+/** Maximum number of branches. It keeps the tree readable and links quick to open. */
 const MAX_BRANCHES = 100;
 /**
  * Maximum cost of restoring a saved tree. Restoring reapplies every change, and a link of a few kB can contain
- * thousands. A change to a short scenario costs 30 and takes 1 to 3 ms. See `effortOf`.
+ * thousands. A change to a short scenario costs 30 and takes 1 to 3 ms. See `changeCost`.
  */
 const MAX_RESTORE_COST = 30_000;
 /** Maximum number of replaced branches, which are reachable only through undo. */
@@ -33,8 +33,8 @@ export interface RetentionLimits {
  * The tree of branches. An edit never modifies a branch and always adds a new one. Computed runs are cached up to a
  * limit and recomputed on demand after eviction.
  *
- * Editing the same subject again amends a branch. For example, moving `crash n3 at 2.1s` to 2.4s adds a sibling branch
- * that replaces the first, which is then reachable only through undo.
+ * Editing the same setting or fault again is called amending a branch. For example, moving `crash n3 at 2.1s` to 2.4s
+ * adds a sibling branch that replaces the first, which is then reachable only through undo.
  */
 export class Branches {
   readonly all = new Map<number, Branch>();
@@ -175,8 +175,8 @@ export class Branches {
   }
 
   /**
-   * Deletes a branch, the versions that it amended, and its descendants. If the active branch is among them, activates
-   * the parent of `branch`.
+   * Deletes a branch, the earlier versions that it replaced, and its descendants. If the active branch is among them,
+   * activates the parent of `branch`.
    */
   remove(branch: Branch): void {
     if (branch.parent === undefined) return;
@@ -215,8 +215,8 @@ export class Branches {
   }
 
   /**
-   * Handles an amendment that restores the parent's recipe. The branch is hidden and remains reachable only through the
-   * undo history.
+   * Handles an edit that reverts a branch to its parent's scenario and seed. The branch is hidden and remains reachable
+   * only through the undo history.
    */
   #takeBack(from: Branch, parent: Branch): void {
     from.isReplaced = true;
@@ -233,7 +233,7 @@ export class Branches {
     for (const old of replaced.slice(0, Math.max(0, replaced.length - MAX_REPLACED))) this.all.delete(old.id);
   }
 
-  /** Returns the versions that a branch amended, newest first. */
+  /** Returns the earlier versions that a branch replaced, newest first. */
   #versionsBefore(branch: Branch): Branch[] {
     const versions: Branch[] = [];
     let at = branch.before === undefined ? undefined : this.get(branch.before);

@@ -74,8 +74,8 @@ function changedText({ text, file }: Scenario, change: TextChange): Result<strin
 }
 
 /**
- * Returns a key for the setting or fault that a change affects. A second change with the same subject amends the branch
- * that the first one created. A deletion has no subject, because it renumbers the remaining faults.
+ * Returns a key that identifies the setting or fault that a change affects. A second change with the same key replaces
+ * the branch that the first one created. A deletion has no key, because it renumbers the remaining faults.
  */
 export function subjectOf(change: Change, before: Scenario): string | undefined {
   switch (change.do) {
@@ -94,8 +94,9 @@ export function subjectOf(change: Change, before: Scenario): string | undefined 
 }
 
 /**
- * Returns whether an edit preserves the prediction question that its branch (`recipe`) added to `parent`. Such an edit
- * needs its own branch, because the question is graded only with the settings of the branch that added it.
+ * Returns whether a branch (`recipe`) added its own prediction question to `parent`, and an edit keeps that question.
+ * Such an edit must create a new branch instead of replacing this one, because the question is graded only with the
+ * settings of the branch that added it.
  */
 export function keepsOwnQuestion(change: Change, recipe: Recipe, parent: Recipe): boolean {
   if (change.do !== "text" || !hasOwnQuestion(parent.scenario, recipe.scenario)) return false;

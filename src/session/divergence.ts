@@ -12,7 +12,10 @@ export interface CommonPrefix {
   entries: number;
 }
 
-/** Returns the first event at which two runs differ within their computed parts, and advances `equal`. */
+/**
+ * Returns the first event at which two runs differ within their computed parts. Extends `equal` to the prefix that is
+ * now known to match.
+ */
 export function findBranchDivergence(a: Timeline, b: Timeline, equal: CommonPrefix): Divergence | undefined {
   const left = a.trace;
   const right = b.trace;

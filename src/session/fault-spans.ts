@@ -1,6 +1,6 @@
 /**
- * Computes the time spans of a run's faults for the timeline, exports and violation explanations. The recovery analysis
- * merges spans that overlap on the same target.
+ * Computes the time spans of a run's faults for the timeline, exports and violation explanations. Faults that overlap
+ * on the same target keep separate spans here, whereas the recovery analysis merges them.
  */
 import { valuesOf } from "../base/index.ts";
 import type { Cluster, Note } from "../runtime/index.ts";
@@ -10,7 +10,7 @@ import type { FaultSpan } from "./api.ts";
 import type { Branch } from "./branch.ts";
 import type { Timeline } from "./timeline.ts";
 
-/** Fault kinds that set a new state instead of starting a span, unless they are later undone. */
+/** Fault kinds that change a setting. They are shown as an instant rather than a span, unless they are later undone. */
 const SETTINGS: readonly string[] = ["load", "reconfigure", "clock-step", "restart"];
 
 /**
@@ -33,7 +33,8 @@ export function faultSpansOf(
   }
   for (const { note, toUs } of sparePeriodsOf(cluster)) extend(note.value, toUs);
   const starts: Note[] = [];
-  // Maps each time to the last event that can end a fault, and each (time, fault ID) to that fault's own end event.
+  // Indexes the events at which faults end. The key `time faultId` gives that fault's own end event. The key `time`
+  // gives the last event at that time that can end a fault.
   const events = new Map<string, number>();
   for (const note of valuesOf(cluster.notes)) {
     const { kind, timeUs, value, event } = note;
@@ -61,7 +62,8 @@ export function faultSpansOf(
 }
 
 /**
- * Computing spans scans all annotations. Above this count, spans are recomputed only after the count has grown by 10%.
+ * Computing spans scans all annotations. Once a run has more annotations than this, spans are recomputed only when the
+ * annotation count has grown by 10%.
  */
 const THROTTLE_THRESHOLD = 20_000;
 const notesAtUpdate = new WeakMap<Branch["sent"], number>();

@@ -32,7 +32,10 @@ export function follow({ event, key, operationId, before }: FollowQuery, trace: 
   };
 }
 
-/** Returns the record of the oldest among the most recent matching requests up to `event`. */
+/**
+ * Searches backward from `event` for up to `MAX_REQUESTS_PER_KEY` matching requests, and returns the record index of
+ * the oldest one found.
+ */
 function findWindowStart(trace: Trace, event: number, matches: (message: Payload) => boolean): number {
   let first = event;
   let found = 0;

@@ -72,8 +72,8 @@ function nodeFrame(
 }
 
 /**
- * Adds the requests that are queued at a paused node or about to be delivered after a pause. The node's program has not
- * seen them yet.
+ * Adds to a node's description the requests that its program has not seen yet: those queued during a pause, and those
+ * about to be delivered after it.
  */
 function withHeldRequests(
   description: NodeDescription,

@@ -25,7 +25,10 @@ export function hasOwnQuestion(before: Scenario, after: Scenario): boolean {
   );
 }
 
-/** Returns the run for which a branch's question was written, or undefined if the branch has the same settings and seed. */
+/**
+ * Returns the run for which a branch's prediction question was written. Returns undefined if the branch has the same
+ * settings and seed as that run.
+ */
 export function questionWrittenFor(
   branch: Branch,
   all: ReadonlyMap<number, Branch>,

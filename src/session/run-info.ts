@@ -111,7 +111,7 @@ function predictOf({ predict }: Branch["scenario"]["document"]): Pick<RunInfo, "
   };
 }
 
-/** Returns a function that lists the new settings of all `change` faults that may select a given node. */
+/** Returns a function that lists the new settings of all `reconfigure` faults that may select a given node. */
 function changesByNode(
   scenario: Branch["scenario"],
   { nodes }: Cluster,
@@ -169,7 +169,7 @@ function nodeInfo(
   const { name, spec, program, costUs } = node;
   const { kind, group, calls, options } = spec;
   const { termLabel } = program;
-  // Try pairs of changes, because a bottleneck may need both a change to `room` and a change to `slots`.
+  // Try pairs of changes, because a bottleneck may need both a change to `maxInFlight` and a change to `concurrency`.
   const variants = [{}, ...changes];
   const hasOtherBottleneck =
     costUs > 0 ||
@@ -214,7 +214,8 @@ function findTagInfo(program: Program, name: string): TagInfo | undefined {
 }
 
 /**
- * Returns the fault plan. A fault that the written scenario does not have at the same time is marked as manually added.
+ * Returns the fault plan. A fault is marked as manually added (`byHand`) unless the scenario, as opened or last typed
+ * in the editor, has the same fault at the same time.
  */
 function faultsOf({ scenario, seed, written }: Branch): FaultInfo[] {
   const known = new Set(plannedFaults(written.scenario, written.seed).map(faultKey));

@@ -181,7 +181,8 @@ async function advance(
   const hasStopped = done || exceeded !== undefined;
   if (faultSpans === undefined) {
     const loading = import("./fault-spans.ts").then((module) => (faultSpans = module));
-    // Only the final response waits for the module, and reports a failure to load it.
+    // Only the final response waits for the module to load or reports a failure to load it. Earlier responses omit the
+    // fault spans until it has loaded.
     await (hasStopped ? loading : void loading.catch(() => undefined));
   }
   const faults = faultSpans?.updatedSpans(timeline, branch.sent, hasStopped);

@@ -31,11 +31,15 @@ const MAX_CALLS = 6;
 const LASTING_EFFECT = /^(clock-step|drop-message|delay-message) /;
 
 /**
- * Returns the causes of a violation in chronological order: the witness's calls and the replicas that responded,
- * relevant faults, the leaders, and the replicas' contents at the time of the response.
+ * Returns the events that explain a violation, in chronological order:
  *
- * If no event exhibits the violation, the result ends with the final state of the witness's key. Without a witness, it
- * uses the first key on which replicas disagree.
+ * - the calls that prove the violation (its witness), and the replicas that responded to them
+ * - the relevant faults
+ * - the leaders
+ * - the replicas' contents at the time of the response
+ *
+ * If no single event exhibits the violation, the result instead ends with the final state of one key. This is the
+ * witness's key or, without a witness, the first key on which replicas disagree.
  */
 export function storyOf(
   { event, witness = [] }: Pick<CheckView, "event" | "witness">,

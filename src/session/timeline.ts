@@ -2,7 +2,9 @@ import { countLeading } from "../base/index.ts";
 import { Cluster, EventKind, type Checkpoint, type ClusterSpec, type Recording } from "../runtime/index.ts";
 import { NO_CAUSE, NO_NODE, Trace } from "../kernel/index.ts";
 
-/** Ticks occur ten times per second, or less often if a run would exceed the maximum count. */
+/**
+ * A metrics-only run records ten ticks per second (see `TickTrace`), or fewer if it would otherwise exceed `MAX_TICKS`.
+ */
 const TICK_INTERVAL_US = 100_000;
 const MAX_TICKS = 20_000;
 
@@ -51,7 +53,8 @@ class TickTrace {
 }
 
 /**
- * A timeline holds one run: the frontier cluster that simulates ahead, the trace, and periodic checkpoints.
+ * A timeline holds one run: its trace, periodic checkpoints, and the frontier, which is the cluster at the latest point
+ * simulated so far.
  *
  * A checkpoint is taken every `interval` events. When there are more than `MAX_CHECKPOINTS`, every other one is
  * discarded and the interval doubles. This bounds checkpoint memory, and a seek replays at most `interval` events.

@@ -2,7 +2,8 @@ import * as z from "zod";
 import { name } from "./workload-fields.ts";
 
 /**
- * The argument of `add`. Sets and counters share one schema, because a fault plan identifies operations only by name.
+ * Schema for the arguments of the `add` operation. The set and counter workloads share it, because an operation in the
+ * scenario's `faults` list is identified only by its name.
  */
 export const addArguments = z
   .tuple([name, z.union([z.number(), z.string()])])

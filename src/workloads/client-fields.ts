@@ -315,8 +315,8 @@ function loadShapeOf({
 }
 
 /**
- * Resolves the `leader-hint` target. It becomes `random` if the replicas are interchangeable, and `named` if discovery
- * is configured.
+ * Resolves the `leader-hint` target. It becomes `random` if the replicas are interchangeable. Otherwise, if service
+ * discovery is configured, it becomes `named`: the node that discovery reports. Other targets are unchanged.
  */
 function targetOf(
   target: Target,

@@ -69,7 +69,7 @@ export interface ClientState extends RpcClient {
   options: ClientOptions;
   /** The client's start time on the monotonic clock, in microseconds. */
   readonly startUs: number;
-  /** The loads set by faults, oldest first. The last one replaces the workload's rate. */
+  /** Request rates set by `load` faults, oldest first. The last entry overrides the workload's own rate. */
   loads?: { readonly id: number | undefined; readonly curve: RateCurve }[];
   /** The next arrival, if its time is derived from a rate curve. */
   arrival?: Arrival;
@@ -81,8 +81,8 @@ export interface ClientState extends RpcClient {
   readonly seen: PersistentMap<string, Value>;
   outcomes: { ok: number; fail: number; info: number };
   /**
-   * Requests by outcome. Unlike in `outcomes`, an update counts once. `attempts` sums the attempts of each completed
-   * request's last call.
+   * Request counts by outcome. A read-modify-write update counts once here, whereas `outcomes` counts each of its
+   * operations. `attempts` is the total over all completed requests, counting only the last operation of an update.
    */
   readonly requests: {
     started: number;
@@ -98,8 +98,8 @@ export interface ClientState extends RpcClient {
 }
 
 /**
- * An arrival that is due at `dueUs`, when the integral of the rate since `fromUs` reaches `count`. Times are not
- * rounded.
+ * The next arrival on a time-varying rate curve. It is due at `dueUs`, when the integral of the rate since `fromUs`
+ * reaches `count`. Times are not rounded.
  */
 interface Arrival {
   readonly fromUs: number;
@@ -108,17 +108,18 @@ interface Arrival {
 }
 
 /**
- * Creates the client program. The workload chooses the operations, the RPC client sends them, and each is recorded in a
- * Jepsen-style history:
+ * Creates the client program. The workload chooses the operations, and the RPC client sends them. Each operation is
+ * recorded in a Jepsen-style history with one of these outcomes:
  *
- * - `ok`, or `fail` for a `cas` whose comparison failed: the store's response.
- * - `fail` with an error: a read without a response, which has no side effects, or an operation whose only attempt the
- *   store definitely rejected.
- * - `info`: a write or `cas` abandoned because no node responded or every node redirected it. Its process is retired,
- *   and the client continues as a new process.
+ * - `ok`: the store reported success.
+ * - `fail` without an error: the comparison of a `cas` failed.
+ * - `fail` with an error: a read got no response (reads have no side effects), or the store definitely rejected the
+ *   operation's only attempt.
+ * - `info`: a write or `cas` was abandoned because no node responded or every node redirected it. Its process is
+ *   retired, and the client continues as a new process.
  *
  * Choosing an operation and its first node consumes the same random numbers regardless of the store's behavior, so all
- * variants get the same load.
+ * variants of a scenario get the same load.
  */
 export function createClient(
   workload: Workload,
@@ -177,7 +178,8 @@ export function createClient(
       ...(layers === undefined
         ? {
             timeout: neverFired("timeout"),
-            // No timer expires at the deadline of a call that is backing off.
+            // A call that is backing off can reach its deadline without any timer firing. The deadline is therefore
+            // known to be untriggered only if no call backed off.
             deadline: !hasBackedOff && neverFired("timeout"),
             backoff: !hasBackedOff && "no call backed off",
             retry: !hasNeededRetry && "no call could have been retried",
@@ -201,8 +203,8 @@ export function createClient(
 class Client {
   readonly #workload: Workload;
   /**
-   * Routes by node, cached for the cluster that ran last. Creating one per event would take a fifth of a busy client's
-   * time.
+   * Cached `ClientRoute` objects by node ID, valid for the cluster that ran last. Creating one for every event would
+   * take a fifth of a busy client's time.
    */
   readonly #routes: ClientRoute[] = [];
 
@@ -328,7 +330,10 @@ class Client {
     }
   }
 
-  /** Skips the arrival that became due during a pause. Otherwise, a group of clients would resume with a burst. */
+  /**
+   * Skips an arrival that became due while the client was paused. Otherwise, a paused group of clients would resume
+   * with a burst.
+   */
   onResume(state: ClientState, expired: readonly string[], ctx: Context): void {
     if (!expired.includes("next")) return;
     ctx.cancelTimer("next");
@@ -366,7 +371,7 @@ class Client {
     this.#sendUpdateRequest(state, update, { f: "read", key: update.key, value: null }, ctx);
   }
 
-  /** Sends the next request of an update, and stores the update under that request's id. */
+  /** Sends the next request of a read-modify-write update, and stores the update under that request's ID. */
   #sendUpdateRequest(state: ClientState, update: Update, operation: Operation, ctx: Context): void {
     const { id, node, jitter, conflicts } = update;
     const isReadOnly = operation.f === "read";
@@ -415,7 +420,10 @@ class Client {
     this.#endRequest(state, ended, hasDefiniteResult(ended), ctx);
   }
 
-  /** Continues an update after a read or a conflict, or ends it. */
+  /**
+   * Handles the result of one operation of a read-modify-write update. After the read, sends the compare-and-set. After
+   * a conflict, schedules a retry if one is allowed. Otherwise, ends the update.
+   */
   #onUpdateStep(state: ClientState, update: Update, ended: CallResult, entry: NewEntry, ctx: Context): void {
     const { call, type, value } = ended;
     const nowUs = ctx.monotonicTime();
@@ -499,8 +507,8 @@ class Client {
 }
 
 /**
- * Returns the remaining fraction of a constant interarrival time. A client that was paused skips the arrivals that it
- * missed.
+ * For evenly spaced arrivals, returns the fraction of an interarrival time that remains until the next arrival.
+ * Arrivals that the client missed while paused are skipped.
  */
 function remainingCount(arrival: Arrival, curve: RateCurve, nowUs: number): number {
   const count = arrival.count - countBetween(curve, arrival.fromUs, nowUs);
@@ -511,7 +519,13 @@ function faultCurveOf({ loads }: ClientState): RateCurve | undefined {
   return loads?.at(-1)?.curve;
 }
 
-/** Starts a load from the current rate, or returns to an earlier load, whose ramp has continued in the meantime. */
+/**
+ * Applies a `load` fault to the client's rate:
+ *
+ * - A new load ramps from the current rate, `perUs`, to its target.
+ * - A load that is already in `state.loads` becomes current again. Its ramp has continued in the meantime.
+ * - If `load` is undefined, the workload's own rate is restored.
+ */
 function setLoad(state: ClientState, load: Load | undefined, perUs: number, nowUs: number): void {
   if (load === undefined) {
     delete state.loads;

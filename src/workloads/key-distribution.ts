@@ -27,8 +27,8 @@ export function createKeyChooser(count: number, popularity: KeyDistribution): Ke
 }
 
 /**
- * Builds the guide table: the first key of each equal interval of [0, 1). There is one interval per key, rounded up to
- * a power of two so that the boundaries are exact.
+ * Builds the guide table, which divides [0, 1) into equal intervals and stores the first key in each. The number of
+ * intervals is the number of keys rounded up to a power of two, so that the boundaries are exact.
  */
 function buildGuideTable(sums: Float64Array): Int32Array {
   const last = sums.length - 1;

@@ -26,8 +26,8 @@ interface KeyedKind<M extends string, Fields extends z.ZodRawShape> {
   /** The default operation weights. */
   readonly mix: Readonly<Record<M, number>>;
   /**
-   * Returns a generator for the operation type that the mix selected. It gets one random number, regardless of earlier
-   * results.
+   * Returns a function that generates an operation of the type that the mix selected. The function gets exactly one
+   * random number, so the client's random stream does not depend on earlier results.
    */
   toDraw(
     options: z.output<z.ZodObject<Fields>>,
@@ -37,7 +37,10 @@ interface KeyedKind<M extends string, Fields extends z.ZodRawShape> {
   resultOf(operation: Operation, answer: Value): Value;
 }
 
-/** A generated operation. Its name may differ from its name in the mix. */
+/**
+ * A generated operation. Its name may differ from its name in the mix: a counter's `subtract` becomes an `add`, for
+ * example.
+ */
 export interface GeneratedOperation {
   readonly f: string;
   readonly value: Value;

@@ -1,7 +1,10 @@
 import { keyValue } from "./key-value.ts";
 import type * as whole from "./registry.ts";
 
-/** See `registry.ts`. The web app's engine loads that module when a scenario needs a kind other than `key-value`. */
+/**
+ * The web app's replacement for `registry.ts`. It starts with only the `key-value` workload and loads the full registry
+ * when a scenario needs another kind.
+ */
 export let workloads: typeof whole.workloads = [keyValue];
 
 let isLoaded = false;

@@ -11,8 +11,8 @@ export const name = z
   .meta({ title: "a name", forms: ["n1"] });
 
 /**
- * The argument of an operation that takes only a key. All workload kinds share this schema, because a fault plan
- * identifies operations only by name.
+ * Schema for the argument of an operation that takes only a key. All workload kinds share it, because an operation in
+ * the scenario's `faults` list is identified only by its name.
  */
 export const keyArgument = name.describe("Key to operate on.");
 

@@ -9,7 +9,10 @@ export interface WorkloadKind<O = unknown> {
   readonly says: string;
   /** A strict object schema. Its `kind` is a literal, which is optional only for the first kind in the registry. */
   readonly schema: z.ZodType<O>;
-  /** The schemas of the operations that a fault plan can issue at a client. Each is an object identified by its key. */
+  /**
+   * Schemas of the operations that the scenario's `faults` list can issue at a client. Each operation is an object
+   * whose key is the operation's name, such as `{ read: x }`.
+   */
   readonly operations: Readonly<Record<string, z.ZodObject>>;
   /** Converts a value that matches one of `operations` to an operation. */
   toOperation(form: object): Operation;
@@ -32,8 +35,8 @@ export interface WorkloadContext {
   /** Whether the replicas accept `Cancel` messages. Default: false. */
   readonly canCancel?: boolean;
   /**
-   * The number of clients in other workloads: those that precede this one, and the total. Sessions and written values
-   * are unique across all clients.
+   * Clients that belong to other workloads. `before` counts those that precede this workload's clients, and `count`
+   * counts all of them. These are needed to keep sessions and written values unique across all clients.
    */
   readonly others?: { readonly before: number; readonly count: number };
   /** The end of the run, in microseconds. */

@@ -31,8 +31,11 @@ export type Arrivals =
       readonly kind: "open";
       readonly gap: Distribution;
       /**
-       * Set if the rate varies or exceeds `MAX_ROUNDED_RATE`. The client then follows `LoadShape.rate`, and `gap` is
-       * normalized to a mean of 1 s and determines how far the integral of the rate advances between arrivals.
+       * Set if the rate varies over time or exceeds `MAX_ROUNDED_RATE`. The client then takes its rate from
+       * `LoadShape.rate`.
+       *
+       * In that case, `gap` is normalized to a mean of 1 s. Each sample from it gives the amount by which the integral
+       * of the rate must grow before the next arrival.
        */
       readonly followsCurve?: true;
     }

@@ -17,7 +17,7 @@ const REPLACEMENTS: readonly (readonly [RegExp, string])[] = [
   [/\bmend(?:s|ed)?\b/i, "fix"],
   [/\bcarr(?:y|ies|ied) out\b/i, "execute"],
   [/\bhand(?:s|ed) on\b/i, "propagate"],
-  [/\b(?:behaviour|neighbour|colour)/i, "American spelling"],
+  [/\b(?:behaviour|neighbour|colour|cancelled)/i, "American spelling"],
 ];
 
 /** The conversion from version 1 must name the old terms. */

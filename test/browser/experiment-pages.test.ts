@@ -30,7 +30,7 @@ browserTest(
   async ({ visit }) => {
     const { page, problems } = await visit("#/matrix?seed=3");
     await clickWhenPresent(page, "Cancel");
-    await page.getByText(/^Cancelled after/).waitFor();
+    await page.getByText(/^Canceled after/).waitFor();
     await page.getByLabel("Seed").fill("2");
     await page.getByRole("button", { name: "Run all again" }).click();
     await clickWhenPresent(page, "Cancel");

@@ -2,7 +2,10 @@ import { assert } from "../assert.ts";
 import { blocksOf, CHUNK_SIZE, type AppendList } from "./append-list.ts";
 import { cacheBlockDigest } from "../hash.ts";
 
-/** Number of most recent folded values to retain, because users inspect the tail of a log. */
+/**
+ * Number of values at the end of the compacted prefix to keep in memory anyway, because users inspect the tail of a
+ * log.
+ */
 const RETAINED_VALUES = 512;
 
 /**

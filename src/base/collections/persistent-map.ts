@@ -24,10 +24,16 @@ export class PersistentMap<K, V> implements ReadonlyMap<K, V> {
   #index: Index<K>;
   /** Keys by slot, including deleted keys. */
   #keys: AppendList<K>;
-  /** Ownership ID. Nodes whose last element equals it belong exclusively to this map. */
+  /**
+   * Ownership ID for copy-on-write. A tree node that stores this ID in its last element belongs exclusively to this map
+   * and can be modified in place.
+   */
   #owner: number;
   #root: TreeNode;
-  /** Number of slot bits below those that select a child of the root. It is 0 while the root is a leaf. */
+  /**
+   * Number of bits by which to shift a slot number right to select a child of the root. It is 0 while the root is a
+   * leaf.
+   */
   #shift: number;
 
   /** Creates a map with the given entries. Passing another `PersistentMap` forks it. */
@@ -166,8 +172,8 @@ export class PersistentMap<K, V> implements ReadonlyMap<K, V> {
   }
 
   /**
-   * Inserts a new key. `taken` is the key's current slot in the index, if another fork inserted it or this map deleted
-   * it.
+   * Inserts a key that this map does not contain. `taken` is the slot that the index already has for the key, if any.
+   * That happens when another fork inserted the key or this map deleted it.
    */
   #insert(key: K, value: V, taken: number | undefined): void {
     // Compact the map when deleted slots outnumber live ones.

@@ -1,4 +1,4 @@
-/** The cached key order for an object shape. */
+/** The cached key order for an object shape (the object's keys, in property order). */
 interface KeyOrder {
   /** Keys in property order. */
   readonly keys: readonly string[];
@@ -8,8 +8,8 @@ interface KeyOrder {
    */
   readonly words: KeyHashInput | undefined;
   /**
-   * The shape that followed this one last time. It predicts the next lookup, because a state's parts are visited in the
-   * same order each time.
+   * The shape that was looked up right after this one last time. It predicts the next lookup, because the objects in a
+   * program's state are visited in the same order each time.
    */
   next: KeyOrder | undefined;
 }

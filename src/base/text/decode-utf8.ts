@@ -7,7 +7,6 @@ export interface Utf8Error {
   readonly offset: number;
   readonly line: number;
   readonly column: number;
-  /** The invalid byte. */
   readonly byte: number;
 }
 

@@ -3,7 +3,10 @@ import { pluralize } from "./pluralize.ts";
 /** The number of entries that `formatList` shows. */
 export const MAX_LISTED = 5;
 
-/** Joins entries, and replaces the end of a long list with a count: `a, b, c, d, e, and 7 more`, or `and 7 other systems` with a noun. */
+/**
+ * Joins entries, and replaces the end of a long list with a count: `a, b, c, d, e, and 7 more`. If `noun` is `system`,
+ * the list ends with `and 7 other systems` instead.
+ */
 export function formatList(entries: readonly string[], separator = ", ", noun?: string): string {
   const omitted = entries.length - MAX_LISTED;
   const rest =

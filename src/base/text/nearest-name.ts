@@ -54,8 +54,8 @@ function distanceWithin(a: string, b: string): number {
 }
 
 /**
- * Returns the smallest distance to a run of consecutive words in a longer name. Ignores inputs shorter than three
- * letters, which would match almost anything.
+ * Returns the smallest edit distance between `word` and any sequence of consecutive words in the multiword `name`.
+ * Returns Infinity if `word` has fewer than three letters, because it would match almost anything.
  */
 function distanceToPart(word: string, name: string): number {
   const parts = name.split(SEPARATOR);

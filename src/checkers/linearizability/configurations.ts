@@ -1,6 +1,7 @@
 /**
- * A hash table of the configurations that a search has visited, packed into one typed array. Each configuration takes a
- * few words and is keyed by level, state and pending operations. Configurations are numbered from 0 and never removed.
+ * A hash table of the configurations (search nodes) that a `LinearizationSearch` has visited, packed into one typed
+ * array. Each configuration takes a few words. Its key is its level (the number of completions passed), the model's
+ * state, and the pending operations that have taken effect. Configurations are numbered from 0 and never removed.
  */
 export class Configurations {
   count = 0;
@@ -9,8 +10,8 @@ export class Configurations {
   readonly stride: number;
 
   /**
-   * The number of leading words in the bit set that cover pending operations. The remaining words cover open
-   * operations.
+   * The number of leading words in a configuration's bit set that cover pending (in-flight) operations. The remaining
+   * words cover open (indeterminate) operations.
    */
   readonly #pendingWords: number;
   readonly #bitWords: number;
@@ -55,8 +56,9 @@ export class Configurations {
   }
 
   /**
-   * Returns whether a stored configuration has the same level, state and pending operations, and has used only a subset
-   * of the open operations in `bits`.
+   * Returns whether a stored configuration makes the given one redundant. The stored configuration must have the same
+   * level, state and pending operations. The open (indeterminate) operations that it has applied must be a subset of
+   * those in `bits`.
    */
   covers(level: number, state: number, bits: Int32Array): boolean {
     const { words, stride } = this;
@@ -117,8 +119,11 @@ export const LEVEL = 1;
 export const STATE = 2;
 export const PARENT = 3;
 export const OPERATION = 4;
-/** The number of candidate operations tried so far. */
+/** Offset of the number of candidate operations tried so far. */
 export const CURSOR = 5;
-/** 1 if the configuration was reached by an open operation whose effect has not been observed yet. */
+/**
+ * Offset of a flag that is 1 if the configuration was reached by applying an indeterminate operation whose effect no
+ * read has observed yet.
+ */
 export const UNOBSERVED = 6;
 export const BITS = 7;

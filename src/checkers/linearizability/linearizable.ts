@@ -80,7 +80,7 @@ const FIRST_ROUND_STEPS = 4096;
 
 /**
  * Runs the checks round-robin, smallest partition first, doubling the step quota each round. This finds an invalid
- * partition before a hard one can consume the budget. Returns the first check found to be invalid.
+ * partition before an expensive partition can consume the whole budget. Returns the first check found to be invalid.
  */
 function runRoundRobin(checks: readonly PartitionCheck[], budget: Budget): PartitionCheck | undefined {
   let waiting = checks.toSorted((a, b) => sizeOf(a) - sizeOf(b));
@@ -110,8 +110,8 @@ const WITNESS_FACTOR = 4;
 const WITNESS_STEPS = 1_000_000;
 
 /**
- * Finds the witness for the whole history. A key whose check did not finish may fail earlier than the key that was
- * found first.
+ * Finds the witness for the earliest violation in the history. `bad` is the first check that failed, but a key whose
+ * check did not finish may contain an earlier violation, so those keys are checked too.
  */
 function findWitness(
   bad: PartitionCheck,

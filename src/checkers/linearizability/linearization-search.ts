@@ -18,17 +18,22 @@ import type { SearchProblem } from "./search-problem.ts";
  * between its invocation and its completion.
  *
  * This is the algorithm of Wing & Gong (1993) with the memoization of Lowe (2017), in Lowe's just-in-time form:
- * operations are linearized only when a completion forces it. A configuration consists of a level L, a state, and the
- * subset of pending operations that have already taken effect. Level L is the point just before operation L completes,
- * with all earlier completions satisfied. The search is complete, because any valid order can be split into one segment
- * per completion, ending with the operation that completes. The memo stores only pending operations, so an entry takes
- * a few words regardless of the history's length. The deepest level reached shows how much of the history is
- * linearizable.
+ * operations are linearized only when a completion forces it. The search uses these terms:
+ *
+ * - Level L is the point just before operation L completes, with all earlier completions satisfied. Completed
+ *   operations are numbered in completion order.
+ * - A pending operation has been invoked at that point and completes later.
+ * - An open operation is indeterminate (`info`): it may take effect at any time after its invocation, or never.
+ * - A configuration is a search node: a level, a state, and the pending and open operations that have taken effect.
+ *
+ * The search is complete, because any valid order can be split into one segment per completion, ending with the
+ * operation that completes. The memo omits operations that have already completed, so an entry takes a few words
+ * regardless of the history's length. The deepest level reached shows how much of the history is linearizable.
  *
  * Six rules reduce the number of configurations. None affects the verdict.
  *
- * 1. Eager observers. An operation that does not change the state takes effect as early as possible. Moving it earlier,
- *    to any point after its invocation, changes no state.
+ * 1. Eager observers. An observer (an operation that does not change the state) takes effect as early as possible.
+ *    Moving it earlier, to any point after its invocation, changes no state.
  * 2. Symmetry. Of two identical pending operations (twins), the one that completes first goes first. They can be
  *    swapped in any order that has them reversed. Open twins go in invocation order.
  * 3. Subsumption. A configuration is pruned if another with the same level, state and pending operations has used a
@@ -42,9 +47,14 @@ import type { SearchProblem } from "./search-problem.ts";
 export class LinearizationSearch {
   /** The number of configurations tried so far. */
   steps = 0;
-  /** The highest level of any configuration. All completions before it can be linearized. */
+  /**
+   * The highest level that the search has reached, that is, the number of leading completions that can be linearized.
+   */
   reached = 0;
-  /** The latest completion for which rule 4 pruned a configuration, or -1 if it pruned none. */
+  /**
+   * The last operation, in completion order, that `Lookahead` found unable to take effect in some configuration. It is
+   * -1 if lookahead has pruned nothing.
+   */
   doomed = -1;
 
   readonly problem: SearchProblem;
@@ -54,9 +64,15 @@ export class LinearizationSearch {
   readonly #configurations: Configurations;
   /** The configuration being expanded, or -1 when the search is exhausted. */
   #current = -1;
-  /** The number of leading words in the bit set that cover pending operations. Open operations follow. */
+  /**
+   * The number of leading words in the bit set that cover pending (in-flight) operations. The words for open
+   * (indeterminate) operations follow.
+   */
   readonly #pendingWords: number;
-  /** The bit set of the configuration under construction. `#seen` counts its linearized observers. */
+  /**
+   * The operations that have taken effect in the configuration under construction, as a bit set. `#seen` counts the
+   * read-only operations that were applied while building that configuration.
+   */
   readonly #bits: Int32Array;
   #seen = 0;
   readonly #isDone = (operation: number): boolean => this.#isSet(operation);
@@ -146,7 +162,7 @@ export class LinearizationSearch {
     this.#current = this.#configurations.add(level, state, parent, operation, isUnobserved, this.#bits);
   }
 
-  /** Returns whether rule 4 prunes the configuration. */
+  /** Returns whether lookahead finds an operation that can no longer take effect (rule 4 in the class comment). */
   #isDeadEnd(level: number, state: number, parent: number): boolean {
     if (this.#lookahead === undefined) return false;
     const { words, stride } = this.#configurations;
@@ -156,7 +172,10 @@ export class LinearizationSearch {
     return lost >= 0;
   }
 
-  /** Returns the next operation to try in a configuration, or -1. Pending mutators come before open operations. */
+  /**
+   * Returns the next operation to try in a configuration, or -1 if none is left. Pending operations that change the
+   * state are tried before indeterminate operations.
+   */
   #nextCandidate(words: Int32Array, at: number): number {
     const { levels, openUpTo, overwrites } = this.problem;
     const level = words[at + LEVEL]!;
@@ -178,7 +197,7 @@ export class LinearizationSearch {
     return candidate;
   }
 
-  /** Returns whether an identical operation must take effect first (rule 2). */
+  /** Returns whether an identical operation must take effect first (rule 2 in the class comment). */
   #hasWaitingTwin(words: Int32Array, at: number, operation: number): boolean {
     const { twin, levels, invoked, completed } = this.problem;
     const level = words[at + LEVEL]!;
@@ -191,8 +210,8 @@ export class LinearizationSearch {
   }
 
   /**
-   * Applies observers (rule 1), advances past every satisfied completion, and returns the new level. Appends the
-   * applied operations to `log`.
+   * Applies every pending read-only operation that `state` permits (rule 1 in the class comment) and advances past each
+   * completion whose operation has taken effect. Returns the new level. Appends the applied operations to `log`.
    */
   #settle(from: number, state: number, log: number[] | undefined): number {
     const { levels, transitions } = this.problem;

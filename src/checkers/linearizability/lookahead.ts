@@ -3,8 +3,8 @@ import type { PendingOperations } from "./pending.ts";
 import type { SearchProblem } from "./search-problem.ts";
 
 /**
- * Returns whether an operation has taken effect in the current configuration. Called only for operations that were
- * invoked by that configuration's level.
+ * Returns whether an operation has taken effect in the search's current configuration. Called only for operations that
+ * have already been invoked at that point in the history.
  */
 type IsDone = (operation: number) => boolean;
 
@@ -17,8 +17,8 @@ export class Lookahead {
   readonly #mutators: PendingOperations;
   readonly #neededValues: NeededValues | undefined;
   /**
-   * The first observer at or after each level, or `levels` if there is none. Empty if the model does not implement
-   * `canLeadTo`.
+   * For each level, the first observer (read-only operation) that completes at or after it, or `levels` if there is
+   * none. Empty if the model does not implement `canLeadTo`.
    */
   readonly #nextObserver: Int32Array;
   /** For each level L, the number of completed overwriting operations that were invoked before completion L. */
@@ -50,8 +50,11 @@ export class Lookahead {
   }
 
   /**
-   * Returns the next observer to complete if its result is unreachable from `state` without an overwrite and no
-   * overwrite can occur before it completes. Otherwise, returns -1.
+   * Returns the next observer (read-only operation) to complete if it can no longer take effect, or else -1. It cannot
+   * take effect if both of these hold:
+   *
+   * - Its result is unreachable from `state` without an overwrite.
+   * - No overwrite can occur before it completes.
    */
   #findBlockedObserver(level: number, state: number, isDone: IsDone): number {
     const { levels, invoked, completed, transitions, operations } = this.#problem;

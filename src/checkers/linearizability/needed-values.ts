@@ -1,7 +1,10 @@
 import { countLeading } from "../../base/index.ts";
 import type { SearchProblem } from "./search-problem.ts";
 
-/** The maximum number of writers of a value to examine. Beyond this limit, the value is assumed to be restorable. */
+/**
+ * The maximum number of writers of a value to examine. If there are more, one of them is assumed to be able to write
+ * the value again.
+ */
 const MAX_WRITERS_EXAMINED = 64;
 
 /**
@@ -14,7 +17,7 @@ export class NeededValues {
   readonly #numbers = new Map<string, number>();
   /**
    * For each value, the completed operations that need it, in completion order. `#sources` lists the operations that
-   * write it, in the same order with open operations last.
+   * write the value, also in completion order, with indeterminate operations last.
    */
   readonly #needers: number[][] = [];
   readonly #sources: number[][] = [];
@@ -32,8 +35,9 @@ export class NeededValues {
   }
 
   /**
-   * Returns an operation that still needs the value just overwritten in `state` and can never see it again, or -1.
-   * `isDone` reports whether an operation invoked by this level has taken effect.
+   * Called when a write overwrites the value held in `state`. Returns an operation that still needs that value although
+   * no remaining write can restore it in time, or -1. `isDone` reports whether an already invoked operation has taken
+   * effect.
    */
   findBlockedReader(state: number, level: number, isDone: (operation: number) => boolean): number {
     const { transitions, invoked, completed } = this.#problem;
@@ -54,8 +58,8 @@ export class NeededValues {
   }
 
   /**
-   * Returns a completed operation that needs a value for which no write was invoked before it completed, or -1. No
-   * order can explain such an operation.
+   * Returns an operation that completed before any write of the value it needs was invoked, or -1. No order can explain
+   * such an operation.
    */
   findUnsatisfiableReader(): number {
     const { transitions, invoked, completed } = this.#problem;

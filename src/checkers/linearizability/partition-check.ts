@@ -59,13 +59,19 @@ export class PartitionCheck implements Interruptible<"valid" | "invalid"> {
   }
 }
 
-/** Creates the transition function for operations on one key, narrowing the model to the states that they need. */
+/**
+ * Creates the transition function for operations on one key. If the model implements `narrow`, it is first restricted
+ * to the states that these operations need.
+ */
 export function createTransitions(operations: readonly Operation[], model: AnyModel): Transitions {
   const one = modelForKey(model, operations[0]?.key);
   return new Transitions(one.narrow?.(operations) ?? one, operations);
 }
 
-/** Creates the search for a partition, narrowing the model to the states that it needs. */
+/**
+ * Creates the search for a partition. If the model implements `narrow`, it is first restricted to the states that the
+ * partition's operations need.
+ */
 export function createSearch(partition: Partition, model: AnyModel): LinearizationSearch {
   const one = modelForKey(model, partition.key);
   const narrowed = one.narrow?.([...partition.completed, ...partition.open]) ?? one;

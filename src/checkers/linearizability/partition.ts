@@ -2,11 +2,10 @@ import { isObservedMismatch, type Operation } from "../../history/index.ts";
 import type { AnyModel } from "../model.ts";
 
 /**
- * The operations on one key that constrain the order of events. A history is linearizable if and only if its subhistory
- * on each key is (locality: Herlihy & Wing 1990, theorem 1; P-compositionality: Horn & Kroening 2015), so keys are
- * checked independently.
+ * The operations on one key. A history is linearizable if and only if its subhistory on each key is (locality: Herlihy
+ * & Wing 1990, theorem 1; P-compositionality: Horn & Kroening 2015), so keys are checked independently.
  *
- * `completed` and `open` omit operations that impose no constraint: definite failures, indeterminate observers, and
+ * `completed` and `open` omit operations that impose no constraint: definite failures, indeterminate reads, and
  * indeterminate operations that the model proves irrelevant to any linearization.
  */
 export interface Partition {
@@ -53,8 +52,8 @@ export function toPartition(
 }
 
 /**
- * Returns the operations in the first `entries` entries of the history. Later invocations are dropped, and operations
- * that complete later become open.
+ * Returns the operations of the history truncated to its first `entries` entries. Later invocations are dropped, and
+ * operations that complete later become indeterminate (`info`).
  */
 export function historyPrefix(operations: readonly Operation[], entries: number): Operation[] {
   const result: Operation[] = [];

@@ -1,7 +1,7 @@
 /**
- * The completed operations that may take effect at each level. Operations are numbered in completion order, and level L
- * is the point just before operation L completes. An operation is pending at a level if it has been invoked but has not
- * completed. Each list is in completion order and is built lazily from the previous level's list.
+ * For each search level, the operations that are in flight and may therefore take effect. Indeterminate operations are
+ * excluded. Operations are numbered in completion order, and level L is the point just before operation L completes.
+ * Each list is in completion order and is built lazily from the previous level's list.
  */
 export class PendingOperations {
   /** The concatenated lists. Level L occupies the index range [starts[L], starts[L + 1]). */

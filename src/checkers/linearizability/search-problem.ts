@@ -5,8 +5,8 @@ import type { Schedule } from "./pending.ts";
 import { Transitions } from "./transitions.ts";
 
 /**
- * A partition preprocessed for the search. Operations are numbered: completed operations come first, from 0 to
- * `levels - 1` in completion order, followed by open operations in invocation order.
+ * A partition preprocessed for the search. Operations are numbered. The completed operations come first, from 0 to
+ * `levels - 1` in completion order. The open (indeterminate) operations follow in invocation order.
  */
 export interface SearchProblem extends Schedule {
   readonly operations: readonly Operation[];
@@ -17,12 +17,15 @@ export interface SearchProblem extends Schedule {
    */
   readonly invoked: Int32Array;
   readonly completed: Int32Array;
-  /** For each level L, the number of open operations that were invoked before operation L completed. */
+  /** For each completed operation L, the number of indeterminate operations that were invoked before L completed. */
   readonly openUpTo: Int32Array;
   readonly isObserver: Uint8Array;
   readonly isMutator: Uint8Array;
   readonly overwrites: Uint8Array;
-  /** The nearest earlier operation with the same action, or -1. The twin of an open operation is always open. */
+  /**
+   * For each operation, the nearest earlier operation with the same effect in every state, or -1. An indeterminate
+   * operation is paired only with another indeterminate one.
+   */
   readonly twin: Int32Array;
   /**
    * Each completed operation's position in the bit set of linearized operations. Concurrent operations never have the
@@ -82,7 +85,10 @@ function findTwins(actions: Int32Array, levels: number): Int32Array {
   return twins;
 }
 
-/** Assigns each completed operation a slot that it holds from invocation to completion. The slot is then reused. */
+/**
+ * Assigns each completed operation a slot (a position in the search's bit set), which it holds from invocation to
+ * completion. The slot is then reused.
+ */
 function assignSlots(
   byInvoke: Int32Array,
   invoked: Int32Array,

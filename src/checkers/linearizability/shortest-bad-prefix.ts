@@ -15,11 +15,12 @@ export interface BadPrefix {
 
 /**
  * Finds the shortest non-linearizable prefix of one key's history, given that the full history is not linearizable.
- * Operations that are open at the end of a prefix may or may not have taken effect.
+ * Operations that are still in flight at the end of a prefix may or may not have taken effect.
  *
- * Linearizability is prefix-closed (Herlihy & Wing 1990), so this is a binary search over the completion entries. A
- * failed search of the full history provides a starting point: the prefix that it linearized is valid, and the first
- * completion that it could not pass usually ends the shortest prefix. The search gallops backward from there.
+ * Linearizability is prefix-closed (Herlihy & Wing 1990), so this is a binary search over the completion entries.
+ * `failed`, the unsuccessful search of the full history, provides a starting point. The prefix that it linearized is
+ * valid, and the first completion that it could not pass usually ends the shortest invalid prefix. An exponential
+ * search runs backward from there.
  */
 export function findShortestBadPrefix(
   operations: readonly Operation[],
@@ -47,8 +48,8 @@ export function findShortestBadPrefix(
 }
 
 /**
- * Returns the index in `ends` of the first completion that a failed search could not pass, or of a later one that
- * caused pruning.
+ * Returns the index in `ends` of the first prefix to test. That prefix ends at the first completion that the failed
+ * search could not pass. If lookahead pruned the search because of a later completion, the prefix ends there instead.
  */
 function initialProbe(failed: LinearizationSearch, ends: readonly number[]): number {
   return ends.indexOf(completionAt(failed, Math.max(failed.reached, failed.doomed)) + 1);

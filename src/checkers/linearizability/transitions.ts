@@ -7,9 +7,9 @@ const MIN_CAPACITY = 1024;
 const STATE_BYTES = 160;
 
 /**
- * A memoized transition function over small integers. States are numbered as they are discovered and operations by
- * their action, so the model computes each transition only once. The search can then compare states by number and use
- * short cache keys.
+ * A model's transition function, memoized over small integers. States are numbered as they are discovered, and
+ * operations with identical effects share an action number, so the model computes each transition only once. The search
+ * can then compare states by number and use short cache keys.
  */
 export class Transitions {
   readonly model: AnyModel;

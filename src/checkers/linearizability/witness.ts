@@ -48,7 +48,7 @@ const ORDER_STEPS = 1_000_000;
 /** The step limit for enumerating the object's possible states. */
 const EXPLAIN_STEPS = 50_000;
 const EXPLAIN_BYTES = 64 * 1024 * 1024;
-/** More than three states are listed only if they fit in this many characters. */
+/** An explanation lists more than three possible states only if the list fits in this many characters. */
 const MAX_STATE_LIST_LENGTH = 40;
 
 /**
@@ -113,7 +113,9 @@ function withStates(order: readonly Operation[], model: AnyModel): LinearizedOpe
   return linearized;
 }
 
-/** Describes what is wrong with the culprit, as the rest of a sentence that starts with the culprit. */
+/**
+ * Describes why the culprit cannot be linearized. The text continues a sentence whose subject is the culprit operation.
+ */
 function describeCulprit(
   operations: readonly Operation[],
   model: AnyModel,
@@ -146,8 +148,7 @@ function describeCulprit(
 
 /**
  * Returns every state that the object can be in at the last completion of a non-linearizable partition, or undefined if
- * the search exceeds its budget. The search is exhaustive and uses neither narrowing nor lookahead, so it misses no
- * state.
+ * the search exceeds its budget. The search disables `Model.narrow` and lookahead, so it misses no state.
  */
 function findStates(
   partition: ReturnType<typeof toPartition>,

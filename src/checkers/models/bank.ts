@@ -100,7 +100,10 @@ function balancesOf(value: Value): readonly Value[] {
   return typeof value === "object" && value !== null ? Object.values(value as readonly Value[]) : [];
 }
 
-/** Fractions are rejected because rounding would make equal sums differ. A missing balance is a violation, not an input error. */
+/**
+ * Returns whether a value is an acceptable balance. Fractions are rejected because rounding would make equal sums
+ * differ. Null is accepted, because a missing balance is a consistency violation and not an input error.
+ */
 function isBalance(value: Value): boolean {
   return value === null || Number.isSafeInteger(value);
 }
@@ -142,7 +145,7 @@ function findMismatch(operation: Operation): ModelMismatch | undefined {
     };
   }
   const transfer = (typeof input === "object" && input !== null ? input : {}) as { [name: string]: Value };
-  // EDN writes the names as keywords.
+  // In Jepsen's EDN format, the field names are keywords such as `:amount`.
   if (typeof (transfer["amount"] ?? transfer[":amount"]) === "number") return undefined;
   return {
     part: "input",

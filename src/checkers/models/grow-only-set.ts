@@ -8,14 +8,19 @@ import { elementsOf } from "../sets/set-history.ts";
  * returned.
  *
  * In any linearization, each read is a superset of the earlier reads. This almost fixes the order, as a sequence of
- * blocks: reads of equal size form a block, preceded by a block of the adds whose elements first appear in those reads.
- * Adds that no read observed come last. Operations within a block commute. A linearization exists if and only if the
- * reads form a chain and no operation completed before an operation in an earlier block was invoked.
+ * blocks:
  *
- * If an element is added several times, the add that was invoked first is treated as the effective one, and the
- * duplicates only have to come no earlier. A duplicate always fits in the last block whose predecessors were all
- * invoked before it completed: every operation after that block completes after an invocation that is later than the
- * duplicate.
+ * - Reads of equal size form a block.
+ * - Each block of reads is preceded by a block of the adds whose elements first appear in those reads.
+ * - Adds that no read observed come last.
+ *
+ * Operations within a block commute. A linearization exists if and only if the reads form a chain under inclusion and
+ * no operation completed before an operation in an earlier block was invoked.
+ *
+ * If an element is added several times, the add that was invoked first is treated as the effective one. A duplicate add
+ * may go in the same block or any later one. It always fits in the last block whose predecessors were all invoked
+ * before the duplicate completed, because every operation after that block completes after an invocation that is later
+ * than the duplicate.
  */
 export function decideGrowOnlySet(
   operations: readonly Operation[],
@@ -88,7 +93,10 @@ function findFirstSizes(reads: readonly Read[], count: number): Float64Array | u
   return firstSizes;
 }
 
-/** An operation and its block. If `isFree` is true, the operation may also go in a later block. */
+/**
+ * An operation and its block in the linearization (see `decideGrowOnlySet`). `isFree` marks a duplicate add, which may
+ * also go in a later block.
+ */
 interface BlockOperation {
   readonly block: number;
   readonly invoked: number;

@@ -97,10 +97,10 @@ function step(state: string, operation: Operation): string | undefined {
 }
 
 /**
- * Drops an indeterminate put or append whose text appears in no get result. Proof: from the time it takes effect until
- * the next put, every state contains its text, so no get can take effect in that interval. Removing it therefore
- * changes no result. If the history contains a cas, all operations are retained, because a cas can observe a value
- * without returning it.
+ * Returns a filter that drops an indeterminate put or append whose text appears in no get result. Proof: from the time
+ * the write takes effect until the next put, every state contains its text, so no get can take effect in that interval.
+ * Removing the write therefore changes no result. If the history contains a cas, all operations are retained, because a
+ * cas can observe a value without returning it.
  */
 function findUseful(operations: readonly Operation[]): (info: Operation) => boolean {
   if (operations.some(isCas)) return () => true;

@@ -79,7 +79,10 @@ function elementText(value: Value): string {
   return `${toCanonicalJson(value)},`;
 }
 
-/** Drops an indeterminate append whose element no read returned, because no read could take effect after it. */
+/**
+ * Returns a filter that drops an indeterminate append whose element no read returned, because no read could take effect
+ * after such an append.
+ */
 function findUseful(operations: readonly Operation[]): (info: Operation) => boolean {
   const seen = new Set(
     operations

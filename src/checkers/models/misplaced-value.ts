@@ -2,9 +2,12 @@ import { toCanonicalJson, type Operation } from "../../history/index.ts";
 import type { ModelMismatch } from "../model.ts";
 
 /**
- * Detects misplaced values in a register or key-value operation. A read that is invoked with a value usually has the
- * key there by mistake, but it is accepted if the recorder wrote the result into both entries. A write with a value
- * only in its completion is ambiguous, because that could be the previous value.
+ * Reports a register or key-value operation whose value is recorded in the wrong field:
+ *
+ * - A read that is invoked with a value. This is usually the key, put there by mistake. It is accepted if it equals the
+ *   result, because a recorder may write the result into both entries.
+ * - A write with a value only in its completion. This is ambiguous, because it could be the previous value.
+ * - A cas whose input is not a pair.
  */
 export function findMisplacedValue(
   { f, type, input, output }: Operation,

@@ -17,13 +17,12 @@ interface Appendable {
 }
 
 /**
- * The state of an append-only object, represented by the observations that it can still grow into. The state is the
- * common prefix, `length` characters long, of the sorted observations in [low, high).
+ * The state of an append-only object, represented by the read results that it can still grow into. These are the sorted
+ * results in the index range [low, high), and the state is their common prefix of `length` characters.
  *
- * An empty range represents every state that is not a prefix of any observation. No append can turn such a state into
- * an observation, so observers cannot distinguish these states and only an overwrite leaves them. The states are
- * therefore the positions in the trie of observations plus one dead state, and each takes three integers instead of the
- * full string.
+ * An empty range represents every state that is not a prefix of any read result. No append can turn such a state into a
+ * read result, so reads cannot distinguish these states and only an overwrite leaves them. The states are therefore the
+ * positions in the trie of read results plus one dead state. Each takes three integers instead of the full string.
  */
 interface Prefix {
   readonly low: number;
@@ -33,7 +32,10 @@ interface Prefix {
 
 const DEAD_STATE: Prefix = { low: 0, high: 0, length: 0 };
 
-/** Returns a model that is equivalent to `model` on these operations and whose states are observed prefixes. */
+/**
+ * Returns a model that is equivalent to `model` on these operations and whose states are prefixes of the values that
+ * reads returned.
+ */
 export function narrowToPrefixes<State>(
   model: Model<State>,
   operations: readonly Operation[],
@@ -80,7 +82,7 @@ function isWhole(texts: readonly string[], state: Prefix): boolean {
   return state.low < state.high && texts[state.low]!.length === state.length;
 }
 
-/** Narrows a state to the observations that continue with `text` after the current prefix. */
+/** Returns the state after appending `text`, by narrowing the range to the read results that continue with `text`. */
 function extend(texts: readonly string[], state: Prefix, text: string): Prefix {
   const { low, high, length } = state;
   const end = length + text.length;

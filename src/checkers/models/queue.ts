@@ -65,9 +65,10 @@ function dequeue(state: readonly string[], operation: Operation): readonly strin
 }
 
 /**
- * Drops an indeterminate enqueue whose element no dequeue returned. Proof: take a linearization that contains it. If
- * the element is never dequeued, nothing behind it is dequeued either and the queue is never empty again, so removing
- * the enqueue changes no result. If an indeterminate dequeue takes the element, remove both operations.
+ * Returns a filter that drops an indeterminate enqueue whose element no dequeue returned. Proof: take a linearization
+ * that contains the enqueue. If the element is never dequeued, nothing behind it is dequeued either and the queue is
+ * never empty again, so removing the enqueue changes no result. If an indeterminate dequeue takes the element, remove
+ * both operations.
  */
 export function findUseful(operations: readonly Operation[]): (info: Operation) => boolean {
   const seen = new Set(
@@ -79,8 +80,9 @@ export function findUseful(operations: readonly Operation[]): (info: Operation) 
 }
 
 /**
- * The queue contents, and which of the elements that must be dequeued have been enqueued: all ranks below `next`, plus
- * those in `ahead`.
+ * The queue contents, and the enqueue progress of the elements that the history shows being dequeued. Those elements
+ * are ranked by when their dequeue completed. All ranks below `next` have been enqueued, and so have the ranks in
+ * `ahead`.
  */
 interface OrderedQueueState {
   readonly items: readonly string[];
@@ -89,11 +91,13 @@ interface OrderedQueueState {
 }
 
 /**
- * Returns a queue model that rejects enqueues that contradict the observed dequeue order. An element x that is enqueued
- * once and must be dequeued comes out before every y that is enqueued after it. So y must not be enqueued before x if
- * the dequeue of x completed before any dequeue that could take y was invoked. Without this rule, the search would
- * detect two misordered enqueues only when the second must take effect or the queue drains down to them, after trying
- * every order of the operations in between.
+ * Returns a queue model that rejects enqueues that contradict the observed dequeue order.
+ *
+ * Suppose that x is enqueued once and dequeued once. If the dequeue of x completed before any dequeue that could take y
+ * was invoked, then FIFO order requires x to be enqueued before y.
+ *
+ * Without this rule, the search would detect two misordered enqueues only when the second must take effect or the queue
+ * drains down to them, after trying every order of the operations in between.
  */
 function withOrderPruning(operations: readonly Operation[]): Model<unknown> {
   const takes = findDequeueWindows(operations);
@@ -129,10 +133,7 @@ function advance(
   return { next: next + count, ahead: done.slice(count) };
 }
 
-/**
- * The number of enqueues and known dequeues of an element, the earliest entry at which it can be dequeued, and the
- * latest by which it must be.
- */
+/** An element's number of enqueues and known dequeues, and the range of history entries within which it is dequeued. */
 interface DequeueWindow {
   enqueues: number;
   dequeues: number;

@@ -105,8 +105,8 @@ function findObserved(operations: readonly Operation[]): Set<string> {
 }
 
 /**
- * Merges all unobserved values into one state. No read returns them and no cas expects them, so no operation can
- * distinguish them.
+ * Returns a model that merges all unobserved values into one state. No read returns them and no cas expects them, so no
+ * operation can distinguish them.
  */
 function narrow(operations: readonly Operation[], init: string): Model<string> {
   const observed = findObserved(operations);
@@ -132,10 +132,10 @@ function narrow(operations: readonly Operation[], init: string): Model<string> {
 }
 
 /**
- * Drops an indeterminate write or cas of an unobserved value. Proof: take a linearization that contains it. No
- * operation that needs a specific value can take effect until the next write, so the next operation, if any, overwrites
- * it. Removing it therefore changes no result. A failed cas accepts any value except the expected one, so all
- * operations are retained if the history contains one.
+ * Returns a filter that drops an indeterminate write or cas of an unobserved value. Proof: take a linearization that
+ * contains such a write. No operation that needs a specific value can take effect until the next write, so the next
+ * operation, if any, overwrites the value. Removing the write therefore changes no result. A failed cas accepts any
+ * value except the expected one, so all operations are retained if the history contains a failed cas.
  */
 function findUseful(operations: readonly Operation[]): (info: Operation) => boolean {
   if (operations.some(isMismatch)) return () => true;

@@ -59,8 +59,8 @@ function step(state: readonly string[], operation: Operation): readonly string[]
 }
 
 /**
- * Describes elements that a read lacks although they were added before it began, or that it contains although no add
- * had been invoked when it completed.
+ * Describes a read that is wrong in every order. Either it lacks elements that were added before it began, or it
+ * contains elements whose add had not been invoked when it completed.
  */
 function blame(read: Operation, operations: readonly Operation[]): string | undefined {
   if (!isSetRead(read)) return undefined;
@@ -85,7 +85,10 @@ function add(state: readonly string[], element: string): readonly string[] {
   return state[at] === element ? state : state.toSpliced(at, 0, element);
 }
 
-/** Drops an indeterminate add whose element no read returned, because no read could take effect after it. */
+/**
+ * Returns a filter that drops an indeterminate add whose element no read returned, because no read could take effect
+ * after such an add.
+ */
 function findUseful(operations: readonly Operation[]): (info: Operation) => boolean {
   const seen = new Set(operations.filter(isSetRead).flatMap((read) => [...seenBy(read)]));
   return (info) => seen.has(toCanonicalJson(info.input));

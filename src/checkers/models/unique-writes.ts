@@ -16,12 +16,15 @@ const NEVER = Infinity;
  * A write and the reads that returned its value form a cluster, which is contiguous in any linearization. Let f be the
  * cluster's earliest completion and s its latest invocation. If f < s, the register must hold the value from f to s (a
  * forward zone). Otherwise, the whole cluster can take effect at any single point between s and f (a backward zone). A
- * linearization exists if and only if every read's write was invoked before the read completed, no two forward zones
- * overlap, and no backward zone lies within a forward zone.
+ * linearization exists if and only if:
+ *
+ * - every read's write was invoked before the read completed,
+ * - no two forward zones overlap, and
+ * - no backward zone lies within a forward zone.
  *
  * The initial value is a cluster that is written before all others. An indeterminate write has no completion, so f
- * comes from its reads. Without reads, its zone is unbounded and lies within no other, so the write need not have
- * happened. A failed write is treated as indeterminate until the entry that records its failure.
+ * comes from its reads. If it has no reads, its zone is unbounded and lies within no other zone, so the write need not
+ * have happened. A failed write is treated as indeterminate until the entry that records its failure.
  *
  * Returns undefined if the history has operations other than reads and writes, or if a value is written twice.
  */
@@ -34,7 +37,9 @@ export function decideUniqueWrites(
   return clusters === undefined ? undefined : (entries) => isLinearizable(clusters, entries);
 }
 
-/** Columnar data indexed by read or by cluster. Cluster 0 is the initial value. */
+/**
+ * Parallel arrays indexed by read or by cluster (a write and the reads of its value). Cluster 0 is the initial value.
+ */
 interface Clusters {
   readonly count: number;
   /** The cluster, invocation entry and completion entry of each successful read. */
@@ -114,8 +119,8 @@ function isLinearizable(clusters: Clusters, entries: number): boolean {
 }
 
 /**
- * Returns the clusters sorted by the start of their zones. Starts are history entries, so the sort key start * count +
- * cluster is exact.
+ * Returns the clusters sorted by the start of their zones (see `decideUniqueWrites`). Starts are integer entry indexes,
+ * so the packed sort key start * count + cluster is exact.
  */
 function byStart(
   count: number,

@@ -5,7 +5,10 @@ import { expandDrains } from "./drains.ts";
 import { elementOf, findUseful, isEmptyDequeue, findQueueMismatch } from "./queue.ts";
 import { decideQueue } from "./queue-order.ts";
 
-/** A marker that records that an unknown element before it has been dequeued. */
+/**
+ * A marker in the state that records an indeterminate dequeue. One of the elements before the marker was taken, but it
+ * is unknown which.
+ */
 const TAKEN = "";
 
 /**
@@ -42,7 +45,7 @@ function enqueue(state: readonly string[], element: string): readonly string[] {
   return state.toSpliced(at, 0, element);
 }
 
-/** Removes the last matching element, because earlier ones may account for a preceding indeterminate dequeue. */
+/** Removes the last copy of `element`, because an earlier copy may be the one that an indeterminate dequeue took. */
 function take(state: readonly string[], element: string): readonly string[] | undefined {
   const at = state.lastIndexOf(element);
   return at < 0 ? undefined : state.toSpliced(at, 1);

@@ -10,7 +10,7 @@ export type AssignmentResult =
   | { readonly verdict: "valid"; readonly isCertain: boolean }
   /** These operations are a violation under every assignment of the ambiguous reads. */
   | { readonly verdict: "invalid"; readonly history: ObservedHistory; readonly violation: Violation }
-  /** Every assignment fails, but there is no common violation. */
+  /** Every assignment fails, but no single violation is common to all of them. */
   | { readonly verdict: "exhausted"; readonly ways: number }
   | { readonly verdict: "unknown" };
 
@@ -37,7 +37,7 @@ export function tryAssignments(
   return budget.within(SEARCH_STEPS, (childBudget) => search(readings, find, childBudget));
 }
 
-/** The step limit for the assignment search, which is roughly one second per level. */
+/** The step limit for the assignment search. It corresponds to roughly one second per consistency level. */
 const SEARCH_STEPS = 3_000_000;
 
 interface PartialAssignment {
@@ -94,8 +94,8 @@ function search(readings: ReadCandidates, find: FindViolation, budget: Budget): 
 }
 
 /**
- * Returns the last element of `sortByLikelihood`. Long candidate lists are in invocation order, so it uses binary search
- * for those.
+ * Returns the version that `read` most likely observed, which is the last element of `sortByLikelihood`. A long
+ * candidate list is already in invocation order, so it is binary-searched instead of sorted.
  */
 function findLikeliest(
   readings: ReadCandidates,
@@ -115,7 +115,7 @@ function findLikeliest(
 
 /**
  * Sorts a read's candidate versions from least to most likely. The most likely is the last write invoked before the
- * read completed or, optionally, before the read was invoked.
+ * read's completion, or before the read's invocation if `entryField` is `invokeEntry`.
  */
 function sortByLikelihood(
   { layout, versions, candidates }: ReadCandidates,

@@ -17,8 +17,8 @@ const MAX_PRAM_OPERATIONS = 5_000;
 const MAX_CAUSAL_OPERATIONS = 300;
 
 /**
- * A verdict without a witness. `stranger` is an operation that is a violation on its own, and `pattern` names that
- * violation.
+ * A verdict without a witness. `stranger` is an operation that is a violation on its own, such as a dequeue of an
+ * element that was never enqueued. `pattern` names that violation.
  */
 export interface SearchVerdict {
   readonly verdict: "valid" | "invalid";
@@ -82,7 +82,10 @@ export function checkCausalBySearch(
       };
 }
 
-/** Checks a level using a counter's sums or a queue's elements. Returns undefined if they are inconclusive. */
+/**
+ * Checks a level using only the values in the history: the sums that a counter's reads returned, or the elements that a
+ * queue returned. Returns undefined if the values are inconclusive.
+ */
 export function checkByContent(
   operations: readonly Operation[],
   model: AnyModel,

@@ -76,7 +76,10 @@ const STRONGEST_LEVELS = ["linearizable", "sequential"];
 const PROBE_STEPS_PER_OPERATION = 16;
 /** The step limit for the sequential consistency search that ignores ambiguous reads. */
 const MAX_RELAXED_SEARCH_STEPS = 200_000;
-/** Limits for shrinking a witness. `why` lists the witness's operations only if there are at most `MOST_NAMED`. */
+/**
+ * Limits for shrinking a witness. The explanation lists the witness's operations only if there are at most
+ * `MAX_LISTED_OPERATIONS`.
+ */
 const MAX_SHRINK_ATTEMPTS = 500;
 const SHRINK_STEPS = 20_000;
 const MAX_LISTED_OPERATIONS = 8;

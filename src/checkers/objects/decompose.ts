@@ -24,7 +24,8 @@ export class Decomposer {
   /** The distinct lengths of the appended strings, used to look up candidate substrings. */
   readonly #lengths: readonly number[];
   /**
-   * Whether no written string is a duplicate or prefix of another. If so, greedy matching finds the only decomposition.
+   * Whether no written string is a duplicate or prefix of another. When this is true, greedy matching finds the only
+   * decomposition.
    */
   readonly #isPrefixFree: boolean;
   /** The last string decomposed, with the end offset and version of each piece. The next string usually extends it. */

@@ -5,8 +5,8 @@ import type { ObservedHistory } from "./observed-history.ts";
 import type { Arrow, Violation } from "./violation.ts";
 
 /**
- * An inferred edge: `from` precedes `to` because of the value that `read` observed and because `since[0]` precedes
- * `since[1]`.
+ * An inferred ordering edge: `from` must precede `to`. The inference has two premises: the value that `read` observed,
+ * and the known fact that `since[0]` precedes `since[1]`.
  */
 export interface InferredEdge {
   readonly from: number;
@@ -76,7 +76,7 @@ export class Explanation {
     return Array.from(operations);
   }
 
-  /** Returns whether a node is an operation. All other nodes represent versions. */
+  /** Returns whether a graph node is an operation. All other nodes represent versions (the values of a key). */
   #isOperation(node: number): boolean {
     return node < this.#history.reads.length;
   }

@@ -45,7 +45,7 @@ export class Layout {
     return this.rank[operation]! >= 0;
   }
 
-  /** Returns a process's writes to a key, by rank. */
+  /** Returns a process's writes to a key, in process order. A write's index in this list is its `rank`. */
   writesOf(process: number, key: number): readonly number[] {
     return this.#writes[process]?.get(key) ?? [];
   }

@@ -58,7 +58,8 @@ function unknown({ budget }: LinearizableResult, size: string): LevelResult {
 }
 
 function explainWitness({ because, key, culprit, isShortest }: Witness): string {
-  // A failed culprit has no result to explain. The violation is that other operations depend on it.
+  // If the culprit is an operation that definitely failed, it has no result to explain. The violation is that other
+  // operations observed its effect.
   if (culprit.type === "fail" && !isObservedMismatch(culprit)) return `${because}.`;
   const on = key === undefined ? "" : ` on ${key}`;
   const without = isShortest ? ` Without the ${culprit.f}, a valid order exists.` : "";
@@ -85,7 +86,7 @@ function toLevelWitness(
     budget.release(check);
     return outcome === "running" ? undefined : outcome === "invalid";
   };
-  // Treat later completions as open so that writes that complete after the culprit are still included.
+  // Operations that complete after the culprit become indeterminate, so that concurrent writes are still included.
   const onKey = operations.filter(({ key }) => key === culprit.key);
   const before = historyPrefix(onKey, culprit.completeEntry + 1);
   const { isSetRead } = model;

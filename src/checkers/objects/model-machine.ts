@@ -6,7 +6,7 @@ import type { Machine } from "./sequential-search.ts";
 
 /**
  * Converts a history to the input of the sequential consistency search, using only the model. This is for objects whose
- * results do not reveal the reads-from relation. Indeterminate operations are optional.
+ * results do not reveal the reads-from relation. The search may skip indeterminate operations.
  */
 export function toModelMachine(operations: readonly Operation[], model: AnyModel): Machine {
   const partitions = partitionByKey(operations, model);

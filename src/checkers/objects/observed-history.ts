@@ -10,9 +10,9 @@ export const THIN_AIR = -2;
  * A history with a known reads-from relation. It contains the operations that definitely took effect, plus
  * indeterminate writes.
  *
- * An indeterminate write is the last operation of its process. If no read observed it, no level weaker than
- * linearizability can detect whether it happened: it can be moved to the end of any valid order, or removed. Only a
- * failed cas could detect it, and the levels checked on this structure ignore failed cas operations.
+ * An indeterminate write is the last operation of its process. If no read observed the write, no level weaker than
+ * linearizability can detect whether it happened, because it can be moved to the end of any valid order, or removed.
+ * Only a failed cas could detect the write, and the levels checked on this structure ignore failed cas operations.
  *
  * A successful cas atomically reads its expected value and writes the new one.
  */
@@ -34,9 +34,14 @@ interface Seen {
 }
 
 /**
- * Restricts a history to a subset of its operations. A read whose base write is removed is also removed, and such a cas
- * becomes a plain write. Removed appends are deleted from the values that other reads observed. This preserves
- * validity, because the same operations can be deleted from any order that explains the history.
+ * Restricts a history to a subset of its operations.
+ *
+ * - If the write that a read observed is removed, the read is removed too. For a value built by appends, that write is
+ *   the overwrite that the value starts with.
+ * - A cas whose observed write is removed becomes a plain write.
+ * - A removed append is deleted from the values that reads observed.
+ *
+ * This preserves validity, because the same operations can be deleted from any order that explains the history.
  */
 export function restrict(history: ObservedHistory, retained: Iterable<number>): ObservedHistory {
   const { layout, versions, reads } = history;
@@ -83,7 +88,10 @@ function findEffective(
   return effective;
 }
 
-/** Drops reads whose base write was removed, and returns the remaining operations in invocation order. */
+/**
+ * Drops each read whose base write (the overwrite that its value starts with) was removed. Returns the remaining
+ * operations in invocation order.
+ */
 function dropReadsWithoutBase(
   { layout, versions, reads }: ObservedHistory,
   retained: ReadonlySet<number>,

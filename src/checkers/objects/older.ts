@@ -1,16 +1,19 @@
 import type { ObservedHistory } from "./observed-history.ts";
 
 /**
- * Returns the newest write by `process`, up to rank `limit`, that the reader's version is definitely older than, or
- * undefined if there is none. All four session guarantees are defined in terms of this relation.
+ * Returns the newest write by `process` that is definitely newer than the value `reader` observed, or undefined if
+ * there is none. Only the process's writes to the key up to the zero-based position `limit` are considered. All four
+ * session guarantees are defined in terms of this relation.
  *
- * A value is definitely older than a write w to its key if it is the initial value or if w's process wrote it before w.
- * Without a common clock, nothing else holds for all observers. A value that w's process read before w is older only
- * for that process and for those that follow its reads (see read your writes and writes follow reads); PRAM lets other
- * processes observe the two in reverse order.
+ * A value is definitely older than a write w to its key if it is the initial value, or if w's process wrote it before
+ * w. Without a common clock, no other ordering holds for all observers. For example, a value that w's process read
+ * before w is older only for that process and for those that follow its reads (see read your writes and writes follow
+ * reads). PRAM lets other processes observe the two in reverse order.
  *
- * An appendable value is older than w if it lacks w, or an earlier write to the key by w's process, although it starts
- * with the initial value or contains a write that the process made before the missing one.
+ * A value built by appends is older than w if both of these hold:
+ *
+ * - It lacks w, or lacks an earlier write to the key by w's process.
+ * - It starts with the initial value, or contains a write that the process made before the missing write.
  */
 export function findOlder(
   { layout, versions, reads }: ObservedHistory,

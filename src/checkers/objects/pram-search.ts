@@ -8,10 +8,10 @@ import { SequentialSearch, type Machine } from "./sequential-search.ts";
 const MAX_STEPS = 300_000;
 
 /**
- * Checks PRAM for any object by search. Each process needs an order of all mutations and its own operations that
- * respects process order and explains its own results. The results of other processes are hidden from it (pipelined
- * consistency in Perrin, Mostéfaoui and Jard, PPoPP 2016). Another process's operation that is inapplicable in this
- * order is a no-op.
+ * Checks PRAM for any object by search. Each process needs an order of all writes and its own operations that respects
+ * process order and explains its own results. The results of other processes are ignored (pipelined consistency in
+ * Perrin, Mostéfaoui and Jard, PPoPP 2016). If another process's operation cannot take effect at its position in this
+ * order, it is a no-op.
  *
  * Returns a process that has no such order, or undefined if every process has one or the budget is exhausted.
  */

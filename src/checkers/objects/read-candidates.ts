@@ -14,7 +14,8 @@ export interface ReadCandidates {
   readonly layout: Layout;
   readonly versions: Versions;
   /**
-   * The versions that each operation may have observed. Undefined if it reads nothing, and empty for a thin-air read.
+   * The versions that each operation may have observed. An entry is undefined if the operation reads nothing, and empty
+   * if it read a value that was never written.
    */
   readonly candidates: readonly (readonly number[] | undefined)[];
   /** The failed cas operations. Only levels that require a single global order must explain them. */
@@ -76,8 +77,8 @@ export function findReadCandidates(
 }
 
 /**
- * Resolves the expected value of each failed cas to versions. Processes and keys that are not in the layout get the
- * next free numbers.
+ * Resolves the expected value of each failed cas to versions. A process or key that occurs only in failed operations is
+ * not in `layout`, so it gets the next unused number.
  */
 function findFailedCas(
   operations: readonly Operation[],
@@ -122,9 +123,9 @@ export function describeSiblings(read: Operation): string {
 }
 
 /**
- * Returns a predicate that rejects indeterminate writes that no read can have observed. Each is the last operation of
- * its process, so no level can detect whether it happened. Dropping them greatly reduces the number of processes when
- * most clients time out.
+ * Returns a predicate that rejects indeterminate writes that no read can have observed. Such a write is the last
+ * operation of its process, so no level can detect whether it happened. Dropping these writes greatly reduces the
+ * number of processes when most clients time out.
  */
 function findUseful(operations: readonly Operation[], model: AnyModel): (operation: Operation) => boolean {
   if (!operations.some(({ type }) => type === "info")) return () => true;

@@ -6,7 +6,10 @@ import { Graph, READS_FROM } from "./graph.ts";
 import type { ObservedHistory } from "./observed-history.ts";
 import type { Violation } from "./violation.ts";
 
-/** The pattern names to report for the two ways in which saturation can fail. */
+/**
+ * The pattern names to report for the two violations that `Saturation` finds: a cycle, and a write before a read of the
+ * initial value.
+ */
 export interface SaturationNames {
   readonly cyclic: string;
   readonly initial: string;
@@ -16,9 +19,10 @@ export interface SaturationNames {
 const MAX_CYCLE_SEARCH_STEPS = 2_000_000;
 
 /**
- * Computes the order in which one process must have observed the writes (hb in Bouajjani et al., POPL 2017, §5.3) by
- * extending a given order to a fixed point. If w1 precedes a read that observed w2, a write to the same key, but not
- * w1, then w1 precedes w2 (the base of the observed version).
+ * Computes the order in which one process must have observed the writes (hb in Bouajjani et al., POPL 2017, §5.3). It
+ * extends a given order to a fixed point with one rule. Let w1 and w2 be writes to the same key. If w1 precedes a read
+ * that observed w2 but not w1, then w1 precedes w2. For a value built by appends, w2 is the overwrite that the value
+ * starts with.
  *
  * A cycle, or a write before a read of the initial value, proves that no order explains the reads. Otherwise, such an
  * order exists: for each read in turn, schedule its unscheduled predecessors in any consistent order, then the read.
@@ -33,7 +37,10 @@ export class Saturation {
   readonly #budget: Budget;
   /** The inferred edges, indexed by label. */
   readonly #concluded: InferredEdge[] = [];
-  /** The multi-write versions that have their own graph node, numbered as the operation count plus the version. */
+  /**
+   * The versions built by appends that have their own graph node. That node's number is the number of operations plus
+   * the version's number.
+   */
   readonly #isNode = new Set<number>();
   readonly #known = new Set<number>();
   /** The versions whose writes have already been ordered. */
@@ -81,8 +88,8 @@ export class Saturation {
   }
 
   /**
-   * Returns the node that succeeds all writes of a version: the write itself if there is only one, or -1 if there is
-   * none.
+   * Returns the graph node that is ordered after all writes of a version. For a version with a single write, this is
+   * the write itself. For an initial value, it is -1.
    */
   #nodeOf(version: number): number {
     const { versions, reads } = this.#history;
@@ -90,7 +97,7 @@ export class Saturation {
   }
 
   /**
-   * Orders the writes that the reader observed before the reader, and relative to each other as they appear in its
+   * Adds edges that place the writes that `reader` observed before `reader`, in the order in which they appear in its
    * result.
    */
   addReadsFrom(reader: number): void {
@@ -147,7 +154,7 @@ export class Saturation {
     return cyclic;
   }
 
-  /** Joins the clock of `from` into that of `to`. */
+  /** Merges the vector clock of `from` into the vector clock of `to`. */
   #joinClock(from: number, to: number): void {
     const clocks = this.#clocks;
     const processes = this.#processes;
@@ -161,8 +168,9 @@ export class Saturation {
    * Extends the order to a fixed point for the given reads. Returns a violation, or undefined if there is none or the
    * budget is exhausted.
    *
-   * @param isGlobalOrder - Whether all processes have one common order. If so, an unobserved write that follows the version
-   *   that a read observed must also follow the read.
+   * @param isGlobalOrder - Whether all processes share one order, as in sequential consistency. This adds a rule: if a
+   *   write follows the version that a read observed, and the read did not observe that write, then the write also
+   *   follows the read.
    */
   saturate(readers: readonly number[], names: SaturationNames, isGlobalOrder = false): Violation | undefined {
     for (let isGrowing = true; isGrowing;) {
@@ -183,8 +191,9 @@ export class Saturation {
   }
 
   /**
-   * Orders the writes that a reader missed before the base of its version. Returns a missed write if the base is the
-   * initial value, or else -1.
+   * Finds the writes that precede `reader` but that it did not observe, and orders them before the overwrite that its
+   * value starts with. If the value derives from the initial value instead, such a write is a violation and is
+   * returned. Otherwise, returns -1.
    */
   #growAt(reader: number, onNew: () => void): number {
     const { layout, versions, reads } = this.#history;

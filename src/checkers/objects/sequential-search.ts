@@ -15,13 +15,14 @@ export interface Machine {
   isObserver(operation: number): boolean;
   /** Returns whether the operation may be skipped. An optional operation must be the last of its process. */
   isOptional(operation: number): boolean;
-  /** Returns the search priority. Lower ranks are tried first. */
+  /** Returns the operation's search priority. Operations with lower values are tried first. */
   rankOf(operation: number): number;
   /** Returns whether the operation has a known predecessor that has not taken effect according to `isDone`. */
   mustWait?(operation: number, isDone: (operation: number) => boolean): boolean;
   /**
-   * Returns the state that the operation requires, if that state occurs only once. The operation can never take effect
-   * after the search leaves that state. Returns undefined if it requires no state or if states can recur.
+   * Returns the state that the operation requires, provided that this state can occur only once. The operation can then
+   * never take effect after the search leaves that state. Returns undefined if the operation requires no particular
+   * state or if states can recur.
    */
   needs?(operation: number): number | undefined;
 }
@@ -36,7 +37,7 @@ interface SearchFrame {
 /**
  * Searches for a valid total order of all operations that respects process order. A search node consists of a position
  * in each process and the state of each key (Wing & Gong 1993 without real time, as in dbcop). Dead ends are memoized.
- * Observers take effect as early as possible, since they change no state and unblock later operations.
+ * Read-only operations take effect as early as possible, since they change no state and unblock later operations.
  *
  * Candidates are tried in completion order, which finds the order quickly if the store is nearly linearizable.
  */
@@ -108,7 +109,7 @@ export class SequentialSearch {
     return `${this.#positions.join()};${this.#states.join()}`;
   }
 
-  /** Applies every observer that can take effect. */
+  /** Applies every read-only operation that can take effect. */
   #settle(): void {
     const { byProcess } = this.#machine;
     for (let isMoving = true; isMoving;) {

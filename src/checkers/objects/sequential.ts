@@ -9,8 +9,9 @@ import { findThinAir, type Violation } from "./violation.ts";
 /**
  * Checks sequential consistency (Lamport 1979): a single order of all operations must respect process order and explain
  * every result. The problem is NP-complete (Gibbons & Korach 1997), so the checker first infers a partial order from
- * the reads in polynomial time. A cycle in it proves a violation, which catches most histories that violate CM or CCv.
- * Otherwise, it searches for a total order that extends the partial one.
+ * the reads in polynomial time. A cycle in that order proves a violation, which catches most histories that violate
+ * causal memory or causal convergence. Otherwise, the checker searches for a total order that extends the partial
+ * order.
  */
 export function findSequentialViolation(history: ObservedHistory, budget: Budget): Violation | undefined {
   return findTotalOrderViolation(history, { refused: [], candidates: [] }, budget);
@@ -73,8 +74,8 @@ function noOrder({ layout }: ObservedHistory): Violation {
 const UNSEEN = 0x7fffffff;
 
 /**
- * Builds a machine whose states are versions. An unobserved indeterminate write is skipped unless a failed cas could
- * depend on it.
+ * Builds the state machine for the search, with versions as states. An indeterminate write that no read observed is
+ * omitted, unless the history has a failed cas that could depend on it.
  */
 function toMachine(
   { layout, versions, reads }: ObservedHistory,
@@ -109,7 +110,10 @@ function toMachine(
   };
 }
 
-/** Flags each write that appears in an observed version, and each one that was appended to another version. */
+/**
+ * Returns two flags per write. `seen` marks a write that is part of an observed version. `appended` marks a seen write
+ * that extended an earlier version instead of overwriting it.
+ */
 function findSeen(
   reads: Int32Array,
   versions: Versions,

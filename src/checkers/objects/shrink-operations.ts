@@ -5,10 +5,10 @@ import type { AnyModel, TextAccess } from "../model.ts";
 
 /**
  * Shrinks a violating history whose reads-from relation is ambiguous. It removes chunks of operations, from half the
- * history down to single operations, as long as the violation remains. The following can be removed soundly at any
- * level:
+ * history down to single operations, as long as the violation remains. The following can be removed at any level
+ * without creating a false violation:
  *
- * - An observer, since that leaves fewer results to explain.
+ * - A read-only operation, since that leaves fewer results to explain.
  * - All writes of one value to a key, together with every operation that may have observed the value and every failed
  *   cas on the key. Deleting these from a valid order changes no other result.
  * - All operations on one element of a queue.
@@ -33,8 +33,8 @@ export function shrinkOperations(
 }
 
 /**
- * Removes the unwanted operations and those that depend on them. Operations that cannot be removed soundly are
- * retained.
+ * Removes the unwanted operations and those that depend on them. An operation is retained if removing it could create a
+ * false violation.
  */
 export function removeWithDependents(
   operations: readonly Operation[],
@@ -62,8 +62,8 @@ export function removeWithDependents(
 }
 
 /**
- * Indexes the operations that must be removed together with a write. Each group is looked up by its text and returned
- * once.
+ * An index of the operations that must be removed together with a write, such as the reads of its value. Each group of
+ * operations is looked up by the written text and returned only once.
  */
 class WriteDependents {
   readonly #texts: TextAccess;
@@ -97,7 +97,7 @@ class WriteDependents {
     return operation.type === "fail" ? undefined : this.#texts.seen(operation);
   }
 
-  /** Returns the operations that depend on a write and have not been taken yet. */
+  /** Returns the operations that depend on a write and that no earlier call has returned. */
   take(write: Operation): Operation[] {
     const text = this.#texts.written(write);
     const group = this.#byKey.get(write.key);
@@ -124,7 +124,7 @@ interface KeyGroup {
   hasAppends: boolean;
 }
 
-/** Larger witnesses get no edges, which would take cubic time to compute and be unreadable. */
+/** A witness with more operations gets no edges, because they would take cubic time to compute and be unreadable. */
 const MAX_OPERATIONS_WITH_EDGES = 200;
 
 /**

@@ -68,7 +68,7 @@ function attempt(
   return violation === undefined ? undefined : { history: part, violation };
 }
 
-/** Returns the operations plus the base writes of the versions that they read. */
+/** Returns the operations plus, for each version that they read, the overwrite that it starts with. */
 function withBases({ versions, reads }: ObservedHistory, operations: readonly number[]): Set<number> {
   const retained = new Set(operations);
   for (const operation of operations) {

@@ -4,23 +4,26 @@ export interface WritePosition {
   readonly rank: number;
 }
 
-/** The lowest and highest ranks of one process's writes in a version. Ranks in between may be missing. */
+/**
+ * The first and last of one process's writes in a version, as ranks (see `WritePosition`). Writes in between may be
+ * missing.
+ */
 export interface Span {
   readonly process: number;
   readonly oldest: number;
   readonly newest: number;
 }
 
-/** The rank returned when no missing write proves that a version is old. */
+/** The result of `firstStaleRank` when no write by the process can prove that a version is stale. */
 const NONE = 0x7fffffff;
 
 /**
- * The observed versions, each represented as a list of writes. A register version is a single write; an appendable
- * version is an overwrite followed by appends. Every version starts with either its base, an overwriting write, or the
- * initial value.
+ * The values that reads observed, called versions. Each is represented as the list of writes that produced it. A
+ * register's version is a single write. The version of an object that supports appends is a starting value followed by
+ * appends. The starting value is either the initial value or an overwriting write, called the base.
  *
- * Versions form a tree in which each is its parent plus one write. Queries refer to a process's writes to the version's
- * key by rank, their zero-based position in process order.
+ * Versions form a tree in which each version is its parent plus one write. Queries identify a write by its process and
+ * its rank, which is its zero-based position among that process's writes to the key.
  */
 export class Versions {
   readonly #parents: number[] = [];
@@ -95,8 +98,8 @@ export class Versions {
   }
 
   /**
-   * Returns the lowest rank of a write by the process that proves the version is old. The version lacks that write
-   * although it starts with the initial value or contains an earlier write by the same process.
+   * Returns the rank of the process's first write that proves the version is stale. Such a write is missing from the
+   * version, although the version starts with the initial value or contains an earlier write by the same process.
    */
   firstStaleRank(version: number, process: number): number {
     const fromInitial = this.#bases[version]! < 0;
@@ -106,7 +109,10 @@ export class Versions {
     return this.#isBy(version, process) ? this.#rankOf(version) + 1 : NONE;
   }
 
-  /** Returns the process's highest rank up to `limit` that the version lacks, or -1 if it has them all. */
+  /**
+   * Returns the rank of the process's last write, at or below `limit`, that is missing from the version. Returns -1 if
+   * none is missing.
+   */
   newestMissing(version: number, process: number, limit: number): number {
     const newest = this.newest(version, process);
     if (limit > newest) return limit;
@@ -115,7 +121,7 @@ export class Versions {
     return limit >= runFrom ? runFrom - 1 : this.#findMissing(version, process, limit);
   }
 
-  /** Returns the process's lowest rank at or above `rank` that the version lacks. */
+  /** Returns the rank of the process's first write, at or above `rank`, that is missing from the version. */
   nextMissing(version: number, process: number, rank: number): number {
     const newest = this.newest(version, process);
     if (rank > newest) return rank;
@@ -193,7 +199,7 @@ interface Row {
   readonly newest: number;
   /** The first rank of the contiguous run that ends at `newest`. */
   readonly runFrom: number;
-  /** The lowest missing rank that proves the version is old. */
+  /** The rank of the process's first write whose absence proves that the version is stale (see `firstStaleRank`). */
   readonly firstGap: number;
 }
 

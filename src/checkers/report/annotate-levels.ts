@@ -24,7 +24,7 @@ export function annotateLevels(
   { results }: LevelsReport,
   checked: CheckedHistory,
 ): Record<string, ReportedLevel> {
-  // Cache by witness, because a derived level reuses the witness of the level that it follows.
+  // Cache by witness, because a level whose verdict was inferred from another level reuses that level's witness.
   const annotated = new Map<LevelWitness, readonly WitnessOperation[]>();
   const annotateWitness = (
     level: string,

@@ -102,7 +102,10 @@ const MAY_BE_TRUNCATED =
 const DEPENDS_ON_CUT_LINE =
   "The last line has no final newline, so its last value may be truncated, and no violation was found without that line. If the line is complete, end the file with a newline.";
 
-/** Matches characters other than delimiters. A file that ends in one may be truncated inside a value. */
+/**
+ * Matches any character other than whitespace or a closing delimiter. A file that ends in such a character may be
+ * truncated inside a value.
+ */
 const VALUE_CHARACTER = /[^\s)\]}"]/;
 
 function lastCharacter(source: OneFile): string {

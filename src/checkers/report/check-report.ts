@@ -30,8 +30,8 @@ export interface CheckReport {
   /** For transactions, the sorted names of the anomalies found, in Adya's terminology. */
   readonly anomalies?: readonly string[];
   /**
-   * For an invalid history, the count and first occurrence of each kind of violation that can be counted without a
-   * search per instance.
+   * For an invalid history, the count and first occurrence of each kind of violation. Only kinds that can be counted
+   * cheaply, without a separate search for each instance, are included.
    */
   readonly occurrences: readonly ReportedOccurrence[];
   /** Sentences describing assumptions that an invalid verdict depends on, or warning about what was not checked. */
@@ -90,8 +90,8 @@ export interface ReportedWitness {
   /** The anomaly's name in the literature. */
   readonly pattern?: string;
   /**
-   * Nearby operations to display as context, in invocation order. Absent if the level `follows` another level in the
-   * same report, whose witness includes them.
+   * Nearby operations to display as context, in invocation order. Absent if this level's verdict was derived from
+   * another level in the same report, whose witness already includes them.
    */
   readonly around?: readonly ReportedOperation[];
 }
@@ -138,8 +138,8 @@ export interface ExpectedReadResult {
   readonly text: string;
   /** The operation that produced this value. Absent for the initial value. */
   readonly after?: ReportedOperation;
-  /** Whether the read actually returned this result, in which case another operation causes the violation. */
+  /** Whether this is the result that the read actually returned. If so, another operation causes the violation. */
   readonly isGiven?: true;
-  /** Whether `text` is a condition that every correct result satisfies, such as a bank's total balance. */
+  /** Whether `text` states an invariant, such as a bank's total balance, instead of a specific result. */
   readonly isRule?: true;
 }

@@ -38,8 +38,9 @@ export interface CheckOptions extends Omit<HistoryCheckOptions, "model" | "level
  * Checks a history against a model at a consistency level. Intended for tests: assert that the report's `verdict` is
  * `valid`, and use `why` as the failure message.
  *
- * `history` is an array of entries, or a file's text or bytes in any format that is read. `model` and `level` are as in
- * {@link Question}. Throws an {@link InvalidInputError} when there is nothing to judge by; never for what a history shows.
+ * `history` is an array of entries, or the text or bytes of a file in any supported format. `model` and `level` are as
+ * in {@link HistoryCheckOptions}. Throws an {@link InvalidInputError} if the history or the options are malformed. A
+ * consistency violation is reported in the result and never throws.
  */
 export function checkHistory(
   history: readonly RecordedEntry[] | string | Uint8Array,
@@ -67,7 +68,7 @@ export function checkHistory(
   );
 }
 
-/** One entry a line, so that lines in a judgement are places in the array. */
+/** Serializes the entries as JSON Lines, so that line numbers in the report correspond to positions in the array. */
 function toLines(entries: unknown): string {
   if (!Array.isArray(entries))
     throw malformed(0, "expected an array of entries, or the text or bytes of a file");

@@ -20,23 +20,23 @@ import {
 import { sharedObjects } from "./objects-of.ts";
 import { findVersions, type Version } from "./versions.ts";
 
-/** A result with which a read would not have been part of a violation. */
+/** An expected result for a read: had the read returned it, the read would not be part of a violation. */
 export interface ExpectedValueCandidate extends Version {
   /** In a transaction, the key that was read. */
   readonly key?: string;
   /** A description of the expected result, if it is not a single value. */
   readonly text?: string;
-  /** Whether the read actually returned this result, and so is not the cause of the violation. */
+  /** Whether this is the result that the read actually returned. If so, the read is not the cause of the violation. */
   readonly isGiven?: true;
-  /** Whether `text` is a condition that every correct result satisfies. */
+  /** Whether `text` states an invariant, such as a bank's total balance, instead of a specific result. */
   readonly isRule?: true;
 }
 
 /** Maximum number of expected results per read. */
 const MAX_CANDIDATES = 8;
 /**
- * Maximum number of witness reads to examine. These are the last reads of objects that other witness operations also
- * access.
+ * Maximum number of a witness's reads for which expected results are computed. Only reads of objects that other witness
+ * operations also access qualify, and the last ones are chosen.
  */
 const MAX_READS = 12;
 /** The maximum number of search steps for checking one alternative result. */
@@ -129,8 +129,9 @@ function findCandidates(
 }
 
 /**
- * Returns one version of each value, preferring an acknowledged writer. Values written before the read come first, and those of
- * indeterminate writes last. If there are too many, the `observed` values are kept, because other reads may rule out all the rest.
+ * Deduplicates the versions by value, preferring a version whose write was acknowledged. Values written before the read
+ * come first, and values of indeterminate writes come last. If there are more than `MAX_CANDIDATES`, the `observed`
+ * values take priority, because other reads may rule out all the rest.
  */
 function distinctVersions(
   versions: readonly Version[],
@@ -153,8 +154,10 @@ function distinctVersions(
 }
 
 /**
- * Returns the versions that make the history of the read's key linearizable up to the end of the read. If that history is not
- * linearizable even without the read, or is too large to check, returns those that remove the violation from the witness.
+ * Returns the versions that the read could have returned. A version qualifies if, with it as the read's result, the
+ * key's history is linearizable up to the end of the read. That test fails if the history is too large to check or is
+ * not linearizable even without the read. In those cases, a version qualifies if it removes the violation from the
+ * witness.
  */
 function filterLinearizableVersions(
   versions: readonly Version[],
@@ -194,7 +197,8 @@ function repairsWitness(
   { level, witness, model }: ViolationContext,
 ): boolean {
   const changed = witness.operations.map((one) => (one === read ? { ...read, output: value } : one));
-  // Add the writer, replacing a cas with a write because its expected value may not be in the witness.
+  // Add the operation that wrote the value. A cas is added as a plain write, because the write of its expected value
+  // may not be in the witness.
   if (after !== undefined && !changed.some(({ index }) => index === after.index))
     changed.push(after.f === "cas" ? { ...after, f: "write", input: value, output: value } : after);
   changed.sort((a, b) => a.index - b.index);
@@ -235,8 +239,8 @@ function invariantCandidate(read: Operation, model: AnyModel): ExpectedValueCand
 }
 
 /**
- * Returns whether the witness has no violation if the transaction reads this version instead. Not applicable to lists:
- * a list refers to all its writers, and a witness contains only some.
+ * Returns whether the witness has no violation if the transaction reads this version instead. This does not work for
+ * lists, because a list depends on all its appends and a witness contains only some of them.
  */
 function repairsTransactionWitness(
   { value, after }: Version,

@@ -21,7 +21,9 @@ function modelOfTransactions(operations: readonly Operation[]): string {
   return isList ? "list-append" : "rw-register";
 }
 
-/** Operations that identify a model. If two models have the operation, the more common model is used. */
+/**
+ * Maps an operation name to the model that it implies. If two models have the operation, the more common model is used.
+ */
 const MODEL_BY_OPERATION: Readonly<Record<string, string>> = {
   drain: "unordered-queue",
   enqueue: "queue",

@@ -56,7 +56,10 @@ const BLIND_WRITES = new Set([
   "transfer",
 ]);
 
-/** Returns a hint if a valid verdict is vacuous: every store would pass, or every store that conserves the total balance. */
+/**
+ * Returns a hint if a `valid` verdict proves little: either no read succeeded, so any store would pass, or the history
+ * has bank transfers, so any store that conserves the total balance would pass.
+ */
 export function findVacuity(operations: readonly Operation[]): string[] {
   if (!operations.some(observesState))
     return ["No read succeeded, so this history says nothing about the values that the store returns."];

@@ -101,8 +101,8 @@ function findLongest(operations: readonly Operation[], key: string | undefined):
 }
 
 /**
- * Returns the version that a write produced. An append that was never read goes at the end of the list if it is the
- * only one. If there are several, their order is unknown and the result is undefined.
+ * Returns the version that a write produced. If no read returned an appended element, its position in the list is
+ * unknown. It is placed at the end if it is the only such element. Otherwise, the result is undefined.
  */
 function toVersion(
   { value, isAppend, writer }: Write,

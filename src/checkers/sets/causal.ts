@@ -4,10 +4,10 @@ import type { SetHistory } from "./set-history.ts";
 import { Tally, type ChooseAdd } from "./tally.ts";
 
 /**
- * Checks causal consistency for sets: a read must contain exactly the adds in its causal past. A read that contains an
- * element has that add in its past, along with everything that the add's process had observed, so it suffices to check
- * the smallest such order. Adds commute, so causal memory and causal convergence impose no further constraints (CC, CM
- * and CCv in Bouajjani et al., POPL 2017).
+ * Checks causal consistency for sets: a read must contain exactly the adds in its causal past. If a read contains an
+ * element, its past includes that element's add and everything that the adding process had observed before. It suffices
+ * to check the smallest causal order with this property. Adds commute, so causal memory and causal convergence impose
+ * no further constraints (CC, CM and CCv in Bouajjani et al., POPL 2017).
  */
 export function findCausalViolation(
   history: SetHistory,
@@ -37,7 +37,7 @@ class CausalSweep {
   /** For each process, the number of operations visited and the number that may be visited so far. */
   readonly #done: Int32Array;
   readonly #limits: Int32Array;
-  /** The processes blocked on each add. */
+  /** For each add that has not been visited yet, the processes whose next read observed it and must wait for it. */
   readonly #waiting = new Map<number, number[]>();
   #violation: Violation | undefined;
 
@@ -56,8 +56,8 @@ class CausalSweep {
 
   run(): Violation | undefined {
     const { process, position } = this.#history.layout;
-    // An add is visible only after its invocation and a read observes nothing after its completion, so few processes
-    // block in this order.
+    // Visit adds by invocation time and reads by completion time. An add is visible only after its invocation and a
+    // read observes nothing after its completion, so in this order few reads have to wait for an add.
     for (const operation of this.#inOrder()) {
       const own = process[operation]!;
       this.#limits[own] = position[operation]! + 1;
@@ -134,7 +134,7 @@ class CausalSweep {
     return -1;
   }
 
-  /** Joins an add's clock into the clock at offset `start`, unless that clock already includes the add. */
+  /** Merges an add's vector clock into the clock at offset `start`, unless that clock already includes the add. */
   #join(start: number, writer: number, add: number): void {
     const { position, processes } = this.#history.layout;
     if (this.#clocks[start + writer]! > position[add]!) return;

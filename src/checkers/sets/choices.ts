@@ -14,8 +14,8 @@ const MAX_ASSIGNMENTS = 2_000;
 
 /**
  * Extends a checker to histories in which an element was added more than once, so that it is ambiguous which add a read
- * observed. A violation that ignores such elements is definite. Otherwise, the history is valid if any assignment of
- * reads to adds is valid.
+ * observed. The checker first runs with such elements ignored, and a violation found then is definite. If there is
+ * none, the history is valid if any assignment of reads to adds is valid.
  */
 export function withAssignmentSearch(
   find: (history: SetHistory, budget: Budget, choose: ChooseAdd) => Violation | undefined,

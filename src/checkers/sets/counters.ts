@@ -10,7 +10,8 @@ interface Counter {
 }
 
 /**
- * Search limits: the number of adds to one key, whose subsets are all enumerated, and the number of histories checked.
+ * Search limits. `MAX_ADDS` bounds the number of adds to one key, because all their subsets are enumerated.
+ * `MAX_ATTEMPTS` bounds the number of candidate histories checked.
  */
 const MAX_ADDS = 12;
 const MAX_ATTEMPTS = 5_000;

@@ -22,8 +22,8 @@ export interface ElementHistory {
   readonly outcome: ElementOutcome;
   readonly add?: number;
   /**
-   * The first read to complete with the element, the last read invoked that contained it, and the last read invoked
-   * that lacked it.
+   * Operation indexes of three reads: the earliest to complete among those that contained the element, the last to be
+   * invoked among those that contained it, and the last to be invoked among those that lacked it.
    */
   readonly firstRead?: number;
   readonly lastRead?: number;
@@ -35,8 +35,8 @@ export interface ElementHistory {
   /** A read that returned the element more than once. */
   readonly duplicated?: number;
   /**
-   * The time from when the element was known to be present until all later reads contained it or, if it was lost, until
-   * none did.
+   * The latency, measured from when the element was first known to be present. For a stable element, it ends when all
+   * later reads contain the element. For a lost element, it ends when no later read does.
    */
   readonly latencyUs?: number;
 }

@@ -2,7 +2,10 @@ import type { Value } from "../../history/index.ts";
 import type { ElementOutcome } from "./describe-elements.ts";
 import { elementsOf, type SetHistory } from "./set-history.ts";
 
-/** Per-element read statistics, indexed like `adds`. Values are operation numbers in the layout, or -1 for none. */
+/**
+ * Per-element read statistics, in arrays indexed like `SetHistory.adds`. Each value is an index into
+ * `layout.operations`, or -1 for none.
+ */
 export class ElementColumns {
   /** The first read to complete with the element. */
   readonly firstRead: Int32Array;

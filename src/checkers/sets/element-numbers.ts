@@ -11,7 +11,7 @@ const MARGIN = 64;
  * are looked up in an array about ten times faster than in a map.
  */
 export class ElementNumbers {
-  /** The number of each small integer plus 1, or 0 if it has none. */
+  /** Indexed by a small integer value: the number assigned to that value plus 1, or 0 if none has been assigned. */
   #small = new Int32Array(16);
   readonly #others = new Map<Value, number>();
   count = 0;
@@ -44,5 +44,7 @@ export class ElementNumbers {
   }
 }
 
-/** A prefix for object keys that no string in a history starts with. */
+/**
+ * The prefix of the map key under which an object or array value is interned. No string in a history starts with it.
+ */
 const OBJECT = "\0object ";

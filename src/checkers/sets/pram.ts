@@ -5,9 +5,11 @@ import { Tally, type ChooseAdd } from "./tally.ts";
 
 /**
  * Checks PRAM (Lipton & Sandberg 1988) for sets: each process needs an order of all adds and its own reads that
- * respects process order. The adds that a read contains precede it, as do all earlier adds by the same processes to any
- * key. Each read must contain exactly the adds to its key that precede it. If so, a valid order exists: put before each
- * read the adds required by it and by earlier reads.
+ * respects process order.
+ *
+ * An add that a read contains must precede the read, and so must all earlier adds by the adding process, to any key.
+ * The check requires each read to contain exactly the adds to its key that precede it. If every read does, a valid
+ * order exists: before each read, put the adds required by that read and by earlier reads.
  */
 export function findPramViolation(
   history: SetHistory,
@@ -54,8 +56,9 @@ function toFuture(read: number, add: number): Violation {
 }
 
 /**
- * Explains a missing add. The reader must know of it either through its own process order or through its first read
- * that observed this or a later add by the same process.
+ * Builds the violation for an add that `read` lacks. The add must be visible for one of two reasons: the reading
+ * process issued it, or that process has observed the same add or a later add by the same writer. In the second case,
+ * the explanation cites the first such read.
  */
 function toMissing(history: SetHistory, read: number, missing: number, choose: ChooseAdd): Violation {
   const { layout, reads } = history;

@@ -21,9 +21,12 @@ export function findSequentialViolation(history: SetHistory, budget: Budget): Vi
 class GreedyScheduler {
   readonly #history: SetHistory;
   readonly #keys: readonly KeyVersions[];
-  /** For each operation, the version that it read or the first version that contains its element. */
+  /** For a read, the version that it returned. For an add, the first version that contains its element. */
   readonly #versions: Int32Array;
-  /** For each key, the current version and the numbers of its elements and reads that are not yet scheduled. */
+  /**
+   * For each key: the current version, the number of that version's elements not yet added, and the number of its reads
+   * not yet scheduled.
+   */
   readonly #current: Int32Array;
   readonly #missing: Int32Array;
   readonly #unread: Int32Array;

@@ -137,8 +137,8 @@ function toWritesFollowReadsViolation(
 }
 
 /**
- * Finds an element of the read that was added more than once and for which every add satisfies `isWrong`. Returns its
- * first add.
+ * Looks among the read's elements that were added more than once for one whose adds all satisfy `isWrong`. Returns that
+ * element's first add.
  */
 function findUnexplained(
   history: SetHistory,
@@ -156,8 +156,8 @@ function findUnexplained(
 class PastReads {
   readonly #history: SetHistory;
   /**
-   * For an add, its process's previous read of the key. For a read, the latest earlier read that contained an element
-   * that this one lacks. -1 if there is none.
+   * A link from each operation to an earlier read of the same key by the same process, or -1. An add links to the
+   * previous read. A read links to the latest earlier read that contained an element that it lacks.
    */
   readonly #before: Int32Array;
 
@@ -176,7 +176,9 @@ class PastReads {
     }
   }
 
-  /** Returns a read before the add that contained an element that `read` lacks, or -1. */
+  /**
+   * Returns a read that the adding process made before `add` and that contained an element that `read` lacks, or -1.
+   */
   findMissed(read: number, add: number, from = this.#before[add]!): number {
     const { reads } = this.#history;
     let at = from;

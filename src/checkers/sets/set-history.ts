@@ -4,9 +4,10 @@ import { ElementNumbers } from "./element-numbers.ts";
 import { NumberSet } from "./number-set.ts";
 
 /**
- * A history of grow-only sets, with elements interned as numbers. An element with a single add identifies exactly which
- * reads observed that add. The history contains the successful reads and the adds that may have taken effect. An
- * indeterminate add is the last operation of its process, so it precedes only the reads that observed its element.
+ * A history of grow-only sets, with elements interned as numbers. If an element was added only once, the reads that
+ * contain it are exactly those that observed that add. The history contains the successful reads and the adds that may
+ * have taken effect. An indeterminate add is the last operation of its process, so it precedes only the reads that
+ * observed its element.
  */
 export interface SetHistory {
   readonly layout: Layout;

@@ -6,7 +6,7 @@ import type { FindSetViolation } from "./choices.ts";
 import { toSetHistory } from "./set-history.ts";
 import { shrinkSets } from "./shrink-sets.ts";
 
-/** The numbers of trailing operations to try, in order, until one is enough to show the violation. */
+/** The lengths of the history suffixes to try, in order, until a suffix contains the violation. */
 const SHRINK_WINDOWS = [100, 1_000, 10_000, Infinity];
 
 /**

@@ -4,8 +4,8 @@ import type { SetHistory } from "./set-history.ts";
 export type ChooseAdd = (read: number, first: number) => number;
 
 /**
- * The adds that a read observed, grouped by process. One instance is reused for successive reads, each in time linear
- * in the size of its result.
+ * The adds that a read observed, grouped by process. One instance is reused for successive reads. Loading a read takes
+ * time linear in the size of its result.
  */
 export class Tally {
   readonly #history: SetHistory;
@@ -48,7 +48,10 @@ export class Tally {
     }
   }
 
-  /** Returns one of the process's first `limit` adds to the key that the read lacks, or -1. */
+  /**
+   * Returns an add that the loaded read lacks, among the process's first `limit` adds to the key. Returns -1 if the
+   * read has them all.
+   */
   findMissing(process: number, limit: number): number {
     const { layout, hasTwins } = this.#history;
     const count = this.#counts[process]!;
@@ -59,8 +62,8 @@ export class Tally {
 }
 
 /**
- * Returns the first of the process's first `limit` adds to the key that the read lacks, or -1. Does not require a
- * `Tally`.
+ * Returns the earliest add that the read lacks, among the process's first `limit` adds to the key. Returns -1 if the
+ * read has them all. Does not require a `Tally`.
  */
 export function findMissingAdd(
   { layout, reads, elementOf }: SetHistory,

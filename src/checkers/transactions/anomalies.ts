@@ -39,7 +39,10 @@ export interface Anomalies {
   readonly occurrences: readonly Occurrence[];
 }
 
-/** Lists what the checks so far have found, plus the cycles of the dependency graph unless it is known to be acyclic. */
+/**
+ * Returns the anomalies that the checks have found so far, plus the cycles of the dependency graph. The cycle search is
+ * skipped if `isAcyclic` is true.
+ */
 export function listAnomalies({ inference, budget, anomalies }: CheckState, isAcyclic: boolean): Anomalies {
   const occurrences = [
     ...inference.findings.map(({ occurrence }) => occurrence),

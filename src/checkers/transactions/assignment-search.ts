@@ -18,12 +18,18 @@ import type { CheckState } from "./levels.ts";
  * same on every machine and in every front end.
  */
 const MAX_SEARCH_STEPS = 400_000;
-/** A step of a check, such as visiting an edge, costs much less than tagging and inferring a micro-operation. */
+/**
+ * The number of checker steps that count as one search step. A checker step, such as visiting an edge, costs much less
+ * than tagging a micro-operation and inferring its dependencies.
+ */
 const CHECK_STEPS_PER_SEARCH_STEP = 8;
 /** The work limit for shrinking a witness. */
 const MAX_SHRINK_STEPS = 50_000;
 
-/** The assignments of a history, with check state for the two that need no search. */
+/**
+ * The possible assignments of reads to writes in a history, with the check state of two special assignments that need
+ * no search.
+ */
 interface Space {
   readonly assignments: Assignments;
   /** The assignment with only the unambiguous reads. Any violation in it occurs in every assignment. */
@@ -33,8 +39,8 @@ interface Space {
 }
 
 /**
- * A partial assignment is `rejected` if all of its completions are rejected, and `undecided` if its check ran out of
- * budget.
+ * The result of testing a partial assignment of reads to writes. `rejected` means that every complete assignment that
+ * extends it is rejected too. `undecided` means that the check ran out of budget.
  */
 type Outcome = "accepted" | "rejected" | "undecided";
 
@@ -49,16 +55,17 @@ export class AssignmentSearch {
   readonly #context: CheckContext;
   readonly #findings: readonly Finding[];
   /**
-   * The assignments without dirty reads. Attributing a read to a dirty write violates read committed, so that level and
-   * stronger ones need not try it. Use this space only for verdicts: a cycle in it may not exist if a read was dirty.
+   * The assignments that avoid dirty reads. Attributing a read to a dirty write violates read committed, so that level
+   * and stronger ones need not try it. Use these assignments only for verdicts and not for witnesses, because a cycle
+   * found in them may not exist if a read was in fact dirty.
    */
   readonly #committed: Space;
   #all: Space | undefined;
   #hasViolation = false;
 
   /**
-   * @param findings - The findings of the untagged history. Only those that are independent of the assignment are
-   *   retained.
+   * @param findings - The anomalies found in the original history, before its values were made unique. Only those that
+   *   hold for every assignment of reads to writes are retained.
    */
   constructor(operations: readonly Operation[], context: CheckContext, findings: readonly Finding[]) {
     this.#operations = operations;
@@ -82,7 +89,10 @@ export class AssignmentSearch {
     return { ...known, witness: { ...witness, operations: witness.operations.map(this.#untag) } };
   }
 
-  /** Lists the anomalies that every assignment has. `no-order` stands for a violation that has no common cause. */
+  /**
+   * Lists the anomalies that occur under every assignment of reads to writes. If a level is violated but no anomaly is
+   * common to all assignments, the list is `no-order`.
+   */
   listAnomalies(isValid: boolean): Anomalies {
     if (isValid) return { names: new Set(), occurrences: [] };
     const { assignments, certain } = this.#spaceWithDirtyReads();
@@ -97,7 +107,8 @@ export class AssignmentSearch {
       };
       return !known.names.has(name) && searchAssignments(assignments, lacksIt, budget) === "rejected";
     });
-    // Other assignments may have the anomaly in other transactions, so these have no occurrences.
+    // The anomalies in `shared` get a name but no location, because different assignments may have them in different
+    // transactions.
     const names = new Set([...known.names, ...shared.map(({ name }) => name)]);
     if (this.#hasViolation && names.size === 0) names.add("no-order");
     for (const occurrence of known.occurrences) {
@@ -157,7 +168,10 @@ export class AssignmentSearch {
     return this.#explainAmbiguity(level, operations, "");
   }
 
-  /** Explains a violation whose witness assumes that no read was dirty. Adds every write that its reads may have observed. */
+  /**
+   * Explains a violation whose witness holds only if no read was dirty. The result also includes every transaction
+   * whose writes the witness's reads may have observed.
+   */
   #explainDirtyAlternative(level: string, { operations, pattern = "no-order" }: LevelWitness): LevelResult {
     const readers = operations.map(this.#untag);
     const members = new Set(readers);
@@ -223,8 +237,9 @@ export class AssignmentSearch {
 }
 
 /**
- * Searches depth first for a complete assignment that `test` accepts. The choice that was rejected most often goes first
- * (Boussemart et al., ECAI 2004), so that a conflict is not rediscovered under every combination of unrelated choices.
+ * Searches depth first for a complete assignment that `test` accepts. The ambiguous read that has caused the most
+ * rejections is assigned first (Boussemart et al., ECAI 2004), so that a conflict is not rediscovered under every
+ * combination of unrelated choices.
  */
 function searchAssignments(
   { choices, size }: Assignments,
@@ -267,8 +282,8 @@ function graphAnomalies(state: CheckState): Anomalies {
 }
 
 /**
- * Returns whether a finding is independent of the assignment. An `incompatible-order` with a relation depends on a
- * guessed writer, whereas one without a relation only compares two reads.
+ * Returns whether a finding holds regardless of which write each read observed. An `incompatible-order` finding does so
+ * only if it has no relations, because it then just compares two reads. Its relations depend on a guessed writer.
  */
 function dependsOnlyOnValues({ anomaly, relations }: Finding): boolean {
   if (anomaly === "incompatible-order") return relations.length === 0;
@@ -276,8 +291,8 @@ function dependsOnlyOnValues({ anomaly, relations }: Finding): boolean {
 }
 
 /**
- * Adds every possible writer to a G1a finding. If several aborted transactions wrote the value, the aborted read is
- * definite but its writer is not.
+ * Adds every possible writer to a G1a (aborted read) finding. If several aborted transactions wrote the value, the read
+ * is definitely an aborted read, but its writer is unknown.
  */
 function withAllAbortedWriters(finding: Finding, history: readonly Operation[]): Finding {
   if (finding.anomaly !== "G1a") return finding;

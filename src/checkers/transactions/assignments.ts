@@ -22,13 +22,15 @@ export interface Choice {
   readonly describe: () => string;
   /** A choice that must be made before this one. */
   readonly after: Choice | undefined;
-  /** The tag that a serial execution in completion order would produce. */
+  /**
+   * The most likely write, as its unique tag: the one that a serial execution in completion order would have observed.
+   */
   readonly likely: Value;
-  /** Returns the tags that are possible given the earlier choices, most likely first. Never empty. */
+  /** Returns the tags of the writes that are possible given the earlier choices, most likely first. Never empty. */
   readonly candidates: (assignment: Assignment) => readonly Value[];
 }
 
-/** The tag of each choice that has been made. */
+/** Maps each ambiguous read that has been decided to the unique tag of the write that it observed. */
 export type Assignment = ReadonlyMap<Choice, Value>;
 
 interface Transaction {
@@ -38,7 +40,8 @@ interface Transaction {
   /** The write made by each step, if any. */
   readonly writes: (Write | undefined)[];
   /**
-   * For each read step, a function that returns the tagged result, or undefined if it depends on an unassigned choice.
+   * For each read step, a function that returns the read's result with each value replaced by its write's unique tag.
+   * The function returns undefined if the result depends on a choice that has not been made.
    */
   readonly reads: (((assignment: Assignment) => Value | undefined) | undefined)[];
 }
@@ -81,11 +84,11 @@ interface Position {
   /** The nearest ancestor with an equal value, and the number of such ancestors. */
   readonly previous: Position | undefined;
   readonly rank: number;
-  /** The appends that their own transactions read back at this position. */
+  /** The appends that are known to be at this position because the appending transaction itself read them there. */
   readonly owners: Write[];
   tag: Value;
   choice: Choice | undefined;
-  /** The last choice on the path to this position, inclusive. */
+  /** The last ambiguous position on the path from the root to this position, inclusive. */
   lastChoice: Choice | undefined;
 }
 
@@ -114,14 +117,15 @@ export class Assignments {
   }
 
   /**
-   * Returns the history with tagged values, omitting reads that depend on an unassigned choice. Omitting a read only
-   * removes constraints, so a violation in the result occurs under every completion of the assignment.
+   * Returns the history with each value replaced by its write's unique tag. Reads that depend on a choice that has not
+   * been made are omitted. Omitting a read only removes constraints, so a violation in the result occurs however the
+   * remaining choices are made.
    */
   apply(assignment: Assignment): Operation[] {
     return this.#transactions.map(({ operation, steps, keys, writes, reads }) => {
       const tagged: MicroOperation[] = [];
-      // Cursor stability treats the last read before a write specially, so an earlier read must not replace an omitted
-      // one.
+      // When a read is omitted, also omit the earlier reads of that key. Cursor stability treats the last read before a
+      // write specially, so an earlier read must not take that role.
       const omitted = new Set<Key>();
       for (let at = steps.length - 1; at >= 0; at--) {
         const [f, name, plain] = steps[at]!;
@@ -136,8 +140,9 @@ export class Assignments {
   }
 
   /**
-   * Returns, for each partly assigned list, an extra transaction that reads the assigned prefix. It is concurrent with all
-   * others, so it constrains only the order of appends. This refutes a wrong prefix before the whole list is assigned.
+   * Returns, for each list whose elements are only partly assigned to writes, a synthetic transaction that reads the
+   * assigned prefix. That transaction is concurrent with all others, so it constrains only the order of appends. This
+   * refutes a wrong prefix before the whole list is assigned.
    */
   prefixReaders(assignment: Assignment): Operation[] {
     const completeEntry = 2 * this.#transactions.length;
@@ -145,7 +150,8 @@ export class Assignments {
       const open = longestRead.findIndex(({ choice }) => choice !== undefined && !assignment.has(choice));
       if (open <= 0) return [];
       const prefix = longestRead.slice(0, open).map((position) => tagAt(position, assignment));
-      // A committed version ends with a transaction's last append.
+      // Extend the prefix to the last append of the transaction that wrote its final element, because only that is a
+      // committed version.
       for (let write = this.#writeOf.get(prefix.at(-1)!)?.next; write !== undefined; write = write.next)
         if (!prefix.includes(write.tag)) prefix.push(write.tag);
       const steps = [["r", name, prefix]];
@@ -256,7 +262,8 @@ export class Assignments {
       }
     }
     const isExplained = committedTags().next().done !== true;
-    // A dirty write that began after the read ended is a candidate only if every committed one did too.
+    // A dirty write that began after the read ended is a candidate only if all committed writes of the value also began
+    // after the read ended.
     const hasEarlierSource =
       before > 0 ||
       id === identity(key.initial) ||
@@ -269,7 +276,8 @@ export class Assignments {
       if (allowsDirty || !isExplained) yield* dirtyTags();
     }
     const [likely, second] = tags();
-    // If there is no candidate, the transaction read a value that only it writes, in a later step.
+    // The read is unambiguous. If it has no candidate at all, the transaction read a value that only it writes, in a
+    // later step.
     if (second === undefined) return { tag: likely ?? (committed[0] ?? dirty[0]!).tag };
     return { likely: likely!, candidates: () => [...tags()] };
   }

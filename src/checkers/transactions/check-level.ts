@@ -47,7 +47,10 @@ export function createCheckState(
   };
 }
 
-/** Checks one level. Findings that violate a weaker level also count, whether or not that level was requested. */
+/**
+ * Checks one isolation level. An anomaly that violates a weaker level also violates this one, whether or not the weaker
+ * level was requested.
+ */
 export function checkIsolationLevel(name: string, state: CheckState): LevelResult {
   const dirty = checkFindings(state, "read-uncommitted");
   if (dirty !== undefined) return dirty;
@@ -68,15 +71,18 @@ function checkAboveReadCommitted(name: string, state: CheckState): LevelResult {
   return checkFindings(state, "read-atomic") ?? checkAtomicLevel(name, state);
 }
 
-/** Checks for G1c (circular information flow), which PL-2 forbids. Stronger levels report it in preference to their own anomalies. */
+/**
+ * Checks for G1c (circular information flow), which read committed (Adya's PL-2) forbids. Stronger levels report G1c in
+ * preference to their own anomalies.
+ */
 function checkCircularFlow(state: CheckState): LevelResult {
   return checkOnce(state, "G1c", () => checkCycles(state, KIND.ww | KIND.wr));
 }
 
 /**
- * Checks read uncommitted (no G0 cycle). Registers reveal write order only through reads, which may be dirty at this
- * level, so they always pass. An indeterminate transaction whose writes were read may have aborted, so a cycle counts
- * only if it remains without such transactions.
+ * Checks read uncommitted, which forbids G0 (write cycles). Register histories always pass, because they reveal write
+ * order only through reads, which may be dirty at this level. An indeterminate transaction may have aborted even if its
+ * writes were read, so a cycle counts only if it remains without indeterminate transactions.
  */
 function checkReadUncommitted(state: CheckState): LevelResult {
   if (state.inference.style === "list-append") {
@@ -134,8 +140,9 @@ function checkLostUpdate({ inference, callerOf, anomalies }: CheckState): LevelR
 
 /**
  * Rewrites the inferred dependencies for cursor stability (PL-CS in Adya, MIT 1999, §4.1), assuming that every read
- * uses a cursor. Only a transaction's last read of a key before writing it excludes other writers. Every other read
- * implies only that its writer came first, so it is moved to a fresh key that no other transaction writes.
+ * uses a cursor. A transaction's last read of a key before it writes that key excludes other writers, so that read is
+ * kept. Any other read implies only that its writer came first. It is therefore moved to a fresh key that no other
+ * transaction writes.
  */
 function restrictToCursorReads(inference: Inference): Inference {
   const { transactions } = inference;

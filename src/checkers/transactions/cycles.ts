@@ -26,7 +26,10 @@ const SEARCH_STEPS = 400_000;
  * visits.
  */
 export class CycleSearchBuffers {
-  /** For each state (node and flag), the last search that visited it, the incoming edge, and the previous state. */
+  /**
+   * For each search state (see `CycleSearch`): the last search that visited it, the incoming edge, and the previous
+   * state.
+   */
   readonly visited: Int32Array;
   readonly via: Int32Array;
   readonly before: Int32Array;
@@ -138,7 +141,10 @@ class CycleSearch {
   }
 }
 
-/** Converts edges to dependencies, replacing each gate with the transaction that follows it. */
+/**
+ * Converts graph edges to dependencies between transactions. An edge into a gate (an intermediate node, see
+ * `buildGraph`) is extended to the transaction after the gate.
+ */
 function toDependencies(
   graph: Graph,
   edges: readonly number[],
@@ -168,10 +174,10 @@ function classifyCycle(cycle: readonly Dependency[]): string {
 }
 
 /**
- * Classifies a cycle in the context of its history. A write-only cycle is G0 only if every version in it was definitely
- * installed in that order. An indeterminate transaction may have aborted, and the version order of registers is
- * inferred from reads. In those cases the cycle is reported as G1c, since the reads are either of committed data or
- * dirty.
+ * Returns Adya's name for a cycle, taking its history into account. A write-only cycle is G0 only if every version in
+ * it was definitely installed in that order. That is uncertain in two cases: an indeterminate transaction may have
+ * aborted, and the version order of registers is inferred from reads. The cycle is then reported as G1c, since the
+ * reads behind it either form a G1c cycle or are dirty.
  */
 export function classifyCycleInHistory(
   { style, transactions }: Inference,

@@ -8,7 +8,10 @@ import { sortByEnd } from "./sort-by-end.ts";
 export interface NodeLayout {
   readonly begin: (transaction: number) => number;
   readonly end: (transaction: number) => number;
-  /** The number of transaction nodes. Gates are numbered from this value. */
+  /**
+   * The number of transaction nodes. Gates (the intermediate nodes that `buildGraph` adds) are numbered from this
+   * value.
+   */
   readonly nodes: number;
   readonly isSplit: boolean;
 }
@@ -48,7 +51,7 @@ export interface DependencyOptions {
   readonly time?: TimeOrder;
 }
 
-/** Adya's direct serialization graph, over whole or split transactions. */
+/** Adya's direct serialization graph. Each transaction is either one node or two (its snapshot and its commit). */
 export interface DependencyGraph {
   readonly graph: Graph;
   readonly layout: NodeLayout;
@@ -90,8 +93,8 @@ function addWrites(
 }
 
 /**
- * Adds anti-dependency edges from a version's readers to the writers of later versions. Returns the number of gates
- * created.
+ * Adds anti-dependency edges from a version's readers to the writers of later versions. If there are many of both, the
+ * edges go through one intermediate node, numbered `gate`. Returns the number of such nodes created, 0 or 1.
  */
 function addOverwrites(
   { readers, later }: VersionLinks,
@@ -115,9 +118,9 @@ function addOverwrites(
 }
 
 /**
- * Adds edges for transactions that both read a version and write a later one. They cannot use the gate, which would
- * create a self-loop, so one of them gets direct edges. If there are several, each precedes the others. That is a lost
- * update, and a ring of edges is enough to show it.
+ * Adds edges for transactions that both read a version and write a later one. They cannot use the intermediate gate
+ * node, which would create a self-loop, so the first of them gets direct edges. If there are several, each must precede
+ * the others. That is a lost update, and a ring of edges is enough to show it.
  */
 function addReadersThatWrite(
   both: readonly number[],
@@ -180,7 +183,8 @@ function visitSessions(transactions: readonly Operation[], visit: Visit): void {
 
 /**
  * Orders each transaction before those that began after it ended. Visits only the transitive reduction: a completed
- * transaction stops getting edges once one that began after it has also ended (as in Elle, §5.1).
+ * transaction T gets no more outgoing edges once a transaction that began after T ended has also ended (as in Elle,
+ * §5.1).
  */
 function visitRealTime(transactions: readonly Operation[], visit: Visit): void {
   const ends = sortByEnd(transactions);

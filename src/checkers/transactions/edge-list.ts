@@ -10,7 +10,10 @@ export const KIND = {
   process: 8,
   /** The first transaction ended before the second began. */
   realTime: 16,
-  /** An edge from a gate, which represents many edges of one kind, to one of their targets. See `DependencyGraph`. */
+  /**
+   * An edge from a gate to one of its targets. A gate is an intermediate node that replaces many edges of one kind. See
+   * `buildGraph`.
+   */
   gate: 32,
 } as const;
 

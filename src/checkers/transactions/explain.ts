@@ -132,7 +132,7 @@ function findRead({ reads }: Inference, reader: number, writer: number): Version
   return reads[reader]!.find((version) => version.writer === writer);
 }
 
-/** Returns the element of `versions` for whose key `writer` wrote a later version. */
+/** Returns the element of `versions` that `writer` superseded by writing a later version of the same key. */
 function findLater({ writes }: Inference, versions: readonly Version[], writer: number): Version | undefined {
   const isWritten = (version: Version): boolean =>
     writes[writer]!.some(

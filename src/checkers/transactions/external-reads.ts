@@ -7,7 +7,10 @@ export interface OrderedExternalRead {
   readonly read: Version;
   /** Whether the transaction had already written the key. */
   readonly isAfterWrite: boolean;
-  /** Whether the read does not end with the transaction's own latest write to the key. */
+  /**
+   * Whether the read failed to return the transaction's own latest write to the key. For a list, that write must be the
+   * last element.
+   */
   readonly missesOwn: boolean;
 }
 

@@ -4,8 +4,8 @@ import type { Finding } from "./inference.ts";
 import { Occurrence } from "./occurrence.ts";
 
 /**
- * Collects findings. Stores the first instance of each anomaly, which is enough to violate a level, and counts the
- * rest.
+ * Collects the anomalies found while inferring dependencies, such as aborted reads. Stores the first instance of each
+ * anomaly, which is enough to violate a level, and counts the rest.
  */
 export class Findings {
   readonly #found = new Map<string, Finding>();

@@ -10,8 +10,12 @@ import type { TransactionStyle } from "./validate-transaction.ts";
 export { styleOf, type TransactionStyle } from "./validate-transaction.ts";
 
 /**
- * The order in which levels are checked. Cheap levels come first, and those that always finish precede those that may
- * exhaust the budget. Otherwise the order is strong to weak, because a level that holds decides all that it implies.
+ * The order in which levels are checked:
+ *
+ * 1. Cheap levels come first.
+ * 2. Levels that always finish precede those that may exhaust the budget.
+ * 3. Otherwise, strong levels precede weak ones, because a level that holds decides every level that it implies.
+ *
  * Strong levels are cheap for lists, which reveal their version order, but require a search for registers.
  */
 const TOTAL_ORDER_LEVELS = [

@@ -146,7 +146,8 @@ function joinVersions(
   const versionOf = (operation: number, { key, value }: Step): Version => {
     const write = writes[key]!.get(identity(value))!;
     if (write.operation === operation) return byWrite.get(write)!;
-    // Another transaction wrote the same value, and reads are attributed to that one.
+    // Another transaction wrote the same value and gets all the reads of it, so this write gets a separate version with
+    // no readers.
     const version = createVersion(key, value, numbers[operation]!);
     unread.push(version);
     return version;

@@ -17,7 +17,7 @@ export interface Version {
   readonly writer: number;
   /** The position in the key's version order: -1 for the initial version, or undefined if unknown. */
   readonly position: number | undefined;
-  /** The transactions that read this version externally. */
+  /** The transactions that read this version from outside, as opposed to reading their own write. */
   readers: number[];
   /**
    * The writers of versions known to come later. For lists, these are all possible immediate successors; for registers,
@@ -52,11 +52,14 @@ export interface Inference {
   readonly keys: readonly string[];
   readonly versions: readonly Version[];
   /**
-   * The links of `versions`, in the same order. For lists they are generated on each iteration, so that a long history
-   * need not store its versions.
+   * The writer, readers and later writers of each element of `versions`, in the same order. For lists they are
+   * generated on each iteration, so that a long history need not store its versions.
    */
   readonly links: Iterable<VersionLinks>;
-  /** The versions that each transaction read externally. More than one version of a key implies a finding. */
+  /**
+   * The versions that each transaction read, excluding its own writes. Reading more than one version of a key is an
+   * anomaly, which is recorded in `findings`.
+   */
   readonly reads: readonly (readonly Version[])[];
   /** Each transaction's final version of every key that it wrote. */
   readonly writes: readonly (readonly Version[])[];

@@ -42,7 +42,7 @@ const ORDERS = {
   serializable: { isSplit: false, isExclusive: false, time: "none" },
   // Differs from serializable (PL-3) only in phantoms, and these histories have no predicate reads.
   "repeatable-read": { isSplit: false, isExclusive: false, time: "none" },
-  // Applied to a history that retains only cursor reads.
+  // Checked on a history rewritten by `restrictToCursorReads`.
   "cursor-stability": { isSplit: false, isExclusive: false, time: "none" },
   "strong-snapshot-isolation": { isSplit: true, isExclusive: true, time: "real-time" },
   "strong-session-snapshot-isolation": { isSplit: true, isExclusive: true, time: "sessions" },
@@ -51,7 +51,10 @@ const ORDERS = {
 } as const;
 export type OrderLevel = keyof typeof ORDERS;
 
-/** A potentially unbounded search gets the budget divided by this number, so that no level starves the others. */
+/**
+ * The budget is divided by this number to give the limit of a potentially unbounded search, so that no level starves
+ * the others.
+ */
 const BUDGET_DIVISOR = 5;
 
 const ALL_KINDS = KIND.ww | KIND.wr | KIND.rw | KIND.process | KIND.realTime | KIND.gate;
@@ -104,8 +107,9 @@ export function checkMonotonicAtomicView(state: CheckState): LevelResult {
 }
 
 /**
- * Returns undefined if some version order explains all reads. Otherwise, in every order some transaction observed
- * another but missed one of its writes. That is a single anti-dependency, so it is reported as G-single.
+ * Returns undefined if some version order explains all reads. Otherwise, every order has a transaction that observed
+ * another transaction but missed one of its writes. That is a cycle with a single anti-dependency, so it is reported as
+ * G-single.
  */
 function checkVisibility(state: CheckState, seen: "direct" | "monotonic"): LevelResult | undefined {
   const { inference, budget } = state;
@@ -150,10 +154,12 @@ function formOf(level: OrderLevel, transactions: number): OrderForm {
 }
 
 /**
- * Checks for a total order of all transactions, or of their snapshots and commits if those are split. The known
- * dependencies must be acyclic. For lists this is sufficient, because reads reveal the order of all observed versions
- * and unobserved versions can follow in any consistent order. The exception is snapshot isolation, where two writers of
- * a key must not overlap. All other cases require a search.
+ * Checks for a total order of all transactions or, for snapshot levels, of their snapshots and commits. The known
+ * dependencies must be acyclic.
+ *
+ * For lists, acyclicity is sufficient: reads reveal the order of all observed versions, and unobserved versions can
+ * follow in any consistent order. Lists under snapshot isolation may still need a search, because two writers of a key
+ * must not overlap. Registers always need a search.
  */
 export function checkTotalOrder(state: CheckState, level: OrderLevel): LevelResult {
   const { inference } = state;
@@ -187,8 +193,8 @@ function searchOrder(state: CheckState, level: OrderLevel, form: OrderForm): Lev
 }
 
 /**
- * Explains why no order exists. It shrinks the history to a small unsatisfiable core, then reports either an
- * unconditional cycle or one cycle for each order of two writers.
+ * Explains why no order exists. It shrinks the history to a small unsatisfiable core. It then reports either a cycle in
+ * that core, or a pair of writers with a cycle for each of their two possible orders.
  */
 function explainUnsatisfiable(
   state: CheckState,
@@ -200,7 +206,8 @@ function explainUnsatisfiable(
   const part = findCore(state.inference, formOfPart, evidence, budget);
   const form = formOf(level, part.transactions.length);
   const ofPart = { ...state, inference: part };
-  // A derived edge can depend on session or real-time order although the cycle has no such edge, so try without them first.
+  // Try the weakest time order first. A derived edge can depend on session or real-time order even if the cycle has no
+  // such edge, and the anomaly should get the `-process` or `-realtime` suffix only if it needs that order.
   for (const time of TIMES.slice(0, TIMES.indexOf(form.time) + 1)) {
     if (budget.exceeded !== undefined) break;
     const result = explainNoOrder(ofPart, { ...form, time }, budget);
@@ -208,7 +215,8 @@ function explainUnsatisfiable(
   }
   const { transactions } = part;
   const why = `No order of these ${transactions.length} transactions satisfies ${level}.`;
-  // The violation is proven, but `no-order` would claim that the search for a cycle found none.
+  // The violation is proven, but the time limit interrupted the search for a cycle. Omit the pattern, because
+  // `no-order` would claim that the search finished without finding one.
   if (budget.exceeded?.kind === "stopped")
     return {
       verdict: "invalid",

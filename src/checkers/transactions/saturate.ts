@@ -21,9 +21,12 @@ export type Saturation =
 
 /**
  * Infers write orders to a fixed point. This is the saturation of Biswas & Enea (OOPSLA 2019, §4), extended to the
- * levels that require a search. Of two transactions that write a key, A precedes B if B is already reachable from A, or
- * if some transaction observed A and still read B's write. Every reader of A's write then also precedes B. Returns
- * undefined if the budget is exhausted.
+ * levels that require a search. If transactions A and B write the same key, A precedes B in two cases:
+ *
+ * - B is already reachable from A.
+ * - Some transaction observed A and still read B's write.
+ *
+ * Every reader of A's write then also precedes B. Returns undefined if the budget is exhausted.
  */
 export function saturate(inference: Inference, form: SaturationForm, budget: Budget): Saturation | undefined {
   return new Saturator(inference, form, budget).run();
@@ -91,7 +94,10 @@ class Saturator {
     this.#budget.spend(this.#reach.steps);
   }
 
-  /** Returns the node of a later writer that an earlier writer's commit must precede. */
+  /**
+   * Returns the node of `writer` that an earlier writer of the same key must commit before. This is its snapshot under
+   * snapshot isolation, and its commit otherwise.
+   */
   #mark(writer: number): number {
     const { begin, end } = this.#form.layout;
     return this.#form.writersSeeEachOther ? begin(writer) : end(writer);
@@ -118,8 +124,11 @@ class Saturator {
   }
 
   /**
-   * Returns why `first` precedes `second`: a reader of `second` that observed the writer of `first`, or -1 if the
-   * writers are already ordered. Returns undefined if the order is not forced.
+   * Returns the reason why version `first` must precede `second`:
+   *
+   * - -1 if a path already orders their writers.
+   * - Otherwise, a transaction that read `second` although it had observed the writer of `first`.
+   * - Undefined if the order is not forced.
    */
   #reasonFor(first: Version, second: Version): number | undefined {
     const { begin, end } = this.#form.layout;

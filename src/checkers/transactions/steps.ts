@@ -63,7 +63,10 @@ export class KeyNumbers {
   }
 }
 
-/** The value of one specific write. It equals no other value, and messages print it as the plain value. */
+/**
+ * A value tagged with the write that produced it. It equals no other value, even an identical one from another write.
+ * Messages print it as the plain value.
+ */
 class TaggedValue {
   readonly #value: Value;
 

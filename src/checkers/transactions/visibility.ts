@@ -21,8 +21,8 @@ export type VisibilityResult = readonly ExplainedDependency[] | "valid" | "runni
 export type VisibilityRule = "monotonic" | "direct" | "transitive" | "causal";
 
 /**
- * An inferred write order: `reader` observed `before`, which wrote the key, but read another version, so `before`
- * precedes that version's writer.
+ * An inferred write order. `reader` observed the transaction `before`, but read another version (`read`) of a key that
+ * `before` wrote. `before` must therefore precede that version's writer.
  */
 interface InferredOrder {
   readonly before: number;
@@ -90,8 +90,8 @@ function* inferMonotonicOrders(inference: Inference, reader: number): Generator<
 }
 
 /**
- * Returns whether an inferred order contradicts the version order, by placing a write before the initial version or an
- * append before one that precedes it in a read.
+ * Returns whether an inferred order contradicts the known version order. It does if it places a write before the
+ * initial version, or orders two appends differently than a read showed them.
  */
 function isContradiction({ writes }: Inference, { before, read, reader }: InferredOrder): boolean {
   if (read.writer === INITIAL || before === reader) return true;

@@ -58,7 +58,8 @@ async function compareVariants(
     const { scenario, limits } = variant.value;
     const run = createRun(scenario, limits);
     await complete(run, limits.shouldStop, cancellation);
-    // Expected violations apply only to the unmodified scenario, unless the variant sets its own checks.
+    // The violations that the scenario expects apply only to its unmodified run, not to a variant. The exception is a
+    // variant that overrides `checks`.
     const isVariant = set.length > 0 && !set.some(([path]) => path.startsWith("checks"));
     // Omit an interrupted variant, because its metrics cover less time than the others.
     const result =
@@ -104,7 +105,7 @@ function describe(
       const value = result.metrics[name] ?? null;
       if (value === null) return "–";
       const { requests = 0, covered = 0 } = result.coverage[name] ?? {};
-      // Round down, so that 100% means every request.
+      // The fraction of requests that the metric covers is rounded down, so that 100% means every request.
       const coverage = requests === 0 ? "" : ` (covers ${toPercent(covered / requests, 1, Math.floor)}%)`;
       return formatRunMetric(name, value) + coverage;
     }),

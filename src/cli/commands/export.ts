@@ -52,7 +52,8 @@ async function exportFile(
     if (saved !== undefined && facts.fingerprint !== undefined)
       warnOnFingerprintMismatch(saved, facts.fingerprint);
     if (cancellation.why !== undefined) {
-      // For a larger run, `writeExport` has already reported which events the file covers.
+      // If the run has more than `PREFIX_EVENTS` events, `writeExport` has already reported which events the file
+      // covers.
       const { events, nowUs } = run.cluster;
       const extent =
         events <= PREFIX_EVENTS && outcome !== "done"

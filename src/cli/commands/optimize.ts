@@ -130,7 +130,7 @@ function toJson(
   const plain = ({ set, ...rest }: EvaluatedSetting): object => ({
     parameters: Object.fromEntries(set),
     ...rest,
-    // JSON cannot represent infinity, so `cost` is serialized as null.
+    // JSON serializes an infinite `cost` as null, so mark it with a separate flag.
     ...(rest.cost === Infinity ? { isCostUnbounded: true } : {}),
   });
   return {

@@ -38,7 +38,8 @@ export function defineRerun(command: Command, exit: (code: ExitCode) => void): v
       const record = readRecord(file);
       if (!record.ok) return exit(printInputErrors(record.error, flags.includes("--json")));
       const extra = out === undefined ? flags : [...flags, "--out", out];
-      // Scenarios, saved runs and traces have no record, because `run` opens them directly.
+      // A result file records the command that produced it. A file without that record (a scenario, saved run or trace)
+      // is passed to `lightcone run`, which can open it directly.
       const args = record.value === undefined ? ["run", ...extra, "--", file] : prepare(record.value, extra);
       await command.parent!.parseAsync(args, { from: "user" });
     });
@@ -55,7 +56,10 @@ function prepare({ engine, rerun }: Recorded, extraFlags: readonly string[]): st
   return [rerun.command, ...rerun.flags, ...extraFlags, "--", rerun.file];
 }
 
-/** Reads the record of a result file or of its sidecar. The value is undefined for a file that is not a result. */
+/**
+ * Reads the recorded command and scenario from a result file, or from the sidecar metadata file next to it. The value
+ * is undefined for a file that is not a result.
+ */
 function readRecord(name: string): Result<Recorded | undefined, readonly InputError[]> {
   const sidecar = sidecarOf(name);
   const file = sidecar ?? name;

@@ -10,7 +10,10 @@ import { presenceName } from "../redis/presence.ts";
 import { VersionMismatchMonitor } from "../redis/version-mismatch.ts";
 import { redisOption } from "../redis/redis-option.ts";
 
-/** Interval between checks for sweeps that this worker cannot serve, in milliseconds. */
+/**
+ * Interval between checks for sweeps that this worker cannot serve because they use another engine version, in
+ * milliseconds.
+ */
 const POLL_INTERVAL_MS = 2_000;
 
 /** BullMQ lock settings. A killed worker is detected within 10 seconds, and its task is reassigned. */

@@ -9,14 +9,14 @@ const MAX_BATCH_SIZE = 2_000;
 /** Maximum number of jobs started ahead of the first unfinished one. Their rows are buffered in memory. */
 const MAX_JOBS_AHEAD = 100_000;
 /**
- * Number of batches per worker into which the remaining jobs are divided. Batches shrink toward the end, so that all
- * workers finish together.
+ * The remaining jobs are divided into this many batches per worker. Batches therefore shrink toward the end, so that
+ * all workers finish together.
  */
 const BATCHES_PER_WORKER = 4;
 
 /**
  * Divides the jobs of a sweep into batches and returns their results in job order. A worker may return results for only
- * a prefix of its batch. The remainder is requeued ahead of later jobs.
+ * the first jobs of its batch. The remaining jobs are requeued ahead of later ones.
  */
 export class Batches<Row> {
   readonly #count: number;
@@ -55,7 +55,10 @@ export class Batches<Row> {
     return { from: next.from, until };
   }
 
-  /** Records the results for a nonempty prefix of a batch. Returns the results that this makes available in order. */
+  /**
+   * Records the results of the first jobs of a batch (at least one). Returns all results that can now be delivered in
+   * job order.
+   */
   finish({ from, until }: Batch, rows: readonly Row[]): readonly Row[] {
     const end = from + rows.length;
     if (end < until) this.#requeue({ from: end, until });

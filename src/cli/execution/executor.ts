@@ -1,7 +1,10 @@
 import type { InputError, Result } from "../../base/index.ts";
 import type { SweepRow, SweepTask } from "../../experiments/index.ts";
 
-/** The rows for a nonempty prefix of a batch, in job order, or the errors of a scenario that cannot be run. */
+/**
+ * The result of a batch: the rows of its first jobs (at least one), in job order, or the errors of a scenario that
+ * cannot be run.
+ */
 export type BatchResult = Result<readonly SweepRow[], readonly InputError[]>;
 
 /** Executes runs on local threads or on remote machines. The rows do not depend on the executor. */

@@ -35,7 +35,7 @@ export interface ExecutionOptions {
   /** The executor to use. It is closed when the experiment ends. */
   readonly executor?: Executor | undefined;
   readonly forMs?: number | undefined;
-  /** Stored rows of the first runs, which are not computed again. */
+  /** The rows of runs that already finished, when a sweep is resumed. Those runs are not computed again. */
   readonly known?: RowsReader | undefined;
   /** Called with newly computed rows, in run order. */
   readonly onRows?: ((rows: readonly SweepRow[]) => void) | undefined;

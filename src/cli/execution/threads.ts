@@ -7,8 +7,8 @@ const BATCH_TIME_LIMIT_MS = 200;
 
 /** Starts a pool of worker threads eagerly. `worker` is the build output of `workers/sweep.node.ts`. */
 export function startThreads(width: number, worker = new URL("./sweep.js", import.meta.url)): Executor {
-  // Use 4 MB semispaces in new threads. With smaller ones, the young objects of a short run survive a collection, and
-  // copying them takes 10% of the CPU time.
+  // Give new threads V8 semispaces of at least 4 MB. With smaller semispaces, the young objects of a short run survive
+  // a garbage collection, and copying them takes 10% of the CPU time.
   setFlagsFromString("--min-semi-space-size=4");
   const pool = new Tinypool({ filename: worker.href, minThreads: width, maxThreads: width });
   return {

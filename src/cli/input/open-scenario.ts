@@ -27,7 +27,7 @@ export interface OpenedScenario {
   /** The scenario source before settings are applied, for the result record. */
   readonly source: Pick<SweepSource, "file" | "text">;
   readonly scenario: Scenario;
-  /** The final fingerprint of a saved run. It does not reflect any settings. */
+  /** The final fingerprint recorded in a saved run. It applies to the run as saved, without any `--set` overrides. */
   readonly saved?: SavedFingerprint;
 }
 
@@ -49,7 +49,8 @@ export function openScenario(
   if (!read.ok) return read;
   const { bytes, file } = read.value;
   const saved = readSaved(bytes, file);
-  // A command that opens the file again with overrides has already warned.
+  // Warn only if there are no overrides. A command that passes overrides is opening the file a second time and has
+  // already warned.
   if (saved?.ok === true && overrides.length === 0 && isTraceTruncated(new TextDecoder().decode(bytes)))
     printLine(
       `Warning: ${file} is truncated. The run is recomputed from its header; export it again for a complete file.`,
@@ -68,7 +69,10 @@ export function openScenario(
   return conflicts.length > 0 ? err(conflicts) : opened;
 }
 
-/** Returns the conflicts among the settings. If there are none, prints a warning for each part that the command ignores. */
+/**
+ * Returns the conflicts among the settings. If there are none, prints a warning for each key inside a `--set` map that
+ * has no effect because the command sets that key itself.
+ */
 export function checkSettings(source: SweepSource, later: LaterSettings): InputError[] {
   const conflicts = findSettingConflicts(source, later);
   if (conflicts.length === 0)

@@ -28,7 +28,7 @@ function parseFactor(text: string): Factor {
   return read.value;
 }
 
-/** Resolves factors against the scenario, and attributes any errors to `--vary`. */
+/** Resolves the factors (varied parameters) against the scenario, and attributes any errors to `--vary`. */
 export function factorsFor(
   source: SweepSource,
   factors: readonly Factor[],

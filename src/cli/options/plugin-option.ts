@@ -8,7 +8,10 @@ import { InvalidInputError, type InputError } from "../../base/index.ts";
 
 type Location = Pick<InputError, "file" | "line" | "column">;
 
-/** Commands that run no scenario themselves. `rerun` forwards the flag, and the web app of `serve` never loads plugins. */
+/**
+ * Commands that have no `--plugin` option because they run no scenario themselves. `rerun` forwards the flag to the
+ * command that it repeats, and the web app that `serve` hosts never loads plugins.
+ */
 const WITHOUT_PLUGINS = ["list", "serve", "check", "cache-replay", "rerun"];
 
 /** Adds `--plugin`. Its hook must precede every hook that parses a scenario. */

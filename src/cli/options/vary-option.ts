@@ -16,7 +16,10 @@ import {
 import { factorsFor } from "./experiment-options.ts";
 import { parseVaried } from "./settings.ts";
 
-/** Unparsed `--vary` arguments. With `sample`, a range stands for all values in it. */
+/**
+ * The unparsed `--vary` arguments and the `--sample` plan. If `sample` is set, an argument may be a range to sample
+ * from.
+ */
 export interface VariedText {
   readonly vary: readonly (readonly [path: string, values: string])[];
   readonly sample?: SamplePlan;

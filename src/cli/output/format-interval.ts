@@ -26,7 +26,7 @@ export function formatIntervalBounds(
   high: number,
   format = (text: string): string => text,
 ): string {
-  // Treat a smaller width as floating-point error.
+  // Treat a relative width below 1e-12 as floating-point error.
   const half = high - low > 1e-12 * Math.abs(high) ? (high - low) / 2 : 0;
   const ends = half > 0 ? roundOutward(low, high, 10 ** -decimalPlacesFor(half)) : [low, high];
   return ends.map((end) => format(formatEstimateValue(end, half))).join(" to ");
@@ -156,7 +156,8 @@ export function formatTable(rows: readonly (readonly string[])[]): string[] {
 }
 
 /**
- * Returns a line that states the run duration that an experiment's results cover, or nothing if the duration is varied.
+ * Returns a line that states the simulated duration of an experiment's runs, or nothing if the duration is a varied
+ * parameter.
  */
 export function durationLines(untilUs: number | undefined): string[] {
   return untilUs === undefined

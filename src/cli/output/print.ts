@@ -29,7 +29,10 @@ export function verdictMark(verdict: Verdict): string {
   return { valid: "✓ valid  ", invalid: "✗ invalid", unknown: "? unknown" }[verdict];
 }
 
-/** Labels the condition of a claim whose description does not apply to the current settings. */
+/**
+ * Formats a claim by its condition, for use when the claim's description was written for other settings and would be
+ * misleading.
+ */
 export function formatCondition(condition: string, claimDescription: string): string {
   return `${condition} (the condition of "${claimDescription}", which was written for other settings)`;
 }

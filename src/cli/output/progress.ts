@@ -59,8 +59,8 @@ export interface RunPosition {
 }
 
 /**
- * Displays the progress of a run in virtual time. While virtual time is stalled, uses the event limit instead, because
- * the estimated remaining time would otherwise grow without bound.
+ * Displays the progress of a run in virtual time. While virtual time is stalled, progress is measured against the event
+ * limit instead, because the estimated remaining time would otherwise grow without bound.
  */
 export class RunProgress {
   readonly #progress = new Progress();

@@ -36,8 +36,9 @@ const MAX_VARIANTS = 64;
 /**
  * Adds a hook that prints the scenario's warnings to stderr before an experiment command starts.
  *
- * With `--vary`, a warning is printed only if it applies to all variants, because a varied setting may enable another
- * one. A warning about a metric is printed if it applies to any variant.
+ * With `--vary`, a warning is printed only if it applies to all variants, because a setting that has no effect in one
+ * variant may take effect in another. The exception is a warning about a metric, which is printed if it applies to any
+ * variant.
  */
 export function addWarnings(command: Command): void {
   if (!COMMANDS.includes(command.name())) return;

@@ -18,9 +18,9 @@ export interface ExportedRun {
 /**
  * Writes an export to `target`, or to stdout with backpressure.
  *
- * After a signal, a large run is replaced by its first events, so that the file is still valid. Output that cannot be
- * rewound ends after the current part. The file of an unfinished run is marked as partial and never replaces a complete
- * one.
+ * If a signal interrupts the export of a large run, the output is rewritten with only the run's first events, so that
+ * the file is still valid. Output that cannot be rewound, such as stdout, ends after the current part instead. The file
+ * of an unfinished run is marked as partial and never replaces a complete file.
  */
 export async function writeExport(
   target: AtomicFile | undefined,
@@ -46,7 +46,8 @@ export async function writeExport(
       await Promise.race([once(process.stdout, "drain"), cancellation.reached]);
   };
   const writeUntilSignal = async (parts: Generator<string>): Promise<boolean> => {
-    // The first part includes the format's setup, which can be slow. Later parts are short steps.
+    // Generating the first part includes the format's setup, which can be slow, so it runs interruptibly. Later parts
+    // are quick, so polling for signals between them is enough.
     let part =
       cancellation.why === undefined ? await cancellation.runInterruptibly(() => parts.next()) : undefined;
     while (part !== undefined) {

@@ -104,7 +104,10 @@ class Pool implements Executor {
   #tasks = 0;
   /** The ID of the last stream entry that was read. */
   #lastEntryId = "0";
-  /** Whether Redis is known to have all open tasks. Reset on each reconnection. */
+  /**
+   * Whether all open tasks are known to be enqueued in Redis. Reset on each reconnection, because Redis may have lost
+   * them.
+   */
   #isRegistered = false;
   #isClosed = false;
   #problem: Error | undefined;
@@ -148,7 +151,7 @@ class Pool implements Executor {
     ]);
     await Promise.race([cleanup.catch(() => undefined), setTimeout(GRACE_MS, undefined, { ref: false })]);
     this.#redis.disconnect();
-    // The error may have occurred while there was no open task to reject.
+    // Rethrow a stored failure, because it may have occurred while there was no open task to reject.
     if (this.#problem !== undefined) throw this.#problem;
   }
 

@@ -4,8 +4,8 @@ import { ENGINE } from "../../scenario/index.ts";
 type Role = "sweep" | "worker";
 
 /**
- * Returns the Redis connection name that advertises a sweep or worker. Unlike a stored registration, it disappears with
- * the client. `count` is the number of worker threads.
+ * Returns the Redis connection name by which a sweep or worker announces itself. Unlike a key stored in Redis, the name
+ * disappears when the client disconnects. `count` is the number of worker threads.
  */
 export function presenceName(role: Role, count = 1): string {
   return `${ENGINE}:${role}:${count}`;

@@ -5,7 +5,7 @@ import type { Invocation, ResultRecord } from "../../experiments/index.ts";
 import { ENGINE } from "../../scenario/index.ts";
 import { AtomicFile } from "../output/atomic-file.ts";
 
-/** The commands whose results have a record. */
+/** The commands whose result files record how to compute them again. */
 export const RECORDED_COMMANDS = [
   "compare",
   "export",
@@ -70,8 +70,8 @@ export function recordInvocation(command: Command): void {
 }
 
 /**
- * Returns the name of the sidecar file that holds the record of a CSV or NDJSON file, or undefined for formats that
- * embed their record.
+ * Returns the name of the sidecar file that records how a CSV or NDJSON result was computed. Returns undefined for
+ * other formats, which embed that record.
  */
 export function sidecarOf(file: string): string | undefined {
   return /\.(csv|ndjson)$/.test(file) ? `${file}.meta.json` : undefined;

@@ -13,7 +13,7 @@ const MAX_LISTED_SHARDS = 10;
 /** The files of all shards of a sweep. */
 export class ShardFiles {
   readonly head: RowsHeader;
-  /** One exhausted reader per shard. */
+  /** One reader per shard, already read to its end during validation. */
   readonly #checked: readonly RowsReader[];
 
   private constructor(readers: readonly RowsReader[]) {

@@ -9,7 +9,7 @@ interface CheckJob {
   readonly question: HistoryCheckOptions;
   /** The contents of the file if it is standard input or a pipe, which the main thread reads. */
   readonly chunks: readonly Uint8Array[] | undefined;
-  /** The cancellation flag. Setting it makes the time limit expire immediately. */
+  /** The cancellation flag. When it is set, the check ends as if its time limit had expired. */
   readonly stopFlag: Int32Array;
 }
 

@@ -20,7 +20,7 @@ const MAX_PROCESSES = 3;
  * With `byClock`, yields all interleavings of the processes. Otherwise the processes run one after another, because
  * models that ignore time cannot distinguish interleavings.
  *
- * Omits histories without a read and reads of unwritten values, because they distinguish no two models.
+ * Omits histories that have no read or that read an unwritten value, because all models give them the same verdict.
  */
 export function* shapesOf(size: number, byClock: boolean): Generator<Shape> {
   for (const skeleton of skeletonsOf(size, byClock)) yield* withReadValues(skeleton);

@@ -15,7 +15,7 @@ interface TimedCall {
 const STEP_US = 1_500;
 const LENGTH_US = 1_000;
 
-/** Converts a shape into a sequential history, in which no operations overlap. */
+/** Converts a list of reads and writes into a sequential history, in which no operations overlap. */
 export function toOperations(shape: Shape): Operation[] {
   return buildHistory(
     shape.map(({ process, f, key, value }, slot) => ({
@@ -30,9 +30,9 @@ export function toOperations(shape: Shape): Operation[] {
 }
 
 /**
- * Converts a shape into a history. With `inSequence`, transactions do not overlap, and the result is undefined if one
- * would read a value before it is written. Otherwise the processes run concurrently, each executing its transactions in
- * order.
+ * Converts a list of transactions into a history. With `inSequence`, transactions do not overlap, and the result is
+ * undefined if a transaction would read a value before it is written. Otherwise the processes run concurrently, each
+ * executing its transactions in order.
  */
 export function toTransactions(shape: TransactionShape, inSequence: boolean): Operation[] | undefined {
   if (inSequence && readsTheFuture(shape)) return undefined;

@@ -2,13 +2,16 @@ import type { Run } from "../../scenario/index.ts";
 
 type Cluster = Run["cluster"];
 
-/** Upper bound on the number of requests in one session of a trial. */
+/**
+ * Upper bound on the number of requests in one client session of a fuzz run. Used to pack a session and a request ID
+ * into one number.
+ */
 const MAX_SESSION_REQUESTS = 1_000_000;
 
 /**
- * Returns a coarse summary of the cluster state, used to measure coverage. It contains the number of cut links and, for
- * each replica, its status, its role, and the rank of its term, log length and last log entry. Replicas are treated as
- * interchangeable.
+ * Returns a coarse summary of the cluster state, used to measure fuzzing coverage. It contains the number of cut links
+ * and, for each replica, its status, role, term, log length and last log entry. The last three are recorded only as
+ * their rank among the replicas, not as absolute values. Replicas are treated as interchangeable.
  */
 export function abstractState({ nodes, network }: Cluster): string {
   const replicas = nodes.filter(({ isReplica }) => isReplica);

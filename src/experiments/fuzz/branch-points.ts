@@ -3,19 +3,25 @@ import type { FuzzRandom } from "./random.ts";
 import type { Checkpoint, Trial } from "./run-trial.ts";
 import type { RawScenario } from "./fuzz-target.ts";
 
-/** A point in a trial from which another trial can branch. */
+/** A checkpoint in a fuzz run (a trial), from which another trial can continue with different faults. */
 export interface BranchPoint {
   readonly data: RawScenario;
   readonly atUs: number;
   readonly checkpoint: Checkpoint;
-  /** Number of times that its abstract state was observed in any trial, plus the number of branches from it. */
+  /**
+   * Number of times that this point's `abstractState` was observed in any trial, plus the number of trials that
+   * branched from it.
+   */
   visits: number;
 }
 
-/** Margin before the end of the fault period in which it is too late to branch. */
+/** No branch point is created within this time of the end of the period in which faults can occur. */
 const END_MARGIN_US = 20_000;
 
-/** The abstract states of a campaign's runs, each with the point at which it was first observed. */
+/**
+ * The coarse cluster states (see `abstractState`) that a batch of fuzz runs has reached, each with a checkpoint from
+ * when it was first observed.
+ */
 export class BranchPoints {
   readonly #untilUs: number;
   readonly #points = new Map<string, BranchPoint | undefined>();

@@ -10,7 +10,10 @@ import { trialViolations, TrialRunner, type PropertyViolation, type Trial } from
 import type { RawScenario, FuzzTarget } from "./fuzz-target.ts";
 import { mergeCoverage, EMPTY_COVERAGE, trialCoverage, type FuzzCoverage } from "./coverage.ts";
 
-/** A batch of trials with the same fault kinds and traffic. The job is plain data and fully determines its result. */
+/**
+ * A fuzzing campaign: a batch of randomly generated runs (trials) with the same fault kinds and traffic. The job is
+ * plain data and fully determines its result.
+ */
 export interface CampaignJob {
   readonly index: number;
   readonly seed: string;
@@ -25,26 +28,35 @@ export interface CampaignResult {
   /** The first violation of each property. */
   readonly finds: readonly FuzzFinding[];
   readonly tried: FuzzCoverage;
-  /** The abstract states reached. */
+  /** The coarse cluster states reached (see `abstractState`). */
   readonly states: readonly string[];
   /** The pairs of fault kind and message type that coincided in the first trial. */
   readonly meetings: readonly string[];
 }
 
-/** Fraction of a campaign's trials that run from the start. The others branch from a rare state of an earlier trial. */
+/**
+ * Fraction of a campaign's trials that run from the start. The others resume from a checkpoint of an earlier trial,
+ * taken in a rarely visited state.
+ */
 const FROM_START_FRACTION = 0.4;
 
-/** Fraction of campaigns that inject faults reactively. */
+/**
+ * Fraction of campaigns that inject faults in reaction to state changes (see `ReactiveNemesis`) instead of at
+ * preplanned times.
+ */
 const REACTIVE_FRACTION = 0.5;
 /**
- * Number of events between observations of a reactive trial. It is small so that faults start while messages are in
- * flight.
+ * Number of events between checks for a state change, in a trial that injects faults reactively. It is small so that
+ * faults start while messages are in flight.
  */
 const REACTIVE_OBSERVE_INTERVAL = 2;
 
 /** A violation and the scenario that reproduces it. */
 export interface FuzzFinding extends PropertyViolation {
-  /** The scenario. Its run is valid as long as the violation reproduces. */
+  /**
+   * The scenario as a regression test. It expects the violation, so its verdict is `valid` as long as the violation
+   * reproduces.
+   */
   readonly data: RawScenario;
 }
 

@@ -52,7 +52,8 @@ interface FaultContext {
   /** Whether the first fault starts immediately. */
   readonly isUrgent?: boolean;
   /**
-   * Times at which messages are likely to be in flight, in microseconds. Half of the faults start shortly after one.
+   * Times at which messages are likely to be in flight, in microseconds. Half of the faults start shortly after one of
+   * these times.
    */
   readonly instants: readonly number[];
 }

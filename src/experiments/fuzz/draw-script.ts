@@ -2,7 +2,7 @@ import { formatDuration } from "../../base/index.ts";
 import type { FuzzRandom } from "./random.ts";
 import type { RawScenario, FuzzWorkload } from "./fuzz-target.ts";
 
-/** The client behavior in one campaign. */
+/** The client behavior in one fuzzing campaign (a batch of generated runs). */
 export interface Traffic {
   readonly clients: number;
   readonly operations: number;
@@ -58,7 +58,7 @@ const generators: Readonly<Record<string, DrawOperation>> = {
   }),
 };
 
-/** Number of fresh values reserved per transaction, which can write several. */
+/** Number of unique values reserved per transaction, because a transaction can write several. */
 const VALUES_PER_TRANSACTION = 5;
 
 /** Fraction of operations that start at the same instant as the previous one. */

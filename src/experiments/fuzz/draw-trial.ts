@@ -7,8 +7,9 @@ import { PROGRESS_CLAIM, progressBy } from "./properties.ts";
 import { highestClientIn, type RawScenario, type FuzzTarget } from "./fuzz-target.ts";
 
 /**
- * The configuration shared by the trials of one campaign. Each campaign enables a random subset of fault kinds, because
- * a kind that is always present can mask bugs that others would expose (swarm testing; Groce et al., ISSTA 2012).
+ * The configuration shared by one batch of fuzz runs (trials). Each campaign enables a random subset of fault kinds,
+ * because a kind that is always present can mask bugs that others would expose (swarm testing; Groce et al., ISSTA
+ * 2012).
  */
 export interface Campaign {
   readonly traffic: Traffic;
@@ -20,8 +21,8 @@ export interface Campaign {
 }
 
 /**
- * Time from the end of the last fault to the liveness probe, an operation that must succeed. `REST_US` is the time from
- * the probe to the end of the run.
+ * Time from the end of the last fault to the liveness probe, an operation that must succeed. `PROBE_WAIT_US` is the
+ * time from the probe to the end of the run.
  */
 const RECOVERY_US = 700_000;
 const PROBE_WAIT_US = 1_050_000;
@@ -113,7 +114,7 @@ function drawWorkload(
   if (workload === undefined) return undefined;
   const { clients } = traffic;
   const script = drawScript(workload, traffic, activeUs, rng);
-  // Every client that the network names has to exist.
+  // Create every client that the scenario's settings refer to by name, plus one for the liveness probe.
   const total = Math.max(clients, highestClientIn(kept)) + 1;
   const last = `c${total}`;
   const end = { at: formatDuration(activeUs + RECOVERY_US), client: last, ...probeOperation(workload) };

@@ -5,12 +5,12 @@ export type RawScenario = Readonly<Record<string, unknown>>;
 
 /** The fuzzer's view of the scenario under test, as plain data. */
 export interface FuzzTarget {
-  /** The sections that every trial preserves: the systems under test. */
+  /** The scenario sections that every generated run preserves, such as `cluster` and `network`. */
   readonly kept: RawScenario;
   readonly replicas: readonly string[];
   /**
-   * The same system with three replicas, if the scenario has more and stays valid with three. It takes fewer faults to
-   * expose a bug there.
+   * The same system with three replicas, if the scenario has more and stays valid with three. A smaller cluster needs
+   * fewer faults to expose a bug.
    */
   readonly smaller?: Pick<FuzzTarget, "kept" | "replicas">;
   /** Whether a fault can target `leader`. */
@@ -116,7 +116,7 @@ function smallerOf(
   )
     return {};
   const cluster = { ...(kept["cluster"] as RawScenario), nodes: SMALL_CLUSTER_SIZE };
-  // The clients may name a replica as their target.
+  // Validate with the clients included, because they may name a removed replica as their target.
   const clients = workload && { workload: { ...workload.kept, clients: Math.max(1, highestClientIn(kept)) } };
   const data = { ...kept, ...clients, title: "T", cluster, run: { until: "1s" } };
   const isAllowed = parseScenario("", "smaller.yaml", { data }).ok;
@@ -135,8 +135,9 @@ export function highestClientIn(kept: RawScenario): number {
 }
 
 /**
- * Returns the checks to skip, which would fail immediately and mask other failures. Consistency models are checked only
- * if the scenario names them, because not every store guarantees one.
+ * Returns the checks that the fuzzer skips because they would fail immediately and mask other failures: those whose
+ * violation the scenario expects, and consistency models that the scenario does not list. The latter are skipped
+ * because not every store guarantees a consistency model.
  */
 function skippedChecks({ violations, checks, document }: Scenario): FuzzTarget["spared"] {
   return checks.flatMap((name): FuzzTarget["spared"] => {
@@ -162,8 +163,8 @@ function workloadOf(scenario: Scenario, data: RawScenario): FuzzWorkload | undef
 }
 
 /**
- * Returns the network and disk parameters. Program options are not varied, because some determine the program's
- * guarantees, and the scenario's checks assume the current values.
+ * Returns the parameters that the fuzzer varies: those of the network and the disks. Program options are not varied,
+ * because some determine the program's guarantees, and the scenario's checks assume the current values.
  */
 function variedParams({ document }: Scenario): VariedParam[] {
   return Object.values(document.params)

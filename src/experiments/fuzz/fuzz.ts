@@ -36,13 +36,13 @@ export interface FuzzResult {
   /** The pairs of fault kind and message type that coincided, such as `crash × AppendEntries`. */
   readonly meetings: readonly string[];
   /**
-   * The number of distinct abstract states, and how many of them were first reached in the last `lateRuns` runs (the
-   * last quarter of the campaigns).
+   * `count` is the number of distinct coarse cluster states reached (see `abstractState`). `late` is how many of them
+   * were first reached in the last `lateRuns` runs, which are roughly the last quarter of the search.
    */
   readonly states: { readonly count: number; readonly late: number; readonly lateRuns: number };
 }
 
-/** Number of trials per campaign. */
+/** Number of runs in a campaign, which is a batch of runs with the same fault kinds and traffic. */
 const TRIALS_PER_CAMPAIGN = 16;
 /** Maximum number of runs spent shrinking one failure. */
 const MAX_SHRINK_RUNS = 2_000;
@@ -160,11 +160,15 @@ export function propertiesToFuzz({
   return err(["there is no property to check; list one under `checks`", ...skipped].join("; "));
 }
 
-/** Returns why a search that found no failure says nothing about some property; undefined if each got a verdict. */
+/**
+ * Returns the reason why a search that found no failure is inconclusive, such as a check that gave no verdict in any
+ * run. Returns undefined if the search is conclusive.
+ */
 export function whyInconclusive({ runs, tried }: FuzzResult, judged: readonly string[]): string | undefined {
   if (runs === 0) return "no run finished";
   const unchecked = judged.filter((name) => tried.undecided[name] === runs);
-  // A program's invariants (`program/name`) are judged by default, even those that its options turn off.
+  // A program's invariants (named `program/name`) are checked by default, even those that its options turn off. An
+  // invariant without a verdict therefore counts only if no other property has a verdict either.
   const isMissing = unchecked.length === judged.length || unchecked.some((name) => !name.includes("/"));
   return isMissing ? `no run gave a verdict on ${unchecked.join(", ")}` : undefined;
 }

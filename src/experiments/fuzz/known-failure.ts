@@ -7,8 +7,8 @@ import { stuckFinding } from "./stuck.ts";
 import { withoutLesson, type RawScenario } from "./fuzz-target.ts";
 
 /**
- * Returns the first violation in a scenario's own run, prepared for shrinking, or undefined if there is none. This
- * includes the lack of progress that a saved failure shows.
+ * Runs a scenario as written and returns its first violation, prepared for shrinking, or undefined if there is none. A
+ * liveness failure saved by the fuzzer (a scenario with `STUCK_CLAIM`) also counts as a violation.
  *
  * Preparation takes additional runs. `onReproduced` receives the violation before them, for callers that may be
  * interrupted.
@@ -45,8 +45,8 @@ export function knownFailure(
 const SEEDS = 20;
 
 /**
- * Finds a seed with which the scripted scenario still fails. Scripted operations start at the first replica, so it also
- * tries sticky targets.
+ * Finds a seed with which the scenario still fails after its random workload was replaced by a script. Scripted
+ * operations go to the first replica by default, so it also tries `target: sticky`.
  */
 function findFailingSeed(data: RawScenario, runner: TrialRunner): RawScenario | undefined {
   const sticky = { ...data, workload: { ...(data["workload"] as RawScenario), target: "sticky" } };

@@ -12,7 +12,10 @@ export function progressBy(client: string): string {
   return `metric(operations-ok of ${client}) > 0`;
 }
 
-/** Turns a trial's scenario into a regression test, whose run is valid as long as it violates the property. */
+/**
+ * Turns a fuzz run's scenario into a regression test. The test expects the violation, so its verdict is `valid` as long
+ * as the property is violated.
+ */
 export function expectViolation(data: RawScenario, property: string): RawScenario {
   const { checks: _checks, claims = [], ...rest } = data;
   if (property !== PROGRESS)

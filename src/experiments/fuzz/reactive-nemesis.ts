@@ -19,7 +19,8 @@ const MAX_DURATION_US = 1_200_000;
 
 /**
  * Injects faults during a run. Shortly after the replicas change state, while messages about the change are still in
- * flight, it takes out a node, usually the leader. Faults at random times rarely hit several such windows in a row.
+ * flight, it crashes, pauses or isolates a node, usually the leader. Faults at random times rarely hit several such
+ * windows in a row.
  */
 export class ReactiveNemesis {
   readonly #subject: FuzzTarget;
@@ -31,7 +32,7 @@ export class ReactiveNemesis {
   readonly #states: Set<string>;
   #state = "";
 
-  /** Adds each abstract state that it observes to `states`. */
+  /** Adds each coarse cluster state that it observes (see `abstractState`) to `states`. */
   constructor(subject: FuzzTarget, { trouble, activeUs }: Campaign, states: Set<string>, rng: FuzzRandom) {
     this.#states = states;
     this.#subject = subject;

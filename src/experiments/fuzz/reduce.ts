@@ -23,7 +23,7 @@ export interface Failure extends FuzzFinding {
   readonly isSmallest: boolean;
 }
 
-/** Shrinks a failure. `onSmaller` receives each smaller one as it is found, for callers that may be interrupted. */
+/** Shrinks a failure. `onSmaller` receives each smaller failure as it is found, for callers that may be interrupted. */
 export function reduce(
   { find, demanded, tries }: ShrinkJob,
   runner: TrialRunner,
@@ -35,11 +35,12 @@ export function reduce(
     onSmaller?.(property === PROGRESS ? stuckFinding(data) : { ...find, ...trialViolations(trial)[0], data }),
   );
   if (property === PROGRESS) return { ...stuckFinding(value), properties: [PROGRESS], isSmallest: isDone };
-  // Other checks may no longer apply to the shrunk scenario.
+  // Rerun with all required checks. If some no longer apply to the shrunk scenario and make it invalid, run it with its
+  // own checks instead.
   const broken = trialViolations(runner.run({ ...value, checks: demanded }) ?? runner.run(value)!);
   const properties = broken.map((one) => one.property);
   const violation = broken.find((one) => one.property === property);
-  // A trial aborts expensive checks, so it may not confirm a failure that a full run has shown.
+  // Fuzz runs abort expensive checks, so this run may not confirm a violation that a full run has shown.
   if (violation === undefined) return { ...find, properties: [property], isSmallest: false };
   const savedScenario = {
     ...expectViolations(value, properties),

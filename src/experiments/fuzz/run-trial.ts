@@ -7,17 +7,17 @@ import type { RawScenario } from "./fuzz-target.ts";
 const FILE = "trial.yaml";
 
 /**
- * Number of stop polls, each a few thousand steps apart, after which an expensive check is aborted. Many short trials
- * find more bugs than a few long ones.
+ * Number of `shouldStop` calls after which an expensive check is aborted. A checker calls it every few thousand steps.
+ * Many short runs find more bugs than a few long ones.
  */
 const MAX_CHECK_POLLS = 30;
 
 /**
- * Number of events between observations of a run. This is frequent enough to catch a leader that has only just
- * announced itself.
+ * Number of events between calls to `onLook`. This is frequent enough to catch a leader that has only just announced
+ * itself.
  */
 const OBSERVE_INTERVAL = 12;
-/** Event count after which a run is no longer observed. */
+/** Event count after which `onLook` is no longer called. */
 const MAX_OBSERVED_EVENTS = 50_000;
 
 /** A finished trial run. */

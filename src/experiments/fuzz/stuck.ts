@@ -10,9 +10,11 @@ const ATTEMPTS = 12;
 const MIN_GAP_US = 3_000_000;
 
 /**
- * Returns the scenario of a trial that still completes no operation long after its last fault, or undefined if it recovers. A system may
- * recover slowly, and a lossy network may drop a single operation. The wait grows in steps, so that one long timeout in the scenario
- * does not make every trial long.
+ * Confirms a liveness failure by retrying the last operation long after the last fault. Returns the extended scenario
+ * if every attempt still fails, or undefined if the system recovers.
+ *
+ * Retrying is needed because a system may recover slowly, and a lossy network may drop a single operation. The gap
+ * between attempts grows in steps, so that one long timeout in the scenario does not make every run long.
  */
 export function confirmStuck(data: RawScenario, runner: TrialRunner): RawScenario | undefined {
   const maxGapUs = requiredGapUs(data);
@@ -25,7 +27,9 @@ export function confirmStuck(data: RawScenario, runner: TrialRunner): RawScenari
   }
 }
 
-/** Returns the failure that a scenario with `STUCK_CLAIM` shows at the end of its run. */
+/**
+ * Returns the finding for a scenario whose system never recovers (see `STUCK_CLAIM`). Its time is the end of the run.
+ */
 export function stuckFinding(data: RawScenario): FuzzFinding {
   return { property: PROGRESS, why: STUCK_CLAIM, atUs: timeOf((data["run"] as RawScenario)["until"]), data };
 }

@@ -8,9 +8,9 @@ export interface Bounds {
    * - `once`: each message is delivered once, at any time.
    * - `lossy`: like `once`, and dropping a message is a separate step.
    * - `set`: a message stays in flight and can be delivered any number of times, as in most TLA+ specifications.
-   * - `late`: like `once`, but skips steps in which a node ignores the message. A message may also never arrive, so the
-   *   state before such a step allows everything that the state after it does, and no invariant violation is missed.
-   *   This model cannot check liveness.
+   * - `late`: like `once`, but a delivery that the node would ignore is skipped, so the message stays in flight. This
+   *   misses no invariant violation: a message need never arrive, so the state before such a delivery allows everything
+   *   that the state after it does. This model cannot check liveness.
    */
   readonly messages: "late" | "once" | "lossy" | "set";
   /** Whether an fsync completes in the step that issues it, so that no crash can intervene. */
@@ -21,8 +21,9 @@ export interface Bounds {
   /** Maximum number of duplicated messages. Does not apply to the `set` model. */
   readonly maxDuplicates: number;
   /**
-   * Maximum number of timers that fire, across all nodes. If it is unlimited and the model is `late`, identical
-   * in-flight messages to a node are merged. Otherwise, repeated heartbeats would make the state space infinite.
+   * Maximum number of timers that fire, across all nodes. If this is unlimited and `messages` is `late`, identical
+   * in-flight messages to a node are merged into one, because repeated heartbeats would otherwise make the state space
+   * infinite.
    */
   readonly maxTimeouts: number;
   /** The highest term, ballot or epoch. */

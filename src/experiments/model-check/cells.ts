@@ -63,15 +63,20 @@ class Events {
 }
 
 /**
- * Number of integers per move in `moves`: the next cell, the offset of the sent messages, the cost, the event, and the
- * observation for the invariants (-1 for none).
+ * Number of integers per move (a transition of one node) in `Cells.moves`. They are:
+ *
+ * 0. The node's next cell (its local state and inbox).
+ * 1. The offset in `Cells.sent` of the messages that it sends.
+ * 2. The bounded resource that the move consumes (see `Cost`).
+ * 3. The event's ID.
+ * 4. The observation for the invariants (see `encodeObservation`), or -1 for none.
  */
 export const MOVE_WIDTH = 5;
 
 /**
- * Interns cells and their transitions. A cell is a node's local state together with its inbox of in-flight messages,
- * and a cluster state has one cell per node. The moves of each cell are computed once, so a cluster step takes only a
- * few lookups.
+ * Interns cells and their transitions (moves). A cell is a node's local state together with its inbox of in-flight
+ * messages, and a cluster state has one cell per node. The moves of each cell are computed once, so a cluster step
+ * takes only a few lookups.
  */
 export class Cells {
   readonly events = new Events();
@@ -83,9 +88,12 @@ export class Cells {
   readonly sent = new IntList();
   /** The bounds on local state that have prevented at least one step. */
   readonly reached = new Set<"maxTerms" | "maxEntries">();
-  /** One bit for each operation that succeeds in some interleaving. */
+  /** A bit mask of the client operations that succeed in some interleaving. */
   succeeded = 0;
-  /** The same bits by move, for moves that count only if `maxTimeouts` allows them. */
+  /**
+   * For each move that fires a timer, the bit mask of the client operations that succeed in it. These bits are added to
+   * `succeeded` only when `maxTimeouts` allows the move.
+   */
   readonly succeededByTimeout = new Map<number, number>();
   /** The end offset of each cell's moves, or -1 if the cell is not expanded yet. */
   readonly #endOfMoves = new IntList();
@@ -231,7 +239,8 @@ export class Cells {
     if (cost !== Cost.timeout) this.succeeded |= succeeded;
     const isIdle =
       next === local && sent === 0 && (inbox === this.#inboxOf.data[cell] || this.#skipsIgnoredMessages);
-    // An operation that the node ignores is equivalent to one that has not arrived yet.
+    // Omit a move without any effect. For example, a client operation that the node ignores is equivalent to one that
+    // has not arrived yet.
     if (isIdle && (isRefused || cost !== Cost.none || this.#skipsIgnoredMessages)) return;
     if (cost === Cost.timeout && succeeded !== 0) this.succeededByTimeout.set(this.moves.length, succeeded);
     this.moves.push(isIdle ? cell : this.numberOf(next, inbox));
@@ -241,15 +250,23 @@ export class Cells {
     this.moves.push(this.#observationAfter(next, event));
   }
 
-  /** Returns the observation after an event. As in a run, invariants observe a node after each of its events. */
+  /**
+   * Returns the encoded node state that the invariants observe after an event, or -1 for a crash or a lost message. As
+   * in a simulation run, invariants observe a node after each of its events.
+   */
   #observationAfter(local: number, event: number): number {
     const { do: kind } = this.events.all[event]!;
     return kind === "crash" || kind === "lose" ? -1 : encodeObservation(local, kind === "restart");
   }
 
   /**
-   * Returns the offset of a step in `#stepsTaken`. Its fields are the next local state (-1 if out of bounds), the sent
-   * messages, 1 if the event was refused, and the `succeeded` bits.
+   * Returns the offset in `#stepsTaken` of the result of applying an event to a local state. The result has four
+   * fields:
+   *
+   * 0. The next local state, or -1 if it is out of bounds.
+   * 1. The offset of the sent messages.
+   * 2. 1 if the program refused the event.
+   * 3. The bit mask of the client operations that succeeded.
    */
   #stepAt(local: number, event: number): number {
     const known = this.#steps.get(local, event);

@@ -6,7 +6,10 @@ import type { Search } from "./search.ts";
 export class Condition {
   readonly #search: Search;
   readonly #counts: readonly RoleCount[];
-  /** By cell and role count: 1 if the node has one of the roles. */
+  /**
+   * A table with one row per cell (a node's state and inbox) and one column per element of `#counts`. An entry is 1 if
+   * the node has one of the roles being counted.
+   */
   readonly #fits = new IntList();
   #cells = 0;
 

@@ -89,8 +89,8 @@ class FaultPlanWriter {
   }
 
   /**
-   * Returns a `deliver` fault. If the message is delivered again later and no other copy is in flight, it stays in
-   * flight.
+   * Returns a `deliver` fault. If the path delivers the same message again later and no other copy is in flight, the
+   * fault delivers a copy and leaves the message in flight.
    */
   #deliver(to: string, message: number, isCopy: boolean): Entry {
     const same = this.#inFlight.filter((one) => one.message === message);

@@ -8,8 +8,8 @@ const COUNTER_BITS = 7;
 const COUNTER_MASK = (1 << COUNTER_BITS) - 1;
 
 /**
- * Enforces the bounds on events. The consumption is packed into one integer: seven bits each for crashes, duplicates
- * and timeouts, then one bit per operation.
+ * Enforces the bounds on crashes, duplicates, timeouts and client operations. The amounts used so far are packed into
+ * one integer: seven bits each for crashes, duplicates and timeouts, then one bit per operation.
  */
 export class EventBudget {
   /** The bounds that have prevented at least one event. */

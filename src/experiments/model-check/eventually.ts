@@ -13,9 +13,9 @@ export interface LivenessViolation {
 /**
  * Checks an `eventually` property on a completed search. Returns a violation, or undefined if there is none.
  *
- * A path is fair if no step that is enabled infinitely often is skipped forever. Crashes, restarts, losses and
- * duplicates are faults and need not occur. A fair path that never satisfies the condition therefore ends in states
- * from which no fault-free path leads to it.
+ * The check assumes strong fairness: a step that is enabled infinitely often is eventually taken. Faults (crashes,
+ * restarts, losses and duplicates) are exempt and need not occur. A fair path that never satisfies the condition
+ * therefore ends in states from which the condition is unreachable without faults.
  */
 export function findLivenessViolation(search: Search, condition: Condition): LivenessViolation | undefined {
   const canReach = findStatesReaching(search, condition);

@@ -21,15 +21,21 @@ interface Monitor {
   message?: string;
 }
 
-/** The ghost state of a violated invariant, which is no longer checked. */
+/** The reserved ghost state (history variable) ID of an invariant that has been violated and is no longer checked. */
 const VIOLATED = 0;
 
-/** Encodes an observation of a node as `2 * local`, plus 1 if the node has just restarted. */
+/**
+ * Encodes what the invariants observe after a node's step: twice the ID of its local state, plus 1 if the node has just
+ * restarted.
+ */
 export function encodeObservation(local: number, isRestart: boolean): number {
   return 2 * local + (isRestart ? 1 : 0);
 }
 
-/** Interns the combined ghost states of all invariants, and their transitions on each node observation. */
+/**
+ * Interns the combined ghost states of all invariants, and their transitions after each step of a node. A ghost state
+ * is an invariant's history variable: what it remembers about the past.
+ */
 export class GhostStates {
   readonly watches: readonly Monitor[];
   /** For each combined state, the ghost state of each invariant. */
@@ -100,7 +106,10 @@ function ghostNumber({ ghosts, numbers }: Monitor, ghost: unknown): number {
   return ghosts.push(ghost) - 1;
 }
 
-/** Returns the invariants that the checks request and that the programs guarantee with their options. */
+/**
+ * Returns a monitor for each invariant that the scenario's checks request, provided that the program guarantees it with
+ * its current options.
+ */
 function monitorsOf({ nodes, invariants }: ClusterSpec): Monitor[] {
   return [...replicasByGroup(nodes).values()].flatMap((ids) => {
     const members = ids.map((id) => nodes[id]!);

@@ -23,7 +23,10 @@ export interface LocalStep {
   readonly isRefused: boolean;
 }
 
-/** Maximum number of steps that are rerun with other random values. */
+/**
+ * Maximum number of steps that are rerun with other random values to detect whether a node's behavior depends on
+ * randomness.
+ */
 const MAX_RANDOMNESS_PROBES = 2_000;
 
 /**

@@ -70,7 +70,10 @@ export class ModelChecker {
   readonly #properties: readonly Property[];
   /** The conditions of the properties that are not invariants. */
   readonly #conditions = new Map<Property, Condition>();
-  /** The number of ghost states of each invariant after the nodes have started. */
+  /**
+   * For each invariant, the number of distinct ghost states (history variable values) after the nodes have started. If
+   * it never grows, the invariant may hold vacuously.
+   */
   readonly #initialGhosts: readonly number[];
   #checked = 0;
   #isViolated = false;

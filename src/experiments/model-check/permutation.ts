@@ -18,8 +18,8 @@ export function permuteImage(
 }
 
 /**
- * Permutes the node IDs in cells. Each permutation moves one interchangeable node to an earlier position and shifts the
- * nodes in between by one. Results are memoized.
+ * Renames the node IDs in cells (a node's local state and inbox), for symmetry reduction. Each permutation moves one
+ * interchangeable node to an earlier position and shifts the nodes in between by one. Results are memoized.
  */
 export class CellPermuter {
   readonly #cells: Cells;

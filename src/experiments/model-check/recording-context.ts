@@ -83,7 +83,7 @@ export class RecordingContext implements Context {
 
   send(to: NodeId, message: Message): void {
     if (this.#environment.nodes[to]?.kind === "replica") this.sent.push({ to, message });
-    // The client of an operation has an ID beyond those of the nodes.
+    // The client that sends operation i has the ID `nodes.length + i`.
     const operation = to - this.#environment.nodes.length;
     if (operation >= 0 && (message as Partial<ClientResponse>).outcome === "ok")
       this.succeeded.push(operation);

@@ -10,7 +10,11 @@ import { Symmetry } from "./symmetry.ts";
 
 /**
  * Breadth-first search over the states of a cluster with arbitrary message delays and timer durations. A state is a
- * vector: one cell per replica, then the invariants' ghost state, then the consumed event budget.
+ * vector of integers:
+ *
+ * - One cell per replica, which identifies its local state and inbox (see `Cells`).
+ * - The invariants' combined history variables (see `GhostStates`).
+ * - The crashes, duplicates, timeouts and operations used so far (see `EventBudget`).
  */
 export class Search {
   readonly locals: LocalSteps;
@@ -23,7 +27,7 @@ export class Search {
   readonly sentAtStart: readonly number[];
   /** Number of transitions taken. The initial state counts as one, as in TLC. */
   transitions = 1;
-  /** Number of states on the longest shortest path. */
+  /** The depth of the breadth-first search: the number of states on the shortest path to the farthest state. */
   depth = 1;
   /** Number of states expanded. */
   expanded = 0;
@@ -86,7 +90,8 @@ export class Search {
   }
 
   /**
-   * Fast path for the common move that changes at most one cell and the ghost state. It updates the hash incrementally.
+   * Fast path for the common move that sends no message and consumes no budget, and so changes only one node and the
+   * invariants' ghost state. It updates the hash incrementally.
    */
   #takeLocalMove(state: number, hash: number, node: number, next: number, observation: number): void {
     const vector = this.#vector;

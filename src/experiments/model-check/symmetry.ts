@@ -12,11 +12,12 @@ const OTHER = -3;
 
 /**
  * Symmetry reduction over interchangeable nodes: replicas of one program that start in the same state. States that
- * differ only by a permutation of these nodes are equivalent, and the sorted one is explored.
+ * differ only by a permutation of these nodes are equivalent, so only the state in which the nodes are sorted is
+ * explored.
  *
- * A node's sort key comes from its own cell and from how the cells of non-interchangeable nodes refer to it. If
- * interchangeable nodes do not refer to each other, the reduction is optimal. Otherwise some equivalent states are
- * explored more than once, which costs time but misses nothing.
+ * A node's sort key comes from its own cell (local state and inbox) and from how the cells of non-interchangeable nodes
+ * refer to it. If interchangeable nodes do not refer to each other, the reduction is optimal. Otherwise some equivalent
+ * states are explored more than once, which costs time but misses nothing.
  */
 export class Symmetry {
   /** The interchangeable nodes, in order. */
@@ -25,19 +26,21 @@ export class Symmetry {
   readonly #cells: Cells;
   readonly #locals: LocalSteps;
   readonly #specs: readonly NodeSpec[];
-  /** Interned signatures. */
+  /**
+   * Interned signatures: descriptions of a cell, local state or message in which node IDs are replaced by placeholders.
+   */
   readonly #numbers = new Map<string, number>();
   /** Memoized signatures, by cell, local state or message, and by node. */
   readonly #cellSignatures: Grid;
   readonly #localSignatures: Grid;
   readonly #messageSignatures: Grid;
   readonly #renaming: CellPermuter;
-  /** Whether each cell refers to an interchangeable node. */
+  /** For each cell (a node's local state and inbox), whether it refers to an interchangeable node. */
   readonly #naming: Grid;
   /** The sort key at each position, `#keyWidth` integers each. */
   readonly #keys: Int32Array;
   readonly #keyWidth: number;
-  /** For each node, 1 if it is a twin. See `findTwins`. */
+  /** For each node, 1 if it can swap IDs with the preceding node without changing the state. See `findTwins`. */
   readonly #twins: Uint8Array;
 
   constructor(cells: Cells, locals: LocalSteps, specs: readonly NodeSpec[], start: Int32Array) {
@@ -89,7 +92,10 @@ export class Symmetry {
         !this.#isBefore(place - 1, place) && this.#isTwin(vector, place) ? 1 : 0;
   }
 
-  /** Returns whether a move belongs to a twin or delivers a message from a twin. */
+  /**
+   * Returns whether a move is redundant by symmetry, because it occurs at a twin or delivers a message from a twin (see
+   * `findTwins`).
+   */
   isTwinMove(node: NodeId, event: number): boolean {
     if (this.#twins[node] === 1) return true;
     const taken = this.#cells.events.all[event]!;

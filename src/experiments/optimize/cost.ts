@@ -12,7 +12,10 @@ import { knownMetric, unwrapMetric } from "../../scenario/index.ts";
 import type { Cost } from "./optimize.ts";
 
 const TERM = /^(?:(\d+(?:\.\d+)?)\s*\*\s*)?(.+)$/;
-/** Hyphens inside a word are part of a metric name. */
+/**
+ * Matches multiplication, division or a minus sign. A hyphen inside a word does not match, because it is part of a
+ * metric name.
+ */
 const UNSUPPORTED_OPERATOR = /[*/]|(?:^|\s)-/;
 
 /** Quantity parsers, each with the factor that converts the engine's unit to the cost unit. */

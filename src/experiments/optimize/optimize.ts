@@ -21,7 +21,10 @@ import { proportionInterval } from "../statistics/proportion.ts";
 import type { Estimate } from "../statistics/estimate.ts";
 import type { SweepJob, SweepRow, SweepSet } from "../sweep/sweep.ts";
 
-/** The cost of a setting, either computed from its values or measured in its runs. */
+/**
+ * The cost of a setting (one combination of parameter values), either computed from those values or measured in its
+ * runs.
+ */
 export type Cost =
   | { readonly kind: "known"; readonly of: (set: SweepSet) => number }
   | { readonly kind: "metric"; readonly metric: string };
@@ -41,11 +44,16 @@ export interface OptimizePlan {
 export interface EvaluatedSetting {
   readonly set: SweepSet;
   /**
-   * The cost. A measured cost is NaN if every run had no value or ended in a transient, and Infinity if a run was
-   * overloaded or left too many requests unserved.
+   * The cost. If it is measured from the runs, it has two special values:
+   *
+   * - NaN if no run gave a usable value, because the metric had no value or the run ended in a transient.
+   * - Infinity if a run was overloaded or left too many requests unserved.
    */
   readonly cost: number;
-  /** The range of the mean cost, if some runs only bound theirs. `high` may be Infinity; `cost` then uses the lower bounds of those runs. */
+  /**
+   * The range of the mean cost, if the cost is censored in some runs (known only within bounds). `high` may be
+   * Infinity, in which case `cost` uses the lower bounds of those runs.
+   */
   readonly costBounds?: readonly [low: number, high: number];
   /**
    * Number of runs excluded from a finite measured cost because they had no value or ended in a transient. Absent if
@@ -59,40 +67,58 @@ export interface EvaluatedSetting {
   /** Absent before the first run. */
   readonly requests?: RequestCounts;
   readonly passed: number;
-  /** Total number of runs, including `undecided` ones, which could not determine whether the objective held. */
+  /**
+   * Total number of runs. This includes the `undecided` runs, which could not determine whether the constraint held.
+   */
   readonly runs: number;
   readonly undecided: number;
-  /** The probability that the objective holds. The interval allows for either outcome of the undecided runs. */
+  /** The probability that the constraint holds. The interval allows for either outcome of the undecided runs. */
   readonly share?: Estimate;
-  /** `holds` and `fails` with the requested confidence; `undecided` if undecided runs rule out both; `open` if more runs are needed. */
+  /**
+   * Whether the setting meets the constraint.
+   *
+   * - `holds`, `fails`: established with the requested confidence.
+   * - `undecided`: too many runs were undecided to establish either.
+   * - `open`: more runs are needed.
+   */
   readonly verdict: "holds" | "fails" | "undecided" | "open";
   /**
-   * Evidence from one run, which need not be typical: the first that agrees with the verdict or, for an `open` setting,
-   * one that met the objective if any did.
+   * Evidence from one run, which need not be typical. It comes from the first run that agrees with the verdict. For an
+   * `open` setting, it comes from a run that met the constraint, if any did.
    */
   readonly evidence?: string;
   /**
-   * Long runs of the best setting and of slightly cheaper ones. They do not count toward `runs`, and can only change a
-   * `holds` verdict.
+   * The result of repeating this setting with much longer runs. This is done only for the best setting and for slightly
+   * cheaper ones. These runs do not count toward `runs`, and the only verdict that they can change is `holds`.
    */
   readonly longRuns?: LongRunResult;
   /** Why `longRuns` is absent, if the first long run was skipped. */
   readonly longRunsSkipped?: string;
-  /** Describes a backlog that the objective does not measure, and that kept growing in the longest runs that met it. */
+  /**
+   * Describes a backlog that kept growing in the longest runs that met the constraint, and that the constraint does not
+   * measure.
+   */
   readonly growingBacklog?: string;
 }
 
 export interface OptimizeResult extends Scope {
   /**
-   * `found`: `best` meets the objective, and every cheaper setting fails (see `COST_TOLERANCE`). `none`: every setting fails. `inconclusive`: anything else.
+   * The outcome of the search.
+   *
+   * - `found`: `best` meets the constraint, and every cheaper setting fails (see `COST_TOLERANCE`).
+   * - `none`: every setting fails.
+   * - `inconclusive`: anything else.
    */
   readonly kind: "found" | "none" | "inconclusive";
-  /** The cheapest setting that meets the objective or, if there is none, the cheapest `open` one that has met it in some runs. */
+  /**
+   * The cheapest setting that meets the constraint. If there is none, the cheapest setting that met it in some runs but
+   * needs more runs for a verdict.
+   */
   readonly best?: EvaluatedSetting;
   /** All settings, cheapest first. */
   readonly tried: readonly EvaluatedSetting[];
   readonly runs: number;
-  /** The number of settings that have not failed and may cost less than `best`; 0 without one. */
+  /** The number of settings that have not failed and may cost less than `best`. It is 0 if there is no `best`. */
   readonly rivals: number;
 }
 
@@ -125,21 +151,24 @@ const INITIAL_RUNS = 4;
 /** Minimum number of runs before a setting is abandoned as undecided. */
 const MIN_RUNS_UNDECIDED = 16;
 /**
- * Maximum number of failing settings, slightly cheaper than the best, that long runs check for a merely temporary
- * failure.
+ * Maximum number of failing settings to repeat with long runs, to test whether their failure is only temporary. The
+ * settings chosen are those just cheaper than the best.
  */
 const MAX_PROBES = 4;
-/** Measured costs that differ by less than this fraction count as equal. Without it, no number of runs would resolve a tie. */
+/**
+ * Measured costs that differ by less than this fraction count as equal. Without a tolerance, no number of runs would
+ * resolve a tie.
+ */
 const COST_TOLERANCE = 0.01;
 
 /**
- * Finds the cheapest setting that meets an objective, by successive halving (after Karnin, Koren & Somekh, "Almost
- * optimal exploration in multi-armed bandits", 2013).
+ * Finds the cheapest setting (combination of parameter values) that meets a constraint, by successive halving (after
+ * Karnin, Koren & Somekh, "Almost optimal exploration in multi-armed bandits", 2013).
  *
  * All settings first run with a few seeds, and those that clearly fail are eliminated. The cheaper half of the rest
- * runs with twice as many seeds, and so on, until the cheapest remaining setting holds with the requested confidence.
- * The more expensive half is reconsidered if all cheaper settings fail. All settings use the same seeds (common random
- * numbers).
+ * runs with twice as many seeds, and so on, until the cheapest remaining setting meets the constraint with the
+ * requested confidence. The more expensive half is reconsidered if all cheaper settings fail. All settings use the same
+ * seeds (common random numbers).
  */
 export class Optimizer implements Experiment {
   readonly #plan: OptimizePlan;
@@ -202,7 +231,7 @@ export class Optimizer implements Experiment {
     for (const [index, row] of rows.entries()) {
       const one = this.#batch[index]!;
       if (this.#isLong) {
-        // Long runs show whether a backlog levels off.
+        // A long run shows whether a backlog levels off, so its observation replaces that of the normal runs.
         if (row.longRun?.whole === "valid") one.growingBacklog = row.growingBacklog;
         one.longRuns!.take(row);
         continue;
@@ -252,8 +281,8 @@ export class Optimizer implements Experiment {
   }
 
   /**
-   * Returns a confidence interval for the minimum amount by which `one` costs more than `best`, plus the tolerance.
-   * Returns undefined if there are too few runs.
+   * Returns a confidence interval for the paired cost difference `one` minus `best`, plus the tolerance. For censored
+   * costs, it uses the smallest difference that the bounds allow. Returns undefined if there are too few runs.
    */
   #excessOf(one: Candidate, best: Candidate): Pick<Estimate, "low" | "high"> | undefined {
     if (best.totals.high === Infinity) return { low: -Infinity, high: -Infinity };
@@ -274,15 +303,18 @@ export class Optimizer implements Experiment {
     );
     const behind = rivals.filter(({ runs }) => runs < leader.runs);
     if (behind.length > 0) return behind;
-    // More runs do not separate costs whose bounds overlap.
+    // More runs cannot rank two censored costs whose bounds overlap.
     const canSeparate = rivals.some((one) => (this.#excessOf(one, leader)?.high ?? 0) >= 0);
     return canSeparate && leader.runs < mostRuns ? [leader] : [];
   }
 
-  /** Returns long runs of the best setting, if there is one, and then of slightly cheaper settings that mostly fail. */
+  /**
+   * Returns the next long-run jobs. The best setting, if there is one, is checked first. Then come slightly cheaper
+   * settings that failed in most of their runs.
+   */
   #nextLongRuns(best: Candidate | undefined): SweepJob[] {
     const { condition, share, confidence } = this.#plan;
-    // A boolean metric has no time span to extend.
+    // Skip long runs if the constraint is a boolean metric, which has no time window to extend.
     if (condition.kind === "metric") return [];
     if (best !== undefined && this.#verdictOf(best) === "holds")
       best.longRuns ??= new LongRunCheck({ kind: "reliable", probability: share, confidence });
@@ -312,8 +344,9 @@ export class Optimizer implements Experiment {
   }
 
   /**
-   * Returns whether a setting is still under consideration. One that is still open after its maximum runs is skipped,
-   * unless all of them held: then the run limit is too low to confirm any setting.
+   * Returns whether a setting is still under consideration. A setting that has no verdict after the maximum number of
+   * runs is dropped. The exception is a setting that passed in every run, because the run limit is then too low to
+   * confirm any setting.
    */
   #isContender(one: Candidate): boolean {
     const verdict = this.#verdictOf(one);
@@ -432,7 +465,7 @@ export function formatCostNote({ costBounds, coverage, missingCosts, runs }: Eva
   return note === "" ? "" : ` (${note})`;
 }
 
-/** Formats the number of runs in which a setting met the objective, for the CLI and the web app. */
+/** Formats the number of runs in which a setting met the constraint, for the CLI and the web app. */
 export function formatPassCount({ passed, runs, undecided, longRuns }: EvaluatedSetting): string {
   const long = longRuns && `; ${formatLongRuns(longRuns)}`;
   return `${passed} of ${runs}${undecided === 0 ? "" : `, ${undecided} undecided`}${long ?? ""}`;
@@ -440,7 +473,8 @@ export function formatPassCount({ passed, runs, undecided, longRuns }: Evaluated
 
 function addCost(candidate: Candidate, row: SweepRow, metric: string): void {
   const bounds = row.metricBounds?.[metric];
-  // The time until an event that did not occur has no value, but omitting it would drop the most expensive runs.
+  // If the cost is the time until an event that never occurred, use its lower bound. Omitting such censored runs would
+  // drop the most expensive ones.
   const value = observedValue(row, { kind: "metric", name: metric }) ?? bounds?.[0] ?? null;
   const range = value === null || value === Infinity ? undefined : (bounds ?? ([value, value] as const));
   candidate.costs.push(range);

@@ -25,7 +25,7 @@ export interface OptimizationQuestion {
   readonly confidence?: number;
 }
 
-/** More settings than this are refused: each is tried. */
+/** Maximum number of parameter combinations. The limit exists because every combination is run. */
 const MOST_SETTINGS = 100_000;
 
 interface Planned {

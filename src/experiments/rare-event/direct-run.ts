@@ -4,8 +4,8 @@ import { startRun, type RarePath } from "./flux.ts";
 import type { PreparedRare } from "./rare-job.ts";
 
 /**
- * Results of direct simulation, without splitting. An excursion starts when the level exceeds the baseline and ends
- * when it returns.
+ * Results of direct simulation, without rare-event splitting. The level is the value of the watched gauge. An excursion
+ * starts when the level exceeds the baseline and ends when it returns.
  */
 export interface DirectRun {
   /** Total over all runs. */
@@ -13,12 +13,15 @@ export interface DirectRun {
   /** The part of `durationUs` spent at or below the baseline. */
   readonly calmUs: number;
   readonly excursions: number;
-  /** The hitting time of each run that reached the target level. */
+  /** For each run that reached the target level, the time at which it first did. */
   readonly hitsUs: readonly number[];
   readonly maxLevel: number;
   /** A few high levels, with the number of excursions that reached each. */
   readonly peaks: readonly { readonly level: number; readonly count: number }[];
-  /** Describes a declared random branch that is too rare for runs of this length, if there is one. */
+  /**
+   * Describes a random event that the scenario declares but that is too rare to be sampled by runs of this length, if
+   * there is one.
+   */
   readonly rareBranch: string | undefined;
   /** The first run, if it reached the target level. */
   readonly path: RarePath | undefined;
@@ -29,17 +32,21 @@ export interface DirectRun {
   readonly isPartial?: true;
 }
 
-const EVENTS_PER_EFFORT = 10_000;
-/** This many hits give the mean time to about ±6%. */
+const EVENTS_PER_SPLIT = 10_000;
+/**
+ * The direct simulation stops after this many runs have reached the target level, which gives the mean time to about
+ * ±6%.
+ */
 const MAX_HITS = 1_000;
-/** Ranks of the excursions, by height, whose levels are reported. */
+/** Selects the entries of `peaks`: the levels reached by the highest, 5th, 20th and 100th highest excursions. */
 const PEAK_RANKS = [1, 5, 20, 100];
-/** Length of the run that measures how often each random branch can be taken. */
+/** Number of events in the sample run from which `findRareBranch` estimates how often each random event occurs. */
 const BRANCH_SAMPLE_EVENTS = 10_000;
 
 /**
- * Simulates the scenario directly for 10,000 events per unit of `effort`. A system may never recover from the target level, so each
- * hit starts a new run with another seed. A scenario that is not stationary is run only once.
+ * Simulates the scenario directly for `EVENTS_PER_SPLIT` times `plan.splits` events. A system may never recover from
+ * the target level, so a new run with another seed starts each time the level is reached. A scenario that is not
+ * stationary is run only once.
  */
 export function observeDirectly(
   { scenario, spec, plan, change }: PreparedRare,
@@ -47,7 +54,7 @@ export function observeDirectly(
   shouldStop: () => boolean,
 ): DirectRun {
   const { baseline, threshold, splits } = plan;
-  const maxEvents = splits * EVENTS_PER_EFFORT;
+  const maxEvents = splits * EVENTS_PER_SPLIT;
   const heights: number[] = [];
   const hitsUs: number[] = [];
   let [events, durationUs, calmUs, maxLevel] = [0, 0, 0, 0];

@@ -15,17 +15,20 @@ export interface RarePlan {
   readonly baseline: number;
   /** The target level. */
   readonly threshold: number;
-  /** Number of branches started from each level. */
+  /** Number of branches (continuations of a run with a new seed) started from each intermediate level. */
   readonly splits: number;
 }
 
 /** The result of one independent splitting run. */
 export interface RareEstimate {
-  /** The probability that an excursion reaches the target before it returns to the baseline. */
+  /** The probability that the gauge, once above the baseline, reaches the target before it returns to the baseline. */
   readonly probability: number;
-  /** Mean time from a return to the baseline until the next excursion ends, at the baseline or at the target. */
+  /**
+   * Mean duration of one cycle. A cycle starts when the gauge returns to the baseline, and ends when the next excursion
+   * above the baseline returns or reaches the target.
+   */
   readonly cycleUs: number;
-  /** The probability for each of the requested probe levels. */
+  /** For each requested intermediate level, the probability that an excursion above the baseline reaches it. */
   readonly probes: readonly number[];
   /** The highest level that a branch reached. */
   readonly maxLevel: number;
@@ -67,7 +70,10 @@ interface Arrival {
 const TARGET_PASS_FRACTION = 0.14;
 /** Number of pilot branches that choose the next level, as a fraction of the branches used for the estimate. */
 const PILOT_FRACTION = 0.2;
-/** Maximum number of events within which an excursion must start or end. */
+/**
+ * Maximum number of events to wait for the gauge to leave the baseline, or for an excursion to end. Beyond this, the
+ * estimate is abandoned.
+ */
 const MAX_EXCURSION_EVENTS = 2_000_000;
 
 /** Returns a cluster at time 0 that records nothing, and a function that reads its gauge. */
@@ -181,7 +187,9 @@ class Sampler {
     return arrivals[Math.floor(this.#random() * arrivals.length)]!;
   }
 
-  /** Continues from an arrival with a new seed, until it reaches the level `until` or returns to the baseline. */
+  /**
+   * Continues from a checkpoint with a new seed, until the gauge reaches the level `until` or returns to the baseline.
+   */
   #branch(
     from: Arrival,
     until: number,
@@ -206,7 +214,10 @@ class Sampler {
     return { highest, durationUs, arrival: { seed, checkpoint: cluster.checkpoint(), reseeds } };
   }
 
-  /** Executes one event. Abandons the estimate if there is none, or if too many have passed since the event numbered `since`. */
+  /**
+   * Executes one event. Abandons the estimate and returns false if no event is left, or if more than
+   * `MAX_EXCURSION_EVENTS` have run since the event numbered `since`.
+   */
   #step(cluster: Cluster, since: number): boolean {
     this.#isStuck ||= cluster.events - since > MAX_EXCURSION_EVENTS || !cluster.step();
     return !this.#isStuck;

@@ -1,4 +1,7 @@
-/** Finds events that a scenario declares but that a run is too short to represent. */
+/**
+ * A random event that a scenario declares, such as a call with a low `probability`. A run may be too short to sample
+ * it.
+ */
 import { pluralize, formatDuration, pow, valuesOf } from "../../base/index.ts";
 import {
   measureNode,
@@ -29,7 +32,7 @@ interface Branch {
 
 /** A run, with counts of the opportunities for each random choice. */
 interface Sample extends Pick<Run, "scenario" | "cluster"> {
-  /** The factor by which the run is extrapolated. */
+  /** The ratio of the run length of interest to this run's length. Counts are multiplied by it. */
   readonly scale: number;
   readonly estimand: Estimand;
   /** By node, the requests that a client sent or a replica received. */
@@ -58,19 +61,28 @@ const TIMERS = new Set(
     " ",
   ),
 );
-/** Timers are regular, so they need fewer samples than `MIN_OCCURRENCES`. */
+/**
+ * The minimum number of times that a timer must fire. Timers are regular, so they need fewer samples than
+ * `MIN_OCCURRENCES`.
+ */
 const MIN_PERIODS = 10;
 
-/** By kind of note: the reaction that it records, and the occurrences per note. */
+/**
+ * The kinds of run annotation (note) that record a reaction of the system, such as a failover. `perNote` is the number
+ * of reactions that one note counts as.
+ */
 const NOTED_REACTIONS: Readonly<Record<string, { description: string; perNote: number }>> = {
   elected: { description: "a reelection in", perNote: 1 },
   failover: { description: "a failover in", perNote: 1 },
   rebalance: { description: "a rebalance of", perNote: 1 },
-  // A backend's removal and its return are one note each.
+  // Removing an unhealthy backend and restoring it produce one note each, so each note counts as half.
   health: { description: "the removal of a backend by", perNote: 0.5 },
 };
 
-/** By measure: the event that it counts, which adds load when the system is slow. */
+/**
+ * The node counters that indicate feedback: events such as retries, which add load when the system is slow. Each maps
+ * to a description of its event.
+ */
 const FEEDBACK_MEASURES: Readonly<Record<string, string>> = {
   retries: "a retry by",
   repeated: "a retried request at",
@@ -78,10 +90,14 @@ const FEEDBACK_MEASURES: Readonly<Record<string, string>> = {
 };
 
 /**
- * Describes the rarest declared event if it is expected too few times in a run that recorded its history. Such an event
- * can dominate a mean or an extreme without appearing in the sample. The events are the requests of a client group, its
- * operations and unpopular keys, calls with a `probability`, the choices of a weighted load balancer, timers, message
- * faults, and the tails of all distributions.
+ * Describes the rarest event that the scenario declares, if it is expected too few times to be sampled. Such an event
+ * can dominate a mean or an extreme value without appearing in the run. The run must have recorded its history. The
+ * events considered are:
+ *
+ * - The requests of a client group, each of its operations, and requests for its unpopular keys.
+ * - Calls with a `probability`, and the choices of a weighted load balancer.
+ * - Timers and message faults.
+ * - The tails of all distributions.
  *
  * @param spanUs - The run length to extrapolate to. Default: the run's own.
  */
@@ -107,8 +123,9 @@ export function findRareBranch(
 }
 
 /**
- * Describes a reaction that occurred, but too few times to be represented. Its rate depends on the state of the system, so the scenario
- * does not give it. A reaction during the warm-up counts, because it can recur: a service that scales to zero starts again after every idle period.
+ * Describes a reaction of the system, such as a failover or a rebalance, that occurred but too few times to be sampled
+ * well. Its rate depends on the system's state, so it cannot be derived from the scenario. A reaction during the
+ * warm-up counts, because it can recur: a service that scales to zero starts again after every idle period.
  */
 export function findRareReaction(run: Run): string | undefined {
   const { cluster } = run;
@@ -137,10 +154,12 @@ export function findRareReaction(run: Run): string | undefined {
 }
 
 /**
- * Describes a reaction that never occurred, but that could still reject more than `maxFraction` of the requests. By the
- * rule of three, an event that did not occur in a run is expected at most 3 times per run, with 95% confidence.
+ * Describes a reaction of the system that never occurred in the run, but that could still reject more than
+ * `maxFraction` of the requests. By the rule of three, an event that did not occur in a run is expected at most 3 times
+ * per run, with 95% confidence.
  *
- * @param stressed - A run under stress. A reaction that has no cause in either run is considered impossible.
+ * @param stressed - A run of the scenario under stress. If nothing could trigger a reaction in either run, that
+ *   reaction is considered impossible.
  */
 export function findUnseenOutage(run: Run, stressed: Run, maxFraction: number): string | undefined {
   const { untilUs } = run.cluster.spec;
@@ -160,9 +179,9 @@ export function findUnseenOutage(run: Run, stressed: Run, maxFraction: number): 
 }
 
 /**
- * Describes retries or redeliveries that occur only a few times in the continuation of a run. The load is then close to
- * a feedback loop that the run does not sample. Those in the run itself do not count, because most occur during
- * startup.
+ * Describes retries or redeliveries that occur only a few times in `longer`, a continuation of `run`. The load is then
+ * close to a feedback loop that the run does not sample. Retries and redeliveries within `run` itself do not count,
+ * because most of them occur during startup.
  */
 export function findRareFeedback(run: Run, longer: Run): string | undefined {
   const counts = new Map<string, number>();
@@ -275,7 +294,7 @@ function clientBranches(group: ClientGroup, sample: Sample): Branch[] {
     ...tailBranches(group.workload, requests, owner, sample),
   ];
   const own = { description: `a request of ${owner}`, expected: requests };
-  // If the group itself is rare, that is the more useful explanation.
+  // If the client group sends too few requests overall, report that instead of its individual choices.
   return requests * sample.scale < MIN_OCCURRENCES ? [own] : branches;
 }
 
@@ -288,7 +307,8 @@ function expectRequests({ name = "clients", workload, clients }: ClientGroup, sa
   const { rate = 0, thinkTime, from = 0 } = workload as Load;
   const activeUs = Math.max(0, cluster.spec.untilUs - from);
   const sent = clients.reduce((sum, one) => sum + requests[cluster.nodeNamed(one)!.id]!, 0);
-  // A closed loop also waits for responses, so the think time gives only an upper bound.
+  // Closed-loop clients also wait for responses, so the think time gives only an upper bound on their number of
+  // requests.
   if (thinkTime !== undefined)
     return activeUs && Math.min(sent + clients.length, (clients.length * activeUs) / meanUs(thinkTime));
   if (sent >= MIN_OCCURRENCES) return sent;
@@ -337,7 +357,10 @@ function networkBranches(sample: Sample): Branch[] {
   ];
 }
 
-/** Returns the alternatives of a weighted choice, unless there is only one. */
+/**
+ * Returns each alternative of a weighted choice with its expected count in `draws` draws. Returns nothing if there is
+ * only one alternative.
+ */
 function choiceBranches(
   alternatives: readonly (readonly [description: string, weight: number])[],
   draws: number,
@@ -377,7 +400,10 @@ function requestsAt(nodes: readonly NodeId[], { requests }: Sample): number {
   return nodes.reduce((sum, id) => sum + requests[id]!, 0);
 }
 
-/** Returns the faults at time 0 that may apply to one of the names. They are part of the configuration. */
+/**
+ * Returns the faults at time 0 that may target any of the named nodes or groups. Such faults are effectively part of
+ * the configuration.
+ */
 function initialFaults({ cluster }: Sample, names: readonly string[]): Fault[] {
   const selectors = new Set([...names, "all", "clients", "replicas"]);
   return cluster.spec.faults

@@ -10,8 +10,8 @@ import { estimateRareEvent, type RareEstimate, type RarePath, type RarePlan } fr
 import { parseWatchedGauge } from "./watched-gauge.ts";
 
 /**
- * The parameters of a rare-event search, as plain data: the gauge as text, its baseline and target levels, and the
- * branches per level.
+ * The parameters of a rare-event search, as plain data: the gauge expression, its baseline and target values, and the
+ * number of runs to split off at each intermediate value.
  */
 export interface RareEventQuery {
   readonly gauge: string;
@@ -105,15 +105,15 @@ function findReseed(scenario: Scenario): string | undefined {
 }
 
 /**
- * Returns the text of a scenario that follows `path` to the level. It omits the checks, claims and metrics of the original, which
- * describe a run with another seed and length.
+ * Returns the text of a scenario that reproduces the rare event, using the given seed and reseeds. It omits the checks,
+ * claims and metrics of the original, which describe a run with another seed and length.
  */
 export function rareScenarioText(
   { written, change }: PreparedRare,
   { seed, reseeds, reachedUs }: RarePath,
 ): string {
   const data = withoutLesson(dataOf(written.text));
-  // A scenario that is not stationary schedules events up to its own end.
+  // A scenario that is not stationary keeps its original duration, because it may schedule events up to that time.
   const until = formatDuration(change === undefined ? Math.ceil(reachedUs / 1e6 + 1) * 1e6 : written.untilUs);
   const faults = [
     ...((data["faults"] ?? []) as readonly object[]),

@@ -8,7 +8,10 @@ import type { RareEstimate, RarePath } from "./flux.ts";
 import type { PreparedRare, RareJobResult, RareJob } from "./rare-job.ts";
 
 export interface RareResult {
-  /** The source of `everyS`: hits counted in the direct run, or forward flux sampling. Absent without an estimate. */
+  /**
+   * How `everyS` was estimated: by counting how often a direct simulation reached the target, or by splitting (forward
+   * flux sampling). Absent if there is no estimate.
+   */
   readonly method?: "direct" | "splitting";
   /** The reason that splitting does not apply to this scenario, if any. */
   readonly inapplicable?: string;
@@ -23,7 +26,7 @@ export interface RareResult {
   };
   /** Number of splitting estimates. */
   readonly estimates: number;
-  /** The probability that an excursion reaches the target before it returns to the baseline. */
+  /** The probability that the gauge, once above the baseline, reaches the target before it returns to the baseline. */
   readonly probability?: Estimate;
   /** Mean time from the start of a run until it first reaches the target, in seconds. */
   readonly everyS?: Estimate;
@@ -41,17 +44,22 @@ type Finding = Pick<RareResult, "method" | "probability" | "everyS" | "isPrecise
 
 /** The search stops if none of this many estimates reaches the target. */
 const MAX_EMPTY_ESTIMATES = 50;
-/** Confidence of both intervals in the comparison of splitting with the direct run. It keeps false alarms rare. */
+/**
+ * Confidence level of the two intervals that are compared to check splitting against the direct run. It is high to keep
+ * false alarms rare.
+ */
 const CHECK_CONFIDENCE = 0.999;
 const UNFINISHED = "the direct run did not finish; allow more time";
 
 /**
- * Estimates the mean time until a level is first reached. A direct run comes first, and provides the result if it
- * reaches the level often enough. Otherwise, independent splitting estimates follow, with the seeds S.1, S.2, … for
- * seed S, until their mean is precise enough. The result does not depend on the order in which they arrive.
+ * Estimates the mean time until a gauge first reaches a target level.
+ *
+ * A direct simulation runs first, and provides the result if it reaches the target often enough. Otherwise, independent
+ * splitting estimates follow until their mean is precise enough. For seed S, they use the seeds S.1, S.2, and so on.
+ * The result does not depend on the order in which the estimates arrive.
  *
  * Splitting assumes a stationary system that regenerates whenever it returns to the baseline. It is not used if the
- * scenario rules that out, or if it disagrees with the direct run on the lower levels that both can measure.
+ * scenario violates that assumption, or if it disagrees with the direct run on the lower levels that both can measure.
  */
 export class RareSearch {
   readonly #prepared: PreparedRare;
@@ -164,7 +172,10 @@ export class RareSearch {
       : "a few estimates dominate the mean; try a larger --splits, or allow more time or more --max-runs";
   }
 
-  /** The `time-until` metrics read one measure at one node, so they cannot replace a sum. */
+  /**
+   * Suggests what to do about a scenario that is not stationary. A `time-until` metric is suggested only for a single
+   * measure at a single node, because such a metric cannot sum several.
+   */
   #alternative(): string {
     const { measures, nodes } = this.#prepared.plan.watched;
     const metric = `time-until ${measures.join(" + ")}`;
@@ -183,10 +194,12 @@ export class RareSearch {
       return 2 * calmUs > durationUs
         ? `the level seldom rises above ${baseline}: --baseline is above its usual level, or the load is very low`
         : `the level seldom returns to ${baseline}: the system is overloaded, or --baseline is below its usual level`;
-    // Each estimate starts its branches from the first `effort` excursions of a run.
+    // Each estimate branches from only the first `splits` excursions of a run, so it would miss a cycle that is slower
+    // than those.
     const cycle = findSlowCycle(scenario, (durationUs * splits) / excursions);
     if (cycle !== undefined) return `${cycle.description}, so the risk depends on the time`;
-    // Splitting follows a gradual rise, and misses a level that results from one extreme draw.
+    // Splitting follows a gradual rise of the gauge. It misses a target that is reached in one jump, by a single
+    // extreme random draw.
     const jump = findHeavyTail(scenario) ?? rareBranch;
     if (jump !== undefined) return `a single rare event may cause the level: ${jump}`;
     return this.#estimates.some(({ isStuck }) => isStuck)
@@ -194,7 +207,10 @@ export class RareSearch {
       : undefined;
   }
 
-  /** Compares splitting with the direct run on the fraction of excursions that reach each of its peaks. */
+  /**
+   * Checks splitting against the direct run. For each level in `peaks`, both give the fraction of excursions that reach
+   * it. Returns a description of the first disagreement, if any.
+   */
   #findDisagreement({ excursions, peaks }: DirectRun): string | undefined {
     for (const [index, { level, count }] of peaks.entries()) {
       const samples = this.#estimates.map(({ probes }): RatioSample => [probes[index]!, 1]);
@@ -209,7 +225,8 @@ export class RareSearch {
 
   #fromDirectRun({ hitsUs, durationUs, excursions }: DirectRun): Finding | undefined {
     const samples = hitsUs.map((atUs): RatioSample => [atUs / 1e6, 1]);
-    // The last run contributes its time without a hit. If it dominates, the hits say nothing about the mean.
+    // A run that ended without reaching the target is a censored sample: it adds time but no hit. If that time
+    // dominates, the hits say nothing about the mean.
     const censoredUs = hitsUs.reduce((leftUs, atUs) => leftUs - atUs, durationUs);
     if (censoredUs > 0) samples.push([censoredUs / 1e6, 0]);
     const { confidence } = this.#limits;

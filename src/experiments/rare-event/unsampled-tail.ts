@@ -20,18 +20,25 @@ const MAX_TAIL = 0.1;
 const MIN_TAIL = 1e-15;
 /** A confidence interval is too narrow if the true variance is this many times that of the sampled part. */
 const MAX_VARIANCE_FACTOR = 3;
-/** Fractions of the mean, and of the second moment (which sets the wait in a queue), that the tail may always contribute. */
+/**
+ * The tail is negligible if it contributes less than these fractions of the mean and of the second moment (which
+ * determines the wait in a queue).
+ */
 const NEGLIGIBLE_MEAN = 0.001;
 const NEGLIGIBLE_SQUARE = 0.01;
-/** A tail has a jump if values that are ten times as rare are this many times as large. An exponential tail has at most 2. */
+/**
+ * A tail has a jump if going to a quantile that is ten times as rare multiplies the value by more than this factor. For
+ * an exponential tail, the factor is at most 2.
+ */
 const MAX_JUMP = 3;
 
 /**
- * Returns the number of draws needed to represent the tail of a distribution, to within a factor of 1.25, or undefined
- * if `draws` is enough.
+ * Returns the number of draws needed to sample the tail of a distribution, to within a factor of 1.25, or undefined if
+ * `draws` is enough.
  *
- * The tail consists of the values that are expected fewer than `MIN_OCCURRENCES` times. It matters for a mean if it
- * holds most of the variance. For an extreme, it also matters if it has a jump.
+ * The tail consists of the values that are expected fewer than `MIN_OCCURRENCES` times. For estimating a mean, the tail
+ * matters if it holds most of the variance. For estimating an extreme, it also matters if its values rise abruptly (see
+ * `MAX_JUMP`).
  */
 export function drawsNeeded(
   distribution: Distribution,

@@ -11,7 +11,10 @@ export interface WatchedGauge {
 
 type Nodes = ClusterSpec["nodes"];
 
-/** Reads `queue-length`, `queue-length + active of orders`: each measure is summed over the named system or node, or over all nodes that have it. An error is a sentence. */
+/**
+ * Parses a gauge expression such as `queue-length` or `queue-length + active of orders`. Each measure is summed over
+ * the system or node named after `of`, or else over all nodes that have it. Returns a sentence on error.
+ */
 export function parseWatchedGauge(text: string, nodes: Nodes): Result<WatchedGauge, string> {
   const [, wanted = "", owner] = /^(.*?)(?:\s+of\s+(\S+))?$/.exec(text.trim()) ?? [];
   const measures = wanted.split("+").map((name) => name.trim());

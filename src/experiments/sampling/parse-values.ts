@@ -52,7 +52,10 @@ export function interpolateLinear({ low, high }: ValueRange, fraction: number): 
   return low + fraction * (high - low);
 }
 
-/** Returns the value at a fraction of a range on a logarithmic scale, rounded so that `steps` equal steps stay distinct. */
+/**
+ * Returns the value at a fraction of a range on a logarithmic scale. The value is rounded, but keeps enough digits that
+ * dividing the range into `steps` equal steps gives distinct values.
+ */
 export function interpolateLog(range: ValueRange, fraction: number, steps: number): number {
   const { low, high } = range;
   if (fraction <= 0) return low;

@@ -23,7 +23,10 @@ export function samplePoints(factors: readonly Factor[], { method, points }: Sam
   return Array.from(new Map(sets.map((set) => [JSON.stringify(set), set])).values());
 }
 
-/** Returns the sample as parameters that vary together. */
+/**
+ * Returns the sampled points as `Variations` whose parameters vary together, so that the nth values of all parameters
+ * form one point.
+ */
 export function sampleVariations(factors: readonly Factor[], plan: SamplePlan): Variations {
   const points = samplePoints(factors, plan);
   return factors.map(({ path }, index) => [path, points.map((point) => point[index]![1]), "together"]);

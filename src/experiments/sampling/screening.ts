@@ -7,7 +7,10 @@ import { factorValue, type Factor } from "./factor.ts";
 /** The fractions of a range at which it is sampled (Morris 1991, p = 4). */
 const RANGE_LEVELS = [0, 1 / 3, 2 / 3, 1];
 
-/** Fewer paired observations can all be equal by chance, which would look like an exact effect. */
+/**
+ * The minimum number of Morris trajectories for an effect estimate. With fewer, the paired differences can all be equal
+ * by chance, which would look like an exact effect.
+ */
 export const MIN_TRAJECTORIES = 5;
 
 /** The largest difference between the means at two levels of a factor, averaged over the other factors and the seeds. */
@@ -67,8 +70,8 @@ export function mainEffect(
 }
 
 /**
- * Returns the mean spread between the levels within a trajectory, like Morris's μ*. It includes noise, so it can only
- * rule an effect out.
+ * Returns the range (maximum minus minimum) of the results over a factor's levels, averaged over the trajectories, like
+ * Morris's μ*. It includes noise, so a small value rules an effect out but a large value does not prove one.
  */
 export function meanSpread(walks: readonly (readonly number[])[]): number {
   const spreads = walks.map((walk) => {

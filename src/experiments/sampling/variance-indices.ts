@@ -13,11 +13,11 @@ export interface VarianceIndices {
   /** Second-order indices: the variance that two groups explain only together. */
   readonly pairs: readonly { readonly one: number; readonly other: number; readonly share: Estimate }[];
   /**
-   * Whether the variance can be distinguished from sampling error. If not, each interval is 0 to 1, and the values
-   * assume that only `detected` groups have an effect.
+   * Whether the variance can be distinguished from sampling error. If not, each interval is 0 to 1, and the point
+   * estimates assume that only the groups with an already detected effect matter.
    */
   readonly isResolved: boolean;
-  /** Standard deviation of the result between seeds at the same point. It is not part of the variance above. */
+  /** Standard deviation of the result between seeds at the same point. The Sobol indices exclude this variance. */
   readonly noise: number;
 }
 
@@ -25,8 +25,11 @@ export interface VarianceIndices {
 export type BlockResults = readonly [readonly number[], readonly number[]];
 
 /**
- * Returns the points of one sample of Saltelli's (2002) design: `a`, `b`, and for each group of factors `a` with the group's
- * coordinates from `b`, then `b` with those from `a`.
+ * Returns the points of one sample of Saltelli's (2002) design. They are `a` and `b`, followed by two points for each
+ * group of factors:
+ *
+ * 1. `a` with the group's coordinates taken from `b`.
+ * 2. `b` with the group's coordinates taken from `a`.
  */
 export function sampleBlock(
   a: readonly number[],
@@ -80,7 +83,8 @@ export function varianceIndices(
   const byPair = new SimultaneousIntervals(confidence, pairs.length);
   const isResolved = variances.every((variance) => byGroup.mean(variance).low > 0);
   const explained = groups.reduce((sum, i) => sum + (detected[i] ? Math.max(0, mean(totals[i]!)) : 0), 0);
-  // An effect that is confined to this fraction of the space can be missed by every block.
+  // An effect that is confined to this fraction of the parameter space could have been missed by every sample, so the
+  // intervals must allow for it.
   const unseen = proportionInterval(0, blocks.length, confidence)!.high;
   const index = (terms: readonly number[], i: number, j = i): Estimate => {
     const ratio = isResolved ? (i === j ? byGroup : byPair).ratio(terms, variances[i]!) : undefined;

@@ -53,7 +53,7 @@ function findingOf({ kind }: Factor, effect: Effect, format: (value: number) => 
   if (trend !== undefined) {
     const extremes = `lowest at ${trend.lowestAt}, highest at ${trend.highestAt}`;
     const finding = kind === "list" ? extremes : `${DIRECTIONS[trend.direction]}: ${extremes}`;
-    // The excluded runs are often the extreme ones.
+    // Warn if runs were excluded, because those are often the extreme ones.
     const partial = levels.filter(({ excluded }) => excluded > 0).map(({ value }) => value);
     return partial.length === 0
       ? finding

@@ -72,7 +72,10 @@ export class PointRuns {
     }
   }
 
-  /** Returns the mean by completed block, then by point and replicate; NaN where every run stopped early, was censored or gave no value. */
+  /**
+   * Returns the metric's means, indexed by completed block and then by point and replicate. A mean is NaN if all of its
+   * runs were excluded because they stopped early, were censored or gave no value.
+   */
   meansOf(metric: string): number[][] {
     const { sums, counts } = this.#metrics.get(metric)!;
     return this.#byBlock((point) => sums[point]! / counts[point]!);

@@ -41,7 +41,8 @@ export interface SensitivityPlan {
 /** The effect of one factor on one metric. */
 export interface Effect {
   /**
-   * `inconclusive` means that no effect was detected, but too many of the factor's runs are excluded to rule one out.
+   * Whether the factor has an effect. `inconclusive` means that no effect was detected, but too many of the factor's
+   * runs were excluded to rule one out.
    */
   readonly verdict: "detected" | "not-detected" | "inconclusive";
   /** The largest difference between the metric's means at two levels, in its unit. Undefined if too few runs gave a value. */
@@ -52,7 +53,10 @@ export interface Effect {
     readonly lowestAt: string;
     readonly highestAt: string;
   };
-  /** Screening runs by level, and how many of them stopped early, were censored or gave no value. */
+  /**
+   * For each level (tested value) of the factor, the number of screening runs and how many of them were excluded
+   * because they stopped early, were censored or gave no value.
+   */
   readonly levels: readonly { readonly value: string; readonly runs: number; readonly excluded: number }[];
   /** Whether the factor significantly changes how many runs are excluded. */
   readonly decidesExclusion: boolean;
@@ -82,7 +86,10 @@ export interface SensitivityResult {
 /** A factor is screened out if it changes every metric by less than this fraction of the largest effect. */
 const NEGLIGIBLE = 0.05;
 const MAX_EXAMINED = MAX_SOBOL_DIMENSIONS / 2;
-/** Sobol indices describe the whole space, so they need values almost everywhere. */
+/**
+ * The maximum fraction of excluded runs. Sobol indices describe the whole parameter space, so they need values almost
+ * everywhere.
+ */
 const MAX_EXCLUDED_FRACTION = 0.1;
 const MIN_POINTS = 16;
 
@@ -242,7 +249,7 @@ export class Sensitivity implements Experiment {
       .sort((a, b) => weights[b]! - weights[a]! || a - b)
       .slice(0, MAX_EXAMINED)
       .sort((a, b) => a - b);
-    // A group of one screened-out factor costs as much as examining it.
+    // If only one factor would be screened out, examine it too, because a group of one costs just as many runs.
     return selected.length === factors.length - 1 ? Array.from(factors.keys()) : selected;
   }
 
@@ -307,7 +314,7 @@ export class Sensitivity implements Experiment {
  */
 function basePoints(dimensions: number, points: number): readonly number[][] {
   if (dimensions > MAX_SOBOL_DIMENSIONS) return latinHypercube(dimensions, points);
-  // The first points lie in a corner, so the segment starts at a power of two beyond them.
+  // The first points of the Sobol sequence lie in a corner, so skip them and start at a power of two.
   let first = 1;
   while (first < points) first *= 2;
   return sobolPoints(dimensions, points, first);

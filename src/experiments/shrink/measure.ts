@@ -5,8 +5,12 @@ import type { Sketch } from "./sketch.ts";
 import { complexityOfTimes } from "./timeline.ts";
 
 /**
- * Compares scenarios by size, in a total order: fewer faults, then fewer operations, nodes, clients and settings, then
- * simpler faults and operations, rounder times and smaller values. Ties are broken by seed and text.
+ * Returns whether `one` is a smaller scenario than `other`. The order is total and compares, in turn:
+ *
+ * 1. The numbers of faults, operations, nodes, clients and settings.
+ * 2. The simplicity of the faults and operations.
+ * 3. The roundness of the times and the size of the values.
+ * 4. The seed and the text, to break ties.
  */
 export function isSmaller(one: Sketch, other: Sketch): boolean {
   const [a, b] = [sizesOf(one), sizesOf(other)];

@@ -23,8 +23,8 @@ const changes: readonly Pass<Sketch>[] = [
 ];
 
 /**
- * The shrink passes for scenarios. The last one applies two changes together, because the first alone may not help.
- * Without it, different starting points would end in different local minima.
+ * The shrink passes for scenarios. The last pass applies two changes together, because the first change alone may not
+ * help. Without that pass, different starting points would end in different local minima.
  */
 export const scenarioPasses: readonly Pass<Sketch>[] = [
   ...changes,
@@ -219,8 +219,12 @@ function* simplerForms(what: RawScenario): Iterable<RawScenario> {
 type MicroOperation = readonly [f: string, key: string, value?: unknown];
 
 /**
- * Yields transactions with fewer steps, with a read instead of a write, or with a step replaced by another write to a
- * written key, which may have the effect of several other steps.
+ * Yields simpler variants of a transaction:
+ *
+ * - With fewer steps.
+ * - With a write replaced by a read.
+ * - With a step replaced by another write to an already written key. That write may do the work of several other steps,
+ *   which can then be removed.
  */
 function* simplerTransactions(steps: readonly MicroOperation[]): Iterable<RawScenario> {
   for (const some of shrinkList(steps)) if (some.length > 0) yield { txn: some };

@@ -5,8 +5,8 @@ import { shrink, type ShrinkLimits, type ShrinkResult } from "./shrink.ts";
 import { fromSketch, toSketch } from "./sketch.ts";
 
 /**
- * Shrinks a scenario while its run stays valid, which means that the violation its checks expect still occurs. Only
- * candidates that pass `accepts` are run.
+ * Shrinks a scenario that expects a violation. A smaller candidate is kept if its verdict is still `valid`, which means
+ * that the expected violation still occurs. Only candidates that pass `accepts` are run.
  */
 export function shrinkScenario(
   data: RawScenario,

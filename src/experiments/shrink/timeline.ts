@@ -1,6 +1,9 @@
 import type { Entry, Sketch } from "./sketch.ts";
 
-/** Returns the gaps between consecutive instants of the plan, in microseconds, from the start to the end of the run. */
+/**
+ * Returns the gaps between the scenario's consecutive scheduled times, in microseconds, from the start to the end of
+ * the run.
+ */
 function gapsOf(sketch: Sketch): readonly number[] {
   const instants = instantsOf(sketch);
   return instants.slice(1).map((atUs, index) => atUs - instants[index]!);

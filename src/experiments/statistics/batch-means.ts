@@ -19,9 +19,9 @@ export function seriesMean(values: readonly number[], confidence: number): Estim
   const means = binMeans(values.slice(values.length - batchSize * BATCHES), batchSize);
   const { value, low, high } = correctedInterval(means, confidence);
   if (low === high) return { value, low, high };
-  // With a heavy tail, most series contain too few of the rare large values, and 20 batches are too few to show it. The
-  // upper limit therefore grows with skewness² / sample size, the ratio in Cochran's rule (Sampling Techniques, 1977,
-  // §2.15).
+  // With a heavy tail, most series contain too few of the rare large values, and 20 batches are too few to reveal that.
+  // To compensate, the upper limit grows with skewness² / sample size, the ratio in Cochran's rule (Sampling
+  // Techniques, 1977, §2.15).
   const skewness = skewnessOf(binsOf(values));
   const allowance = (TAIL_WEIGHT * skewness * skewness) / effectiveSamples(values);
   return { value, low, high: high + (high - value) * allowance };

@@ -4,11 +4,14 @@
  */
 const MAX_BINS = 2_000;
 /**
- * The summation window, as a multiple of the autocorrelation time found in it (Sokal, "Monte Carlo methods in
- * statistical mechanics", 1997).
+ * Autocorrelations are summed up to a lag of this many times the autocorrelation time estimated so far (the automatic
+ * windowing of Sokal, "Monte Carlo methods in statistical mechanics", 1997).
  */
 const WINDOW = 5;
-/** Lags that are always summed. A weak but long-lived correlation, as in a multi-server queue, would otherwise close the window early. */
+/**
+ * The minimum number of lags to sum. Without it, a weak but long-lived correlation, as in a multi-server queue, would
+ * end the summation too early.
+ */
 const MIN_LAGS = 25;
 
 /**

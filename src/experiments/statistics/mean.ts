@@ -13,7 +13,10 @@ export function meanInterval({ count, mean, squares }: Moments, confidence: numb
   return { value: mean, low: mean - half, high: mean + half };
 }
 
-/** Returns `a - b`, or 0 if that is within floating-point error: the same latencies summed in another order are not an effect. */
+/**
+ * Returns `a - b`, or 0 if that is within floating-point error. This keeps a different summation order from looking
+ * like a real effect.
+ */
 export function difference(a: number, b: number): number {
   return Math.abs(a - b) < 1e-11 * Math.abs(a) ? 0 : a - b;
 }

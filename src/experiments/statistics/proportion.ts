@@ -16,9 +16,10 @@ export function proportionInterval(passed: number, runs: number, confidence: num
 }
 
 /**
- * Returns the difference between two paired proportions, given pairs of 0 and 1: the fraction of pairs in which only
- * `other` is 1, minus the fraction in which only `one` is. Each fraction gets half of the error probability
- * (Bonferroni), so the coverage is at least `confidence` and the interval has a nonzero width even if no pair differs.
+ * Returns the difference between two paired proportions, given pairs of 0 and 1. It is the fraction of pairs in which
+ * only `other` is 1, minus the fraction in which only `one` is 1. The interval of each fraction gets half of the error
+ * probability (Bonferroni). The coverage is therefore at least `confidence`, and the interval has a nonzero width even
+ * if no pair differs.
  */
 export function proportionDifferenceInterval(
   pairs: readonly (readonly [one: number, other: number])[],

@@ -45,11 +45,13 @@ export function addToTally(tally: Tally, value: number): void {
 }
 
 /**
- * Returns the mean with Student's t interval, corrected for rare events, where the sample variance is too small too often.
+ * Returns the mean with Student's t interval, corrected for rare events, which often make the sample variance too
+ * small.
  *
- * If most runs gave the same extreme value (29 zeros and a one), the interval is widened to include the exact binomial limits on the
- * fraction of other runs, times their mean deviation. If all runs did, nothing is known about the size of a deviation, so only that
- * fraction is bounded.
+ * - If most runs gave the same minimum or maximum value (say, 29 zeros and a one), the interval is widened. It then
+ *   includes the exact binomial limits on the fraction of runs that deviate, multiplied by their mean deviation.
+ * - If all runs gave the same value, nothing is known about the size of a deviation. There is then no interval, only
+ *   `maxDifferingFraction`.
  *
  * @returns Undefined if the tally is empty.
  */
@@ -68,7 +70,10 @@ export function sampleMean(tally: Tally, confidence: number): SampleMean | undef
   return { value, low: tally.min === 0 ? Math.max(0, low) : low, high: Math.max(interval.high, ...limits) };
 }
 
-/** Limits an interval to the possible values. The true mean is among them, so the coverage does not change. */
+/**
+ * Clamps a confidence interval to the range of possible values. The true mean is in that range, so the coverage does
+ * not change.
+ */
 export function clampInterval(
   mean: SampleMean | undefined,
   min: number,
@@ -87,8 +92,10 @@ export function differenceInterval(
 }
 
 /**
- * Returns the distance from the mean to the far end of its interval, relative to the mean. Where most runs gave one value, it is at
- * least the fraction of runs with another outcome that a sample of this size can miss entirely.
+ * Returns the distance from the mean to the far end of its interval, relative to the mean.
+ *
+ * If most runs gave the same value, a rare other outcome could be missing from the sample entirely. The result is then
+ * at least the upper confidence limit on the frequency of such an outcome.
  *
  * @returns Infinity for fewer than two values and for a mean of 0.
  */

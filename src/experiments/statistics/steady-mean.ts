@@ -17,9 +17,10 @@ const LENGTH_MARGIN = 2;
 /**
  * Estimates the steady-state mean of an autocorrelated series that starts with a transient.
  *
- * The warm-up and the decision whether the series is long enough come from `pilot`, an independent series of the same process
- * and about the same length. Deciding from `values` would select the series that happen to have no long busy period. Their intervals
- * are both too low and too narrow: for M/M/1 at ρ = 0.8 with 16,000 requests, only about half of them cover the mean.
+ * `pilot` is an independent series of the same process and about the same length. It determines the warm-up and whether
+ * the series is long enough. Deciding that from `values` itself would cause selection bias toward series that happen to
+ * have no long busy period. Their intervals are both too low and too narrow: for M/M/1 at ρ = 0.8 with 16,000 requests,
+ * only about half of them cover the mean.
  */
 export function steadyMean(
   values: readonly number[],
@@ -29,7 +30,8 @@ export function steadyMean(
   const tooShort = (atLeast: number): SteadyMean => ({
     kind: "too-short",
     values: values.length,
-    // The pilot can be shorter than the series, so what it needs may be less than the series already has.
+    // The length derived from the pilot can be less than the series already has, because the pilot can be shorter.
+    // Suggest a multiple of the current length in that case.
     atLeast: Math.max(
       MIN_VALUES,
       Math.ceil((atLeast > values.length ? atLeast : LENGTH_MARGIN * values.length) / 1000) * 1000,

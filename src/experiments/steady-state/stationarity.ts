@@ -26,7 +26,8 @@ export function findScheduledChange(
   const change = [...faults, ...drawnFaults].find(isChange);
   if (change !== undefined)
     return `the fault "${describeFault(change.fault)}" at ${formatDuration(change.atUs)} changes the system during the run`;
-  // The plan above has only the faults that one seed draws before the end of the run, and a longer run has more of them.
+  // Also check for repeating faults. The compiled faults above include only those that one seed draws before the end of
+  // the run, and a longer run has more.
   const repeating = scenario.document.faults.findIndex(
     ({ every, disabled }) => every !== undefined && !disabled,
   );
@@ -58,7 +59,8 @@ export function findTemporaryLoad(
 ): string | undefined {
   for (const { name = "workload", workload } of groups) {
     const { rate, from = 0, until = Infinity, maxOperations, overrides = {} } = workload as LoadSchedule;
-    // A delay of at most one gap between arrivals only sets their phase.
+    // A start delay of at most one interarrival time only shifts the phase of the arrivals, so it does not make the
+    // load temporary.
     const maxPhaseUs = typeof rate === "number" && rate > 0 ? Math.round(1 / rate) : 0;
     if (from > Math.max(maxPhaseUs, warmUpUs) || until < untilUs)
       return `"${name}" sends requests during only part of the run`;
@@ -87,8 +89,11 @@ export function findLateLoad({ document }: Scenario, untilUs: number): string | 
 
 /**
  * Describes a Pareto distribution whose tail is too heavy for a confidence interval of the mean latency, if there is
- * one. A delay has infinite variance up to shape 2. Queueing behind it costs one more moment (Pollaczek–Khinchine), so
- * for `serviceTime` the mean wait is infinite up to shape 2, and its variance up to shape 3.
+ * one.
+ *
+ * A plain delay has infinite variance if its shape is at most 2. For `serviceTime` the limit is 3, because the queueing
+ * delay depends on one higher moment (Pollaczek–Khinchine): its mean is infinite up to shape 2, and its variance up to
+ * shape 3.
  */
 export function findHeavyTail(scenario: Scenario): string | undefined {
   const { network, disk } = compile(scenario);

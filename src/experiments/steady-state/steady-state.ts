@@ -72,19 +72,28 @@ interface Request {
   readonly latencyUs: number | undefined;
 }
 
-/** Requests without a latency are usually the slowest ones, so more than a few would bias the mean. */
+/**
+ * The minimum fraction of requests that must succeed. Failed or unfinished requests have no latency and are usually the
+ * slowest, so omitting more than a few would bias the mean.
+ */
 const MIN_SUCCESS_RATIO = 0.999;
-/** The multiple of its duration to which a run is continued. */
+/** To confirm an estimate, the run is continued to this multiple of its duration. */
 const LOOKAHEAD_FACTOR = 4;
-/** Confidence level of the interval with which the continuation of a run is compared. */
+/** Confidence level of the estimate's interval when it is compared with the latency in the continuation of the run. */
 const LOOKAHEAD_CONFIDENCE = 0.99;
 /** A smaller relative change of the mean latency after the run is ignored. */
 const MIN_SHIFT = 0.01;
-/** Number of latencies below which a rising series can be one ordinary busy period. */
+/**
+ * The minimum number of latencies for detecting a trend. A shorter series may rise only because of one ordinary busy
+ * period.
+ */
 const MIN_VALUES_FOR_TREND = 500;
-/** The fraction of the run within which client groups may start. */
+/** All client groups must start within this initial fraction of the run. */
 const MAX_START_FRACTION = 0.1;
-/** A random phase decorrelates at a variance of 1 / (2π²) squared cycles. At this variance, it has done so about 100 times. */
+/**
+ * The variance, in squared cycles, that a closed-loop client's phase must accumulate over the run to count as random. A
+ * random phase decorrelates at a variance of 1 / (2π²), so at this threshold it has done so about 100 times.
+ */
 const MIN_PHASE_VARIANCE = 5;
 const TOO_RARE = "the run is too short to sample a rare event";
 
@@ -92,8 +101,9 @@ const TOO_RARE = "the run is too short to sample a rare event";
  * Estimates the steady-state mean latency of each client group from a finished run that recorded its history. Idle
  * groups are omitted.
  *
- * @param execute - Runs the pilot, the continuation and the stress run to completion. The pilot is the same scenario
- *   with another seed (see `steadyMean`), and is created only if the main run can give an estimate.
+ * @param execute - Runs an auxiliary run to completion. There are up to three: a pilot with another seed (see
+ *   `steadyMean`), a continuation of the main run, and a stress run (see `createStressRun`). They are created only if
+ *   the main run can give an estimate.
  */
 export async function steadyLatencies(
   run: Run,
@@ -161,7 +171,10 @@ function describeMetastability({ cluster }: Run, feedback: readonly string[]): s
   return `The interval describes only the regime observed during the first ${formatDuration(cluster.spec.untilUs)}. A burst of load can sustain itself through ${formatList(feedback)}, so the system may collapse later; \`lightcone rare-event\` estimates how soon.`;
 }
 
-/** Describes how a group fails to return to its estimated state in a stress run. Returns undefined if it recovers. */
+/**
+ * Describes how a client group fails to return to its estimated latency after the stalls of a stress run. Returns
+ * undefined if it recovers.
+ */
 function findCollapse(
   mean: Extract<SteadyMean, { kind: "found" }>,
   group: string,
@@ -193,7 +206,7 @@ function findLaterChange(
     return `${toPercent(1 - succeeded / requests, 1)}% of the later requests fail or are still in flight`;
   if (succeeded === 0) return undefined;
   const [now, then] = [(low + high) / 2, sum("latencyUs") / succeeded / 1000];
-  // Both means have an error, and the width is twice the margin of error.
+  // Allow for the sampling error of both means. The interval's full width is twice the margin of error of the estimate.
   const margin = Math.max((high - low) * Math.sqrt(1 + values / succeeded), MIN_SHIFT * now);
   return Math.abs(then - now) > margin
     ? `the mean latency changes from ${Number(now.toPrecision(3))} ms to ${Number(then.toPrecision(3))} ms`
@@ -216,7 +229,8 @@ function estimate(
 ): SteadyLatency {
   if (pilot.kind === "inconclusive") return inconclusive(`in a pilot run with another seed, ${pilot.reason}`);
   const { values } = main;
-  // Batch means assume random errors. Constant periods can instead drift into another phase after any length of time.
+  // If the pilot run is identical, the scenario is deterministic, but batch means assume random errors. Events with
+  // constant periods can drift into another relative phase after any length of time.
   if (
     values.length === pilot.values.length &&
     values.every((value, index) => value === pilot.values[index])
@@ -270,7 +284,8 @@ function findProblem(run: Run, groups: ClientGroups): string | undefined {
   if (!isDone(cluster)) return "the run stopped early";
   const change = findScheduledChange(scenario, groups);
   if (change !== undefined) return `there is no steady state: ${change}`;
-  // A single group is measured only while it is active, but with several it changes the load that the others see.
+  // A temporary load matters only if there are several client groups, because it changes the load that the others see.
+  // A single group is simply measured while it is active.
   const temporary =
     groups.length > 1
       ? findTemporaryLoad(
@@ -301,8 +316,8 @@ function findProblem(run: Run, groups: ClientGroups): string | undefined {
 }
 
 /**
- * Returns the mean time between a client's requests, in microseconds, for each closed-loop group in which it varies too
- * little to randomize the phase.
+ * Returns the mean time between a client's requests, in microseconds, for each closed-loop group with nearly periodic
+ * requests. A group qualifies if that time varies too little to randomize its phase over the run.
  */
 function regularCycles({ cluster }: Run, groups: ClientGroups): Map<string, number> {
   const closed = groups.filter(
@@ -349,8 +364,8 @@ function latenciesOf(requests: readonly Request[]): number[] {
 }
 
 /**
- * Returns whether every value in the last fifth exceeds the mean of the second fifth. The first fifth can contain a
- * finished warm-up.
+ * Returns whether a series is still rising: every value in its last fifth exceeds the mean of its second fifth. The
+ * first fifth is ignored, because it can contain a warm-up that has ended.
  */
 function isRising(values: readonly number[]): boolean {
   if (values.length < MIN_VALUES_FOR_TREND) return false;

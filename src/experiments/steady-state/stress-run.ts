@@ -1,11 +1,14 @@
-/** Provokes a fluctuation somewhat larger than any that a run has shown, to find a collapse that a longer run would reach. */
+/**
+ * Builds a stress run, in which the servers stall for somewhat longer than the largest latency spike that the scenario
+ * has shown. This reveals a collapse that a much longer run would eventually reach.
+ */
 import { mean, valuesOf } from "../../base/index.ts";
 import { toOperations } from "../../history/index.ts";
 import { createRunWithFaults, sampledSystems, type Run } from "../../scenario/index.ts";
 
 /**
- * The length of a stall, as a multiple of the largest observed fluctuation. With an exponential tail, the largest of n delays grows
- * with log n, so a run that is about √n times as long would contain one of this length.
+ * The length of a stall, as a multiple of the largest observed latency spike. With an exponential tail, the largest of
+ * n delays grows with log n, so a run that is about √n times as long would contain a spike of this length.
  */
 const STALL_FACTOR = 1.5;
 /** A stall starts a collapse only with some probability, so it is repeated. */
@@ -14,15 +17,15 @@ const STALLS = 10;
 export interface StressRun {
   readonly run: Run;
   readonly stallUs: number;
-  /** The time by which the system has had a quarter of the run to recover. */
+  /** The time by which the system has had a quarter of the run to recover from the last stall. */
   readonly settledUs: number;
 }
 
 /**
- * Returns a run like `original` in whose first half the servers stall repeatedly. Queues and streams keep running, so
- * that their visibility and session timeouts can expire.
+ * Returns a run like `original`, except that the servers stall repeatedly during its first half. Queues and streams
+ * keep running, so that their visibility and session timeouts can expire.
  *
- * @param longer - A finished continuation of `original`, which provides the fluctuations.
+ * @param longer - A finished continuation of `original`. Its largest latency spike determines the length of the stalls.
  */
 export function createStressRun(original: Run, longer: Run): StressRun {
   const { nodes, untilUs } = original.cluster.spec;

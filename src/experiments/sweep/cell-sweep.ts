@@ -45,9 +45,9 @@ const MAX_BATCH = 50_000;
 export class CellSweep implements Experiment {
   readonly #plan: CellSweepPlan;
   readonly #cells: readonly SweptCell[];
-  /** The cells that may need more runs. */
+  /** The parameter combinations that may need more runs. */
   #open: readonly SweptCell[];
-  /** The cell for each job of the current batch. */
+  /** The parameter combination of each job in the current batch. */
   #batch: readonly SweptCell[] = [];
   #runs = 0;
 

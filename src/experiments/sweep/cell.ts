@@ -31,7 +31,10 @@ export interface Cell {
   readonly metrics: ReadonlyMap<string, Tally>;
   /** Request coverage by metric, summed over completed runs. Metrics that do not report coverage have no entry. */
   readonly coverage: Map<string, Coverage>;
-  /** By metric, the number of runs that only bound its value, and the total width of their bounds. */
+  /**
+   * For each metric, the number of runs in which its value is censored (known only within bounds), and the total width
+   * of those bounds.
+   */
   readonly bounded: Map<string, { readonly runs: number; readonly width: number }>;
   /** Pass counts by check and by claim. */
   readonly checks: ReadonlyMap<string, PassCount>;
@@ -51,13 +54,15 @@ export interface MeanOfRuns extends Partial<SampleMean> {
   /** Number of runs that finished but gave no value. */
   readonly missing: number;
   /**
-   * Number of runs that only bound their value, if any. The mean treats such a value as exact, or omits it if it is
-   * `missing`.
+   * Number of runs in which the value is censored (known only within bounds), if any. The mean treats such a run's
+   * reported value as exact. A censored run that reports no value is omitted and counted in `missing`.
    */
   readonly bounded?: number;
-  /** The requests behind a latency or availability, summed over finished runs. */
+  /**
+   * For a latency or availability metric, the counts of the requests that it is based on, summed over finished runs.
+   */
   readonly coverage?: Coverage;
-  /** Set if many of those requests were still in flight at the end, so that the mean may be badly biased. */
+  /** Set if many of the metric's requests were still in flight at the end, so that the mean may be badly biased. */
   readonly isCensored?: true;
   /** The reason that a quantile has no value or interval. */
   readonly tooFew?: TooFew;
@@ -73,7 +78,10 @@ export interface ProportionOfRuns extends Partial<Estimate> {
 export interface CellSummary {
   /** Total number of runs, including those that stopped early. */
   readonly runs: number;
-  /** Number of runs that reached a limit before their end. They count only toward checks that they violated. */
+  /**
+   * Number of runs that reached a limit before their end. Such a run is excluded from all statistics, except that it
+   * counts as a failure of any check that it violated.
+   */
   readonly stoppedEarly: number;
   /**
    * Number of finished runs without a verdict, because they sent no request or no check applied. Absent if there are
@@ -139,7 +147,10 @@ export function observedValue(row: SweepRow, { kind, name }: SweepColumns["resul
   return verdict === "valid" ? 1 : verdict === "invalid" ? 0 : null;
 }
 
-/** Returns the range of a metric if a finished run only bounds it, with or without a value. A metric with a coverage is censored instead (see `isCensored`). */
+/**
+ * Returns the bounds of a metric if it is censored in a finished run, whether or not the run also reports a value.
+ * Returns undefined for a metric that reports request coverage, whose censoring `isCensored` handles instead.
+ */
 export function observedBounds(
   row: SweepRow,
   name: string,
@@ -236,7 +247,7 @@ function proportion({ count, mean }: Tally, confidence: number): Estimate | unde
   return proportionInterval(Math.round(mean * count), count, confidence);
 }
 
-/** Returns the largest relative bias of a metric's mean that the runs with only a bound can cause. More runs do not reduce it. */
+/** Returns the largest relative bias that censored runs can cause in a metric's mean. More runs do not reduce it. */
 export function biasOfMean({ metrics, bounded }: Cell, metric: string): number {
   const { count, mean } = metrics.get(metric)!;
   const width = bounded.get(metric)?.width ?? 0;

@@ -9,7 +9,7 @@ export type ValuesBySeed = Map<string, Map<string, RunValue>>;
 
 interface RunValue {
   readonly value: number;
-  /** Present if the run only bounds the value. */
+  /** Present if the value is censored: the run shows only that it lies within these bounds. */
   readonly bounds: readonly [low: number, high: number] | undefined;
 }
 
@@ -20,8 +20,8 @@ export interface MeanDifference extends Partial<SampleMean> {
   /** Set if either variant left too many requests in flight to be compared. There is no value in that case. */
   readonly isCensored?: true;
   /**
-   * Number of pairs in which a run only bounds its value. The interval covers all values within the bounds. There is no
-   * value if a bound is infinite.
+   * Number of pairs in which at least one run's value is censored (known only within bounds). The interval allows for
+   * any values within those bounds. If a bound is infinite, the difference has no value.
    */
   readonly bounded?: number;
 }
@@ -31,7 +31,8 @@ export function recordBySeed(values: ValuesBySeed, row: SweepRow): void {
   if (budget !== undefined) return;
   for (const [name, reported] of Object.entries(metrics)) {
     const bounds = observedBounds(row, name);
-    // Omitting the runs that ended before their event would drop the largest values.
+    // If the metric is the time until an event that never occurred, use its lower bound. Omitting such censored runs
+    // would drop the largest values.
     const value = reported ?? bounds?.[0];
     if (value === undefined) continue;
     const ofMetric = values.get(name);

@@ -16,7 +16,7 @@ import {
 } from "./sweep.ts";
 import { asMetricErrors, withMetrics } from "./with-metrics.ts";
 
-/** What is asked of a scenario. The rows and the summary follow from the two, and from the engine. */
+/** The options of a sweep. Together with the scenario and the engine version, they determine its rows and summary. */
 export interface SweepQuestion {
   readonly vary: Variations;
   readonly set: SweepSet;
@@ -28,10 +28,13 @@ export interface SweepQuestion {
   readonly baseline?: readonly [path: string, value: string] | undefined;
 }
 
-/** Up to this many combinations are all read before the first run; of more, each value and a sample of this size. */
+/**
+ * If a sweep has at most this many combinations, all of them are validated before the first run. Otherwise, each
+ * individual value is validated, plus a sample of this many combinations.
+ */
 const MOST_CHECKED = 500;
 
-/** A sweep that was checked and can begin. */
+/** A validated sweep that is ready to run. */
 export interface ReadySweep {
   readonly title: string;
   /** The duration of the runs; undefined if it is varied. */
@@ -39,12 +42,16 @@ export interface ReadySweep {
   /** The checks that the scenario expects to be violated. */
   readonly violations: readonly string[];
   readonly columns: SweepColumns;
-  /** The scenario with the metrics that were asked for. */
+  /** The scenario, with the requested metrics added. */
   readonly source: SweepSource;
   readonly cells: CellSweep;
 }
 
-/** `readLesson`: without it the scenario's lesson is not looked for. */
+/**
+ * Validates a sweep and prepares it to run.
+ *
+ * @param readLesson - Reads the scenario's lesson file. If it is omitted, the lesson is not loaded.
+ */
 export function readySweep(
   source: SweepSource,
   question: SweepQuestion,
@@ -73,7 +80,10 @@ export function readySweep(
   return ok({ title, untilUs, violations, columns, source: asked, cells });
 }
 
-/** The errors of the first combination that cannot be run, and how many there are. */
+/**
+ * Returns the errors of the first invalid combination. If only some combinations are invalid, adds an error that says
+ * how many.
+ */
 function describeRefusal(
   { errors, refused, tried, accepted }: InvalidSweep,
   question: SweepQuestion,
@@ -85,7 +95,10 @@ function describeRefusal(
   return [...told, { file: "--vary", line: 0, column: 0, problem, accepted: examples }];
 }
 
-/** A value that varies is under the name of its option. A parameter's name was replaced by its path, so the value tells. */
+/**
+ * Changes an error's location from `--set` to `--vary` if the offending value came from `--vary`. It matches by value,
+ * because the location has the parameter's path instead of the name that the user gave.
+ */
 export function placeOf(file: string, { vary, set }: Pick<SweepQuestion, "vary" | "set">): string {
   const hasValue = (value: string): boolean => file.endsWith(`=${value}`);
   const isVaried =
@@ -111,10 +124,10 @@ function planOf({
   };
 }
 
-/** More combinations are refused: the means of each are held in memory. */
+/** Maximum number of parameter combinations. The limit exists because the statistics of each are held in memory. */
 const MOST_COMBINATIONS = 100_000;
 
-/** What is wrong with a question whatever the scenario is. */
+/** Returns the errors in a sweep's options that do not depend on the scenario. */
 function checkQuestion({ vary, seeds, baseline, metric }: SweepQuestion): InputError[] {
   const errors: InputError[] = [];
   const count = countCombinations(vary);

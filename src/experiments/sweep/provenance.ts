@@ -22,7 +22,7 @@ export interface Invocation {
   readonly flags: readonly string[];
 }
 
-/** What a result file records about its origin. `lightcone rerun` needs nothing else. */
+/** The record in a result file of how it was computed. It contains everything that `lightcone rerun` needs. */
 export interface ResultRecord extends Provenance {
   /** The seeds of the runs, such as `1 to 10`. */
   readonly seeds: string;

@@ -9,8 +9,9 @@ export interface TooFew {
 }
 
 /**
- * Reports that the runs have too few operations to estimate a latency quantile. In such a run, even the slowest
- * operation is not an upper bound on the quantile, so the mean over many runs is biased low regardless of its interval.
+ * Returns the actual and required operation counts if the runs have too few operations to estimate a latency quantile,
+ * or else undefined. With too few, even a run's slowest operation is not an upper bound on the quantile. The mean over
+ * many runs is then biased low, however narrow its confidence interval is.
  *
  * @param operations - The mean number of operations that the metric covers per run.
  */

@@ -31,8 +31,11 @@ export interface ReplicationResult extends CellSummary {
   /** The metric with the largest relative error, which needed the most runs. */
   readonly slowest?: string;
   /**
-   * Metrics that more runs cannot make precise: those that are always 0, never have a value, have wide bounds, or are
-   * percentiles of too few requests.
+   * The metrics that more runs cannot make precise, because they:
+   *
+   * - are always 0 or never have a value,
+   * - are censored with wide bounds, or
+   * - are percentiles of too few requests.
    */
   readonly unattainable?: readonly string[];
 }
@@ -43,8 +46,8 @@ export interface ReplicationResult extends CellSummary {
  */
 const INITIAL_RUNS = 30;
 /**
- * Number of runs after which a metric that is still 0 or has no values no longer prolongs the experiment. Its event is
- * then rarer than about 1%.
+ * Number of runs after which a metric that is still 0 or has no values no longer prolongs the experiment. The event
+ * that it measures then occurs in fewer than about 1% of runs.
  */
 const MAX_RUNS_WITHOUT_EVIDENCE = 300;
 /** Minimum number of runs between precision checks, as a fraction of the completed runs. */
@@ -156,7 +159,8 @@ export class Replication implements Experiment {
     const cell = this.#cell;
     if (tooFewIn(cell, metric, this.#plan.confidence) !== undefined) return true;
     if (cell.runs >= INITIAL_RUNS && cell.stoppedEarly === cell.runs) return true;
-    // The required number of runs grows without limit as the bias approaches the precision.
+    // Give up if the bias from censored runs exceeds half the precision. The required number of runs grows without
+    // limit as the bias approaches the precision.
     if (cell.runs >= INITIAL_RUNS && biasOfMean(cell, metric) > (this.#plan.precision ?? Infinity) / 2)
       return true;
     if (cell.runs < MAX_RUNS_WITHOUT_EVIDENCE) return false;

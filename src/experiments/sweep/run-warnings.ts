@@ -3,7 +3,7 @@ import { unitOfMetric } from "../../scenario/index.ts";
 import { observedBounds } from "./cell.ts";
 import type { SweepRow } from "./sweep.ts";
 
-/** The runs of one varied setting that has not shown an effect yet. */
+/** A varied setting that has not shown an effect yet, with the runs needed to compare its values. */
 interface Candidate {
   /** The first run for each combination of seed and other settings. */
   readonly first: Map<string, { readonly value: string; readonly outcome: string }>;
@@ -11,7 +11,7 @@ interface Candidate {
   readonly compared: Set<string>;
 }
 
-/** Bounds memory: nothing is reported about a setting that needs more stored runs. */
+/** Maximum number of runs stored per setting, which bounds memory use. A setting that needs more is not reported. */
 const MAX_STORED_RUNS = 50_000;
 
 /** Finds varied settings that changed no run, by comparing the runs that have the same seed and differ only in that setting. */
@@ -62,9 +62,15 @@ export interface MissedFaultRuns {
 export class RunWarnings {
   readonly #identical = new IdenticalRuns();
   readonly #missed = { some: 0, all: 0, total: 0 };
-  /** A run in which no fault had an effect if there is one, or else any run with a skipped fault. */
+  /**
+   * The run to cite in the warning. A run in which no fault had an effect is preferred over one in which only some had
+   * none.
+   */
   #example: SweepRow | undefined;
-  /** By metric: the number of runs that only bound its value, and the first of them. */
+  /**
+   * For each metric, the number of runs in which its value is censored (known only within bounds), and the first such
+   * run.
+   */
   readonly #bounded = new Map<string, { readonly runs: number; readonly example: SweepRow }>();
 
   take(rows: readonly SweepRow[]): void {
@@ -121,7 +127,7 @@ function formatBounded(metric: string, runs: number, total: number, example: Swe
   return `"${metric}" is known only within bounds in ${groupDigits(runs)} of ${pluralize(total, "run")}, such as ${range} with ${formatRun(example)}. Its means can be biased, and their differences may not be real.`;
 }
 
-/** Formats the range of a value that a run only bounds, such as `0 to 1000` or `at least 5`. */
+/** Formats the bounds of a censored value, such as `0 to 1000` or `at least 5`. */
 export function formatBounds(low: number, high: number): string {
   const [from, to] = [low, high].map((end) => Number(end.toPrecision(6)));
   return high === Infinity ? `at least ${from}` : `${from} to ${to}`;

@@ -7,7 +7,7 @@ export interface Shard {
   readonly of: number;
 }
 
-/** Number of runs of the whole sweep that are planned per batch. The shard's rows for them are held in memory. */
+/** Number of runs of the whole sweep to plan per batch. This shard's rows from one batch are held in memory. */
 const PLAN_BATCH_SIZE = 50_000;
 
 /**

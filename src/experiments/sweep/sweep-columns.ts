@@ -16,7 +16,7 @@ import type { SweepRow, SweepSet } from "./sweep.ts";
 export interface SweepColumns {
   /** The varied parameters, in the order of a row's `set`. */
   readonly parameters: readonly string[];
-  /** The quantity of each parameter, or undefined if it is not numeric. */
+  /** The unit of each parameter, or undefined if it is not numeric. */
   readonly quantities: readonly (SettingQuantity | undefined)[];
   /** Metrics that are computed from only some of the requests. */
   readonly withCoverage: readonly string[];
@@ -64,9 +64,14 @@ export function sweepColumns(parameters: readonly string[], scenarios: readonly 
 }
 
 /**
- * Returns the columns of a sweep's table in order. A parameter with a unit has two: the value as written, and `NAME [UNIT]` with the
- * number. A metric with a unit is followed by `NAME unit`, and a latency or an availability by
- * `NAME coverage` (a fraction of the requests) and `NAME in flight` (a count). Names are unique: a claim called "seed" becomes `claim: seed`.
+ * Returns the columns of a sweep's table in order.
+ *
+ * - A parameter with a unit has two columns: the value as written, and `NAME [UNIT]` with the number.
+ * - A metric with a unit is followed by `NAME unit`.
+ * - A latency or availability metric is also followed by `NAME coverage` (a fraction of the requests) and
+ *   `NAME in flight` (a count).
+ *
+ * A name that is already taken gets a prefix: a claim called "seed" becomes `claim: seed`.
  */
 export function tableColumns({ parameters, quantities, withCoverage, results }: SweepColumns): TableColumn[] {
   const taken = new Set([...BEFORE_RESULTS, ...AFTER_RESULTS].map(({ name }) => name));
@@ -93,7 +98,8 @@ export function tableColumns({ parameters, quantities, withCoverage, results }: 
         ];
   });
   const resultColumns = results.flatMap(({ kind, name }) => {
-    // The columns are fixed before the first run. A failed self-check of the simulator makes `verdict` invalid.
+    // The simulator's self-checks get no column. They are reported only if they fail, which is not known when the
+    // columns are fixed. A failed self-check still makes `verdict` invalid.
     if (kind === "check" && isSelfCheck(name)) return [];
     if (kind !== "metric")
       return [

@@ -53,9 +53,11 @@ export interface SweepJob {
   readonly seed: string;
   readonly set: SweepSet;
   /**
-   * Set by searches, whose scenario has the condition as its only claim or first metric. The claim and metrics are
-   * evaluated as objectives (`EvaluateOptions.isObjective`), and a run that ends during a recovery or another transient is
-   * repeated with a later end.
+   * Set for the runs of a search (such as `threshold` or `optimize`), whose scenario has the search condition as its
+   * only claim or first metric. It has two effects:
+   *
+   * - The claim and metrics are evaluated as objectives (see `EvaluateOptions.isObjective`).
+   * - A run that ends during a recovery or another transient is repeated with a later end.
    */
   readonly isSearch?: true;
   /**
@@ -87,7 +89,7 @@ export interface SweepRow {
   readonly whyUnknown?: RunResult["whyUnknown"];
   /** The reason for each infinite metric. Present only in a search. */
   readonly whyUnbounded?: RunResult["whyUnbounded"];
-  /** Bounds for each metric whose exact value the run does not determine. */
+  /** The bounds of each metric whose value is censored in this run. */
   readonly metricBounds?: RunResult["metricBounds"];
   /** Request outcomes across all clients. Present only in a search. */
   readonly requests?: RunResult["requests"];
@@ -112,11 +114,17 @@ export interface SweepRow {
   /** In a search, the scenario's duration, unless it is varied. */
   readonly untilUs?: number;
   readonly longRun?: LongRun;
-  /** The reason that a job with `isLong` has no `longRun`, such as an exceeded limit or a load that had ended. */
+  /**
+   * For a job with `isLong`, the reason that the row has no `longRun`, such as an exceeded limit or a load that had
+   * ended.
+   */
   readonly longRunSkipped?: string;
 }
 
-/** The verdicts on a search's condition in a long run: over all of it, and over a last time span as long as the scenario's duration. */
+/**
+ * The verdicts on a search's condition in a long run. `whole` covers the entire run. `last` covers only a final time
+ * window that is as long as the scenario's normal duration.
+ */
 export interface LongRun {
   readonly untilUs: number;
   readonly whole: ClaimVerdict;
@@ -127,13 +135,19 @@ type JobResult = RunResult & { readonly missedFault: SkippedFaultEntry | undefin
 
 type ClaimVerdict = RunResult["claims"][number]["verdict"];
 
-/** The multiple of a scenario's duration with which a search checks its conclusion. */
+/** A search checks its conclusion with runs that last this many times the scenario's duration. */
 const LONG_RUN_FACTOR = 10;
 
-/** Multiples of a scenario's duration with which a search repeats a run that ends during a recovery or another transient. */
+/**
+ * If a search's run ends during a recovery or another transient, it is repeated with these multiples of the scenario's
+ * duration, in order.
+ */
 const EXTENSIONS = [2, 8];
 
-/** Finds varied settings that overlap or name the seed. They may replace `source.set`, which in the web app holds the sliders' values. */
+/**
+ * Returns errors for varied settings that overlap each other or name the seed. Overlap with `source.set` is allowed,
+ * because in the web app it holds the sliders' values, which varied settings replace.
+ */
 export function findVariedConflicts(source: SweepSource, varied: readonly string[]): InputError[] {
   return findSettingConflicts({ ...source, set: [] }, { varied, reserved: RESERVED_SEED });
 }
@@ -288,10 +302,12 @@ export class JobRunner {
   }
 
   /**
-   * Evaluates the condition. While a recovery, a transient or unfinished requests leave it undecided, the run is
-   * repeated with the given multiples of its duration. A longer run is evaluated as a whole, and over a last time span
-   * as long as the original run. Both must agree: the whole run dilutes averages and inflates counts, and the last span
-   * misses earlier events.
+   * Runs a search job and evaluates its condition. If a recovery, a transient or unfinished requests leave the
+   * condition undecided, the run is repeated with each multiple of its duration in `factors` until it is decided.
+   *
+   * A longer run is evaluated twice: as a whole, and over a final window as long as the original run. The two verdicts
+   * must agree, because the whole run dilutes averages and inflates counts, while the final window misses earlier
+   * events.
    */
   #decide(source: SweepSource, scenario: Scenario, job: SweepJob, factors: readonly number[]): SweepRow {
     const first = this.#execute(scenario, job);
@@ -305,7 +321,8 @@ export class JobRunner {
       const verdicts = new Set(result.claims.map(({ verdict }) => verdict));
       const isOpen = verdicts.has("unknown") || (verdicts.size === 0 && needsLongerRun(result));
       if (!isOpen && verdicts.size < 2) {
-        // Costs are only comparable at the original duration, except for those that describe the recovery.
+        // Take the metrics from the original run, because costs are comparable only at the same duration. Only metrics
+        // that describe the recovery come from the longer run.
         const sources = scenario.metrics.map(
           ({ name, text }) => [text, knownMetric(name)!.readsRecovery ? result : first] as const,
         );
@@ -330,9 +347,9 @@ export class JobRunner {
   }
 
   /**
-   * Repeats a run with a multiple of its duration. If the condition is a claim, the result has it twice: over the whole
-   * run and over its last span. Returns undefined if the longer scenario is invalid, and the reason if the run stops
-   * early.
+   * Repeats a run with a multiple of its duration. If the condition is a claim, the result has two claims: one over the
+   * whole run and one over its final window. Returns undefined if the longer scenario is invalid, and a message if the
+   * run stops early.
    */
   #runLonger(source: SweepSource, { untilUs }: Scenario, job: SweepJob, factor: number) {
     const extendedTo = formatDuration(factor * untilUs);
@@ -354,7 +371,8 @@ export class JobRunner {
       seed: job.seed,
       trace: "off",
       record: "least",
-      // Objectives and costs depend on the backlogs. A cost is an additional metric.
+      // Evaluating a condition claim or a cost metric requires the analysis of backlogs. A cost is present if there is
+      // a second metric.
       analyzesRecovery: job.isSearch === true && (scenario.claims.length > 0 || scenario.metrics.length > 1),
       ...(used === undefined ? {} : { used }),
     });

@@ -8,7 +8,10 @@ export function metricsSetting({ metrics }: Scenario, more: readonly string[]): 
   return ["metrics", JSON.stringify(Array.from(all))];
 }
 
-/** Adds metrics to those of the first combination. Other combinations are validated later. */
+/**
+ * Returns the source with `metrics` added to the scenario's own. It parses only the first combination to find the
+ * scenario's metrics. Other combinations are validated later.
+ */
 export function withMetrics(
   source: Result<SweepSource, readonly InputError[]>,
   metrics: readonly string[],
@@ -21,7 +24,10 @@ export function withMetrics(
   return { ok: true, value: { ...source.value, set } };
 }
 
-/** Errors in the setting of a scenario's metrics, under the name of the option; `asked` is what was given with it. */
+/**
+ * Attributes errors in the generated `metrics` setting to the `--metric` option. `asked` holds the values of that
+ * option. If it is empty, the errors are returned unchanged.
+ */
 export function asMetricErrors(
   errors: readonly InputError[],
   asked: readonly string[],

@@ -6,15 +6,15 @@ import { pool, type Trials } from "./trials.ts";
 import { logitOf, softPlus } from "./logistic-curve.ts";
 
 /**
- * Maximum distance of a trial from the threshold, in curve widths. Farther away, real responses do not have logistic
- * tails.
+ * Maximum distance from the threshold at which a tried value is used, in multiples of the logistic curve's `width`.
+ * Farther away, real responses do not follow a logistic curve.
  */
 const MAX_DISTANCE_WIDTHS = 2;
-/** The deviance from the isotonic fit above which the logistic model is rejected. */
+/** The logistic model is rejected if its deviance relative to the isotonic (monotonic) fit exceeds this value. */
 const MAX_DEVIANCE = 12;
 /**
- * Trials within this many curve widths are pooled for the isotonic fit. With one probability per value, chance alone
- * would reject the true curve at about thirty values.
+ * Tried values within this many curve widths of each other are pooled for the isotonic fit. Without pooling, the fit
+ * has one probability per value, and at about thirty values it would reject the true curve by chance alone.
  */
 const POOL_WIDTHS = 0.5;
 /**
@@ -97,7 +97,10 @@ function argMax(from: number, to: number, valueAt: (at: number) => number): numb
   return (low + high) / 2;
 }
 
-/** Returns the value closest to `inside` that is still outside, by bisection. */
+/**
+ * Bisects between a value outside the confidence interval and one inside it. Returns the value closest to the boundary
+ * that is still outside.
+ */
 function lastOutside(outside: number, inside: number, isOutside: (at: number) => boolean): number {
   let [out, within] = [outside, inside];
   for (let step = 0; step < SEARCH_ITERATIONS; step++) {

@@ -57,8 +57,10 @@ export function locateThreshold(trials: readonly Trials[], plan: ThresholdPlan):
 }
 
 /**
- * Corrects an estimate that `trials` contradict, because the curve fits them badly or because they finished after it was made.
- * The point moves to the nearest gap between tried values that the trials allow. If its interval has none, the interval is replaced.
+ * Corrects an estimate that `trials` contradict, either because the fitted curve matches them badly or because they
+ * finished after the estimate was made. The point estimate moves to the nearest gap between tried values that is
+ * consistent with the trials. If the estimate's interval contains no such gap, the interval is recomputed without
+ * assuming a logistic curve.
  */
 export function reconcile(
   estimate: ThresholdEstimate,
@@ -67,7 +69,7 @@ export function reconcile(
 ): ThresholdEstimate {
   const falling = toDecreasing(trials, estimate.isFalling);
   const share = estimate.isFalling ? plan.share : 1 - plan.share;
-  // A curve that fits averages out the noise at single values, so it takes more evidence to overrule it.
+  // A logistic fit averages out the noise at single values, so overruling it takes two standard errors instead of one.
   const allowed = likelihoodInterval(falling, share, estimate.assumes === "logistic" ? 2 : 1);
   const low = Math.max(estimate.low ?? -Infinity, allowed.low ?? -Infinity);
   const high = Math.min(estimate.high ?? Infinity, allowed.high ?? Infinity);
@@ -92,8 +94,8 @@ export function toDecreasing(trials: readonly Trials[], isFalling: boolean): rea
 }
 
 /**
- * Returns the maximum allowed half-width. A relative precision is unattainable at 0, so a range that includes 0 has an
- * absolute minimum.
+ * Returns the maximum allowed half-width of the confidence interval at `value`. A relative precision is unattainable at
+ * 0, so if the search range includes 0, the tolerance has an absolute minimum.
  */
 export function toleranceAt(value: number, { range, precision }: ThresholdPlan): number {
   const minValue = range.low <= 0 && range.high >= 0 ? (range.high - range.low) / 20 : 0;
@@ -101,8 +103,8 @@ export function toleranceAt(value: number, { range, precision }: ThresholdPlan):
 }
 
 /**
- * Returns whether an interval meets the precision. One with an open end does so only if it lies entirely outside the
- * range.
+ * Returns whether a confidence interval meets the precision. An interval with an open end does so only if it lies
+ * entirely outside the search range.
  */
 function isNarrow({ low, high }: ThresholdInterval, plan: ThresholdPlan): boolean {
   if (low === undefined || high === undefined) return low === plan.range.high || high === plan.range.low;

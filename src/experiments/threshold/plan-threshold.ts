@@ -7,7 +7,10 @@ import type { ThresholdPlan } from "./threshold-plan.ts";
 import type { Condition } from "./condition.ts";
 import { rangeValue } from "./range.ts";
 
-/** Reads the scenario at both ends of the range. A parameter that refuses a fraction takes whole numbers only. */
+/**
+ * Plans a threshold search, validating the scenario at both ends of the range. If the scenario rejects a fractional
+ * value, the parameter is restricted to integers.
+ */
 export function planThreshold(
   source: SweepSource,
   condition: Condition,
@@ -47,7 +50,10 @@ function noCondition(metric: string): InputError {
   return { file: "--condition", line: 0, column: 0, problem, accepted };
 }
 
-/** Errors in the settings that stand for the varied parameter and the condition, under the names of their options. */
+/**
+ * Attributes errors in the generated settings to the options that they came from: `--vary` for the varied parameter,
+ * and `--condition` for the condition.
+ */
 export function asThresholdErrors(
   errors: readonly InputError[],
   { vary: [parameter] }: ThresholdArguments,

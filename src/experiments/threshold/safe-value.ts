@@ -28,10 +28,12 @@ export function safeProbability(share: number): number {
 }
 
 /**
- * Searches for a safe value, starting near the threshold and backing off exponentially. The fitted curve only proposes
- * candidates. Each is confirmed with fresh runs by Wald's sequential probability ratio test of the required probability
- * against one with a tenth of the failures, which assumes nothing about the response. The kth candidate may use 2⁻ᵏ of
- * the allowed error. A candidate that passes is still rejected if long runs contradict it.
+ * Searches for a safe value, starting near the threshold and backing off exponentially.
+ *
+ * The fitted curve only proposes candidates. Each candidate is confirmed with fresh runs by Wald's sequential
+ * probability ratio test, which assumes nothing about the shape of the response. The test compares the highest allowed
+ * failure rate against a tenth of that rate. The kth candidate may use 2⁻ᵏ of the allowed error probability. A
+ * candidate that passes is still rejected if much longer runs contradict it.
  */
 export class SafeValueSearch {
   readonly #plan: ThresholdPlan;
@@ -104,7 +106,8 @@ export class SafeValueSearch {
     this.#longRuns = undefined;
     const { low, high } = this.#plan.range;
     const remaining = this.#direction < 0 ? this.#candidate! - low : high - this.#candidate!;
-    // Try the end of the range last, because it can be useless or undecidable, like a rate of 0.
+    // Approach the end of the range by halving, so that it is tried last. The end can be useless or undecidable, like a
+    // rate of 0.
     const stride = remaining > (high - low) / 8 ? Math.min(this.#stride, remaining / 2) : this.#stride;
     const next = this.#rounded(this.#candidate! + this.#direction * stride);
     this.#candidate = next === this.#candidate ? undefined : next;

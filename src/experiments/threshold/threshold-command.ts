@@ -1,7 +1,7 @@
 import { shellQuote, toPercent } from "../../base/index.ts";
 import { rangeValue, type ValueRange } from "./range.ts";
 
-/** What `lightcone threshold` is asked for, apart from the document. */
+/** The arguments of `lightcone threshold`, other than the scenario. */
 export interface ThresholdArguments {
   readonly vary: readonly [parameter: string, range: ValueRange];
   readonly condition: string;

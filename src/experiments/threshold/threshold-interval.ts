@@ -50,7 +50,8 @@ export function decidedInterval(
 }
 
 /**
- * Returns the thresholds whose likelihood ratio is within `z` standard errors of the best one. Ignores undecided runs.
+ * Returns the interval of thresholds whose likelihood ratio statistic is at most `z` squared, that is, within `z`
+ * standard errors of the best fit. Ignores undecided runs.
  */
 export function likelihoodInterval(
   trials: readonly Trials[],

@@ -35,7 +35,10 @@ export interface ThresholdResult extends Scope {
   /** Whether the condition holds below the threshold (`up-to`) or above it (`from`). */
   readonly holds: "up-to" | "from";
   readonly confidence: number;
-  /** A value short of the threshold at which additional runs confirmed that the condition holds with high probability. */
+  /**
+   * A value on the passing side of the threshold, at which additional runs confirmed that the condition holds with high
+   * probability.
+   */
   readonly safe?: SafeValue;
   /** The requests of the runs at the safe value. */
   readonly requestsAtSafe?: RequestCounts;
@@ -62,11 +65,14 @@ export interface ThresholdResult extends Scope {
   readonly runs: number;
   /** Number of runs that did not decide the condition. The interval allows for either outcome. */
   readonly undecided: number;
-  /** The reason that the most recent of those runs was undecided. */
+  /** The reason that the most recent undecided run could not decide the condition. */
   readonly undecidedReason?: string;
   /** Number of runs that were repeated with a later end because they ended during a recovery or another transient. */
   readonly extended: number;
-  /** Values at which long runs contradict those of the scenario's duration. They are not part of `trials`. */
+  /**
+   * Values at which much longer runs contradict the runs of the scenario's own duration. These long runs are not part
+   * of `trials`.
+   */
   readonly contradictions: readonly (LongRunResult & { readonly at: number })[];
   /** The reason that long runs were skipped at some value: they exceeded a limit, or the load had ended. */
   readonly longRunsSkipped?: string;
@@ -88,12 +94,12 @@ interface Probe {
   readonly check: LongRunCheck;
 }
 
-/** Number of values in the initial scan of the range. `FIRST_RUNS` is the number of runs at each. */
+/** Number of values in the initial scan of the range. `SCAN_RUNS` is the number of runs at each. */
 const SCAN_VALUES = 9;
 const SCAN_RUNS = 4;
 /**
- * Number of additional runs at each value where the initial scan suggests a reversal, to distinguish chance from a
- * second threshold.
+ * Number of additional runs at each value where the initial scan suggests a reversal (a non-monotonic response). They
+ * distinguish chance from a second threshold.
  */
 const RESCAN_RUNS = 12;
 /** The likelihood ratio statistic above which an apparent reversal gets additional runs. */
@@ -106,27 +112,39 @@ const WIDE_RUNS = 8;
 const NARROW_RUNS = 16;
 const BATCH_GROWTH = 0.1;
 /**
- * Minimum distance of new runs from the threshold for a logistic response, in curve widths. Runs at this distance
- * reveal the slope.
+ * For a logistic response, the minimum distance of new runs from the threshold, in multiples of the curve's `width`.
+ * Runs at this distance reveal the slope.
  */
 const MIN_OFFSET_WIDTHS = 0.5;
-/** Runs reserved for verifying a safe value, in units of 1 / (1 - safe probability). Enough for about three candidates. */
+/**
+ * Determines the number of runs reserved for confirming a safe value: this constant divided by (1 - the safe
+ * probability). That is enough for about three candidates.
+ */
 const SAFE_RESERVE = 15;
-/** Number of runs at a value that should be safer than the safe value, but at which a run failed. */
+/**
+ * If a run failed at a value that should be even safer than the safe value, that value is rerun until it has this many
+ * runs.
+ */
 const RECHECK_RUNS = 32;
-/** Long runs probe only values at which this fraction of the runs has the same outcome, so that chance rarely contradicts them. */
+/**
+ * A value is checked with long runs only if at least this fraction of its runs had the same outcome, so that a
+ * contradiction is rarely due to chance.
+ */
 const CLEAR_MAJORITY = 0.75;
 
 /**
- * Searches for the parameter value up to which, or from which, a condition holds with a given probability.
+ * Searches for the parameter value up to which, or from which, a condition holds with a given probability. It has four
+ * stages:
  *
- * After a scan of the whole range, it samples pairs of values on both sides of the threshold, at about the interval's
- * half-width, where they are most informative. Each run has its own seed, so the runs are independent, and the next
- * values depend only on the results. Both sides always get the same number of runs, because stopping on the side that
- * is decided first would reduce coverage.
+ * 1. Scan the whole range.
+ * 2. Sample pairs of values, one on each side of the threshold, at a distance of about the interval's half-width, where
+ *    they are most informative. Both sides always get the same number of runs, because stopping on the side that is
+ *    decided first would reduce coverage.
+ * 3. Look for a safe value (see `SafeValueSearch`). Any value beyond it at which a run failed is rerun, to test whether
+ *    the response is monotonic.
+ * 4. Check the safe value and both sides of the threshold with much longer runs.
  *
- * It then looks for a safe value (`SafeValueSearch`), and repeats any failure beyond that value to test whether the
- * response is monotonic. Long runs check the safe value and both sides of the threshold.
+ * Each run has its own seed, so the runs are independent, and the next values depend only on the results.
  */
 export class ThresholdSearch implements Experiment {
   readonly #plan: ThresholdPlan;
@@ -142,7 +160,9 @@ export class ThresholdSearch implements Experiment {
   #hasSampledAroundUndecided = false;
   /** The current estimate. */
   #estimate: ThresholdEstimate | undefined;
-  /** Defined once the threshold is located. The estimate no longer changes after that. */
+  /**
+   * The search for a safe value, which starts once the threshold is located. `#estimate` no longer changes after that.
+   */
   #safe: SafeValueSearch | undefined;
   #undecidedReason: string | undefined;
   #longRunsSkipped: string | undefined;
@@ -221,7 +241,8 @@ export class ThresholdSearch implements Experiment {
     const trials = this.#sorted(this.#probe === undefined ? pending : []);
     const located = this.#safe === undefined ? this.#locate(trials) : this.#estimate;
     const estimate = located && reconcile(located, trials, this.#plan);
-    // If other values pass, the varied parameter is what makes the baseline unhealthy, and the scenario needs no repair.
+    // Drop the advice to repair the scenario's baseline if the condition passed at some values. The varied parameter is
+    // then what makes the baseline unhealthy.
     const undecidedReason = trials.some(({ passed }) => passed > 0)
       ? this.#undecidedReason?.replace(BASELINE_ADVICE, "")
       : this.#undecidedReason;
@@ -260,10 +281,13 @@ export class ThresholdSearch implements Experiment {
     if (check === this.#safe?.longRuns) this.#safe.reject();
   }
 
-  /** Returns the check that needs runs next: that of the safe value, then those on each side of the threshold. */
+  /**
+   * Returns the long-run check that needs runs next. The check of the safe value comes first, then the checks on each
+   * side of the threshold.
+   */
   #nextProbe(): Probe | undefined {
     const estimate = this.#estimate;
-    // A boolean metric has no time span to extend.
+    // Skip long runs if the condition is a boolean metric, which has no time window to extend.
     if (this.#plan.condition.kind === "metric" || estimate === undefined) return undefined;
     if (this.#reversal(estimate) !== undefined) return undefined;
     const check = this.#safe?.longRuns;
@@ -272,7 +296,10 @@ export class ThresholdSearch implements Experiment {
     return this.#probes.find((probe) => probe.check.wantedRuns > 0);
   }
 
-  /** Returns checks of the nearest values with a clear outcome on each side of the threshold, or of both ends if nothing holds. */
+  /**
+   * Returns long-run checks for the nearest value with a clear outcome on each side of the threshold. If the condition
+   * holds nowhere, it checks both ends of the range instead.
+   */
   #thresholdProbes(estimate: ThresholdEstimate): readonly Probe[] {
     const { trials, isFalling, low = -Infinity, high = Infinity } = estimate;
     const probe = (side: readonly Trials[], kind: "holds" | "fails"): Probe[] => {
@@ -284,13 +311,15 @@ export class ThresholdSearch implements Experiment {
     };
     const kind = this.#kindOf(estimate);
     if (kind === "nowhere") return [...probe(trials, "fails"), ...probe(trials.toReversed(), "fails")];
-    // The check of the safe value covers only one end, and if all runs held, the other can be the worse one.
+    // If the condition held everywhere, the safe value's check covers only one end of the range. Check the other end
+    // too, because it may be the worse one.
     if (kind === "everywhere" && this.#contradictions.length === 0)
       return probe(isFalling ? trials : trials.toReversed(), "holds");
     if (kind !== "found") return [];
     const below = trials.filter(({ at }) => at <= low).toReversed();
     const above = trials.filter(({ at }) => at >= high);
-    // A rejected safe value has already shown that the threshold does not last.
+    // Skip the passing side if long runs have already rejected a safe value, which shows that the threshold does not
+    // hold in longer runs.
     const holding = this.#contradictions.length > 0 ? [] : isFalling ? below : above;
     return [...probe(holding, "holds"), ...probe(isFalling ? above : below, "fails")];
   }
@@ -373,8 +402,9 @@ export class ThresholdSearch implements Experiment {
   }
 
   /**
-   * While all runs agree, the direction of the response is unknown, so either end of the range can be the worse one. Returns runs at the
-   * end that the other stages leave out: as many as at the opposite end, and if the condition holds, enough to show that it is safe.
+   * Returns extra runs for the case in which all runs so far have the same outcome. The direction of the response is
+   * then unknown, so either end of the range can be the worse one. The end that the other stages neglect gets as many
+   * runs as the opposite end. If the condition holds, it also gets enough runs to show that it is safe.
    */
   #balanceEnds({ trials }: ThresholdEstimate): readonly number[] {
     const { passed, runs } = pool(trials);
@@ -386,7 +416,10 @@ export class ThresholdSearch implements Experiment {
     return repeatValue(end.at, Math.max(0, Math.max(opposite.runs, safeRuns) - end.runs - end.undecided));
   }
 
-  /** If undecided runs keep the interval wide, samples once more halfway between them and each end of the interval. */
+  /**
+   * If undecided runs keep the interval wide, returns one more round of samples, halfway between the undecided values
+   * and each end of the interval.
+   */
   #sampleAroundUndecided({ trials, low, high, point, isPrecise }: ThresholdEstimate): readonly number[] {
     if (isPrecise || this.#hasSampledAroundUndecided) return [];
     this.#hasSampledAroundUndecided = true;
@@ -406,8 +439,8 @@ export class ThresholdSearch implements Experiment {
   }
 
   /**
-   * Returns the number of runs available for locating the threshold. It gets all of them if half would be too few to
-   * confirm a safe value.
+   * Returns the number of runs available for locating the threshold. The rest are reserved for confirming a safe value,
+   * unless even half of all runs would be too few for that. In that case nothing is reserved.
    */
   #thresholdBudget(): number {
     const { mostRuns, share } = this.#plan;

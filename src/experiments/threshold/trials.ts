@@ -1,4 +1,7 @@
-/** The decided runs at one parameter value, and the number in which the condition held. 0 ≤ `held` ≤ `runs`. */
+/**
+ * The runs at one parameter value. `runs` counts the decided runs, and `passed` those in which the condition held. 0 ≤
+ * `passed` ≤ `runs`.
+ */
 export interface Trials {
   readonly at: number;
   readonly passed: number;

@@ -99,7 +99,10 @@ function formatValue(value: Value): string {
     .join(", ")}}`;
 }
 
-/** Formats a string literal that any reader parses identically, by escaping all characters outside printable ASCII. */
+/**
+ * Formats a string literal that every EDN reader parses identically, by escaping all characters outside printable
+ * ASCII.
+ */
 function formatString(text: string): string {
   const escaped = text.replace(/["\\]|[^\x20-\x7e]/g, (character) =>
     character === '"' || character === "\\"

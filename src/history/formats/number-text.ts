@@ -1,7 +1,7 @@
 import type { Cursor } from "./json-syntax.ts";
 import { toCanonicalJson, type Value } from "../value.ts";
 
-/** A double may not represent longer integers exactly. */
+/** The maximum number of digits for the fast path. A double may not represent longer integers exactly. */
 const MAX_DIGITS = 15;
 
 /**
@@ -28,8 +28,8 @@ export function parseShortInteger(cursor: Cursor): number | undefined {
 }
 
 /**
- * Parses a decimal as a number if a double represents it exactly, and otherwise returns its text, because rounding
- * could make distinct values equal. `1.50` and `1.5` are the same number.
+ * Parses a decimal as a number if a double preserves all of its significant digits. Otherwise, returns its text,
+ * because rounding could make distinct values equal. `1.50` and `1.5` are the same number.
  */
 export function decimalValue(text: string): Value {
   const value = Number(text);

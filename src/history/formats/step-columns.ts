@@ -12,7 +12,7 @@ const READ = 0;
 const ENCODING = { nothing: 0, integer: 1, beginning: 2, other: 3 } as const;
 
 const PAGE_SIZE = 1 << 16;
-/** Maximum number of cells per transaction. */
+/** Maximum number of 32-bit integers (cells) that encode one transaction. Each step takes two. */
 const MAX_CELLS = PAGE_SIZE >> 4;
 
 /**

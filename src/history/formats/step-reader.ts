@@ -26,9 +26,9 @@ const MAX_CACHED_KEYS = 64;
 const [OPEN, CLOSE, COMMA, SPACE] = [0x5b, 0x5d, 0x2c, 0x20];
 
 /**
- * Fast path that parses transactions in the common syntax directly into columns. It skips the prefix that a list has in
- * common with the previous list for the same key, which accounts for most of a long history. Use one instance per text
- * chunk, because a cached substring retains its whole chunk in memory.
+ * Fast path that parses transactions in the common syntax directly into `StepColumns`. When a list starts with the same
+ * text as the previous list read from that key, the common prefix is not parsed again. Such prefixes make up most of a
+ * long history. Use one instance per text chunk, because a cached substring retains its whole chunk in memory.
  */
 export class StepReader {
   readonly #columns: StepColumns;
@@ -135,7 +135,7 @@ function countCommon({ text: known, ends }: CachedList, text: string, start: num
   const end = start + known.length;
   const next = text.charCodeAt(end);
   const isAtBoundary = next === CLOSE || next === COMMA || next === SPACE;
-  // About 20 times faster than `startsWith`.
+  // Comparing a slice is about 20 times faster than `startsWith`.
   if (isAtBoundary && text.slice(start, end) === known) return ends.length;
   const length = text.indexOf("]", start) - start;
   const count = ends.indexOf(length) + 1;

@@ -41,8 +41,8 @@ interface Role {
 const roles = new Map<string, Role | undefined>();
 
 /**
- * Fields that must use the same name throughout a file. Otherwise, two clients or objects that differ only in the field
- * name would be merged.
+ * Fields for which a file must use the same alias in every entry. Otherwise, two different clients such as `client: 1`
+ * and `thread: 1` would be merged into one, and likewise two objects.
  */
 const CONSISTENTLY_NAMED_FIELDS = ["process", "key"] as const;
 

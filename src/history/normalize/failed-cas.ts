@@ -4,12 +4,13 @@ import type { LocatedEntry } from "../entry.ts";
 const UNKNOWN_REASON = "no reason given";
 
 /**
- * Marks a failed `cas` that has no error as failing for an unknown reason if other operations also fail without an
- * error. Otherwise such a `cas` counts as evidence that the register held a different value.
+ * Adds an "unknown reason" error to each failed `cas` that has no error, but only if some other kind of operation also
+ * failed without an error. The first such failure is returned as `because`.
  *
  * Jepsen's `fail` means only that the operation did not take effect. A recorder that logs errors omits the error when
- * the store rejected the comparison. If reads or writes also fail without an error, the omission proves nothing: a node
- * without a leader rejects all operations alike. `because` is the first such entry.
+ * the store rejected the comparison, so a failed `cas` without an error normally proves that the register held a
+ * different value. If reads or writes also fail without an error, the omission proves nothing: a node without a leader
+ * rejects all operations alike.
  */
 export function markAmbiguousCasFailures(entries: LocatedEntry[]): {
   entries: LocatedEntry[];

@@ -8,9 +8,10 @@ import { toCanonicalJson, type Value } from "../value.ts";
 /**
  * Tracks the unrecognized fields of a history.
  *
- * An unrecognized field that appears to hold the key or timestamp is an error if ignoring it could change the verdict:
- * it names several objects, or its timestamps decrease. For example, ignoring a key field would merge the operations on
- * many objects into one and report correct responses as violations.
+ * An unrecognized field is an error if ignoring it could change the verdict:
+ * - It looks like a key, and it names more than one object. Ignoring it would merge the operations on those objects and
+ *   report correct responses as violations.
+ * - It looks like a timestamp, and its values decrease somewhere in the file.
  */
 export class IgnoredFieldTracker {
   readonly #names = new Set<string>();

@@ -21,7 +21,7 @@ export interface RawEntry {
   readonly offset: number;
   readonly fields: { [name in FieldName]: Value | undefined };
   readonly offsets: { [name in FieldName]: number };
-  /** Handle of the transaction's steps in the columns. When set, `fields.value` is null. */
+  /** Handle of the transaction's steps in `StepColumns`, the compact step storage. When set, `fields.value` is null. */
   steps: number | undefined;
   /** Unrecognized fields. See `IgnoredFieldTracker`. */
   readonly others: OtherField[];
@@ -126,7 +126,6 @@ export function toEntry(raw: RawEntry, locator: SourceLocator): LocatedEntry | I
   };
 }
 
-/** Returns whether {@link toEntry} returned an error. */
 export function isInputError(entry: LocatedEntry | InputError): entry is InputError {
   return "problem" in entry;
 }

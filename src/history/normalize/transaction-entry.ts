@@ -9,7 +9,8 @@ type Fields = Pick<LocatedEntry, "type" | "process" | "f" | "line" | "column"> &
 };
 
 /**
- * An entry whose steps are stored in columns. `value` is an enumerable own property that is decoded on every access.
+ * A transaction entry whose steps are stored compactly in `StepColumns`. `value` is an enumerable own property that
+ * decodes the steps on every access.
  */
 class TransactionEntry implements LocatedEntry {
   static readonly #value: PropertyDescriptor & ThisType<TransactionEntry> = {
@@ -62,15 +63,14 @@ class TransactionEntry implements LocatedEntry {
 }
 
 /**
- * Moves a transaction entry's steps into columns if possible, and returns any other entry unchanged. `known` is the
- * handle of steps that are already stored.
+ * Moves a transaction entry's steps into the compact `StepColumns` storage if possible. Returns any other entry
+ * unchanged. If the parser has already stored the steps, `known` is their handle.
  */
 export function storeStepsInColumns(entry: LocatedEntry, steps: StepColumns, known?: number): LocatedEntry {
   const handle = known ?? (entry.f === TRANSACTION ? steps.add(entry.value) : undefined);
   return handle === undefined ? entry : new TransactionEntry(entry, steps, handle);
 }
 
-/** Visits the steps of a transaction entry. */
 export function visitEntry(entry: HistoryEntry, visit: StepVisitor): void {
   if (entry instanceof TransactionEntry) entry.visitSteps(visit);
   else visitValue(entry.value, visit);
@@ -81,7 +81,7 @@ export function hasColumns(entry: object | undefined): boolean {
   return entry instanceof TransactionEntry;
 }
 
-/** Returns a copy of the entry with a different process or type. Steps stored in columns are not copied. */
+/** Returns a copy of the entry with a different process or type. The copy shares any steps stored in `StepColumns`. */
 export function changeEntry(
   entry: LocatedEntry,
   changes: Partial<Pick<LocatedEntry, "process" | "type">>,

@@ -2,19 +2,22 @@ import { mean } from "../../base/index.ts";
 import { differences } from "./trend.ts";
 
 /**
- * Without aliasing, a gauge is as likely to be zero in a regular sample as in an off-grid one. This many missed zeros
- * in a row rule out chance.
+ * A gauge counts as aliased when this many off-grid samples (taken between the regular sampling times) are zero without
+ * any regular sample being zero. Without aliasing, both kinds are equally likely to be zero.
  */
 const MIN_MISSED_ZEROS = 10;
 /**
- * A gauge is also aliased if, within `WINDOW` samples, the off-grid samples fall to half of the regular value and vary
- * more than `MIN_VARIATION_RATIO` times as much.
+ * The window, in samples, of a second test for aliasing. A gauge is aliased if all of these hold:
+ * - No regular sample in the window is zero.
+ * - The latest off-grid sample is at most half of the regular one.
+ * - The off-grid samples vary more than `MIN_VARIATION_RATIO` times as much as the regular ones.
  */
 const WINDOW = 20;
 const MIN_VARIATION_RATIO = 3;
 
 /**
  * Returns true if the regular samples of a gauge ever show a standing backlog that its off-grid samples contradict.
+ * Off-grid samples are taken between the regular sampling times.
  *
  * Regular samples give the most accurate recovery time. But if the period of a workload divides the sampling interval,
  * they always hit the same phase, so short batches look constant. Off-grid samples are valid for any workload, but can
@@ -31,7 +34,7 @@ export function isAliased(regular: readonly number[], offGrid: readonly number[]
   });
 }
 
-/** Returns the mean absolute step in the window that ends at a row. */
+/** Returns the mean absolute difference between consecutive values in the `WINDOW` samples that end at `row`. */
 function variation(values: readonly number[], row: number): number {
   return mean(differences(values.slice(row + 1 - WINDOW, row + 1)).map(Math.abs));
 }

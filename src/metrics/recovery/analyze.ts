@@ -1,11 +1,14 @@
 /**
  * Decides whether a system recovers after its last fault.
  *
- * Each signal is compared with its baseline from before the first fault: the goodput and latency of every client group and
- * operation, and every backlog. The system has recovered if all signals are normal again and stay so. It has not recovered if one
- * is degraded throughout the second half of the observation and nothing suggests that this will change. This is the sustaining
- * effect of a metastable failure (Bronson et al., HotOS 2021), or a fault that the system does not tolerate. Everything else is
- * inconclusive.
+ * The signals are the goodput and latency of every client group and operation, and every backlog. Each is compared with
+ * its baseline from before the first fault. The "observation" is the time from the end of the last fault to the end of
+ * the run. The verdict is one of:
+ * - Recovered: all signals are normal again and stay normal.
+ * - Not recovered: a signal is degraded throughout the second half of the observation, and nothing suggests that this
+ *   will change. The cause is a metastable failure (Bronson et al., HotOS 2021) or a fault that the system does not
+ *   tolerate.
+ * - Inconclusive: everything else.
  */
 import { countLeading, formatInstant, formatTime } from "../../base/index.ts";
 import { stepAt } from "../../runtime/index.ts";
@@ -59,13 +62,13 @@ import { checkSlowMessages } from "./slow-series.ts";
 import { BLOCKS, formatSpan, maximum, nextBinUs } from "./trend.ts";
 
 /**
- * The minimum observation time before a system is reported as down, or as healthy under a lasting fault, in
- * microseconds.
+ * The minimum observation time, µs, before a system is reported as not recovered, or as healthy under a fault that
+ * never ends.
  */
 const MIN_OBSERVATION_US = 5_000_000;
 /** The time for which all signals must stay normal, µs. */
 const MIN_STABLE_US = 2_000_000;
-/** The number of successful requests required to show that a lasting fault is tolerated. */
+/** The number of successful requests required to show that the system tolerates a fault that never ends. */
 export const MIN_LASTING_SUCCESSES = 20;
 
 /**
@@ -81,14 +84,14 @@ const MAX_WINDOWS = 64;
 const MIN_SAMPLES = 2 * BLOCKS;
 /** A fault can affect requests that started up to this many microseconds before it. */
 const CAUGHT_US = 2 * REQUEST_BIN_US;
-/** The number of faults within a time span that are examined one by one. */
+/** The maximum number of later faults within a time span that are examined individually. */
 const MAX_LATER_FAULTS = 16;
-/** A reason lists at most this many faults. */
+/** The explanation of a verdict lists at most this many faults. */
 const MAX_NAMED_FAULTS = 3;
 
 /**
- * Returns the recovery verdict for a subgraph of a finished run, with a recovery time that counts from the last fault. The cost is
- * linear in the number of time bins and samples.
+ * Returns the recovery verdict for one subgraph (a set of connected clients and systems) of a finished run. The
+ * recovery time counts from the last fault. The cost is linear in the number of time bins and samples.
  */
 export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
   const recovery = analyzeAfterFault(evidence);
@@ -170,7 +173,7 @@ export function describeOnset(evidence: RecoveryEvidence): string | undefined {
     .slice(normal + 1)
     .find((stage) => degradedOwners(truncate(stage, stage.endUs - CAUGHT_US)).some((one) => owners.has(one)));
   if (first === undefined) return undefined;
-  // A change that replaces an earlier one also ends it, which is a single event.
+  // A change that replaces an earlier change also ends the earlier one. List that as one event, not two.
   const isReplaced = ({ toUs, withoutUndo }: FaultInterval): boolean =>
     first.intervals.some((next) => next.toUs === toUs && next.endEvent === withoutUndo?.endEvent);
   const events = first.intervals
@@ -200,7 +203,7 @@ function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
   const recovery = analyzeSignals(evidence);
   if (recovery.kind === "inconclusive") return recovery;
   const lastUs = recovery.kind === "recovered" ? faultEndUs + recovery.recoveryTimeUs : endUs;
-  // Only a time span with `from` has faults that start during the observation.
+  // Faults can start during the observation only if the user chose its start with `from`.
   const laterStartsUs = startsUs.filter((us) => us > faultEndUs && us < lastUs);
   const incident = findNewIncident(evidence, laterStartsUs);
   const symptoms = recovery.kind === "not-recovered" ? checkSignals(evidence) : [];
@@ -245,7 +248,9 @@ function findNewIncident(
 }
 
 /**
- * Returns the recovery time according to the shortest part of the run before `toUs` that ends in a healthy period, if any.
+ * Returns the time that the system took to recover for the first time, ignoring any later relapse. Analyzes
+ * increasingly long prefixes of the run, up to `toUs`, until one ends in a healthy period. Returns undefined if none
+ * does.
  *
  * @param symptoms - The findings of the whole observation, if the system has not recovered.
  */
@@ -262,12 +267,13 @@ export function firstRecoveryTime(
     endOfRaisedBacklogs(evidence),
     endOfStalledWork(evidence),
   );
-  // The time between two waves of retries is not a healthy period, and the last quarter of a part must be free of them.
+  // The time between two waves of retries is not a healthy period, so the last quarter of each analyzed prefix must be
+  // free of retries.
   const retriesUs = endOfRetries(evidence, toUs) - faultEndUs;
   const minSpanUs = Math.max(
     MIN_OBSERVATION_US,
     retriesUs + Math.max(MIN_HEALTHY_US, retriesUs / 3),
-    // Neither is the time before delayed messages are due.
+    // The time before delayed messages are due is not a healthy period either.
     2 * (evidence.delayUs ?? 0),
   );
   for (let spanUs = minSpanUs; faultEndUs + spanUs < toUs; spanUs *= 1.5) {
@@ -283,7 +289,10 @@ export function firstRecoveryTime(
   return undefined;
 }
 
-/** Whether a time span that passes the checks is evidence of health, and does not merely lack the requests to show the symptoms. */
+/**
+ * Whether a time span that passes the checks really shows a healthy system. A span can also pass because it has too few
+ * requests to show the symptoms.
+ */
 function isRespite(
   evidence: RecoveryEvidence,
   symptoms: readonly Finding[],
@@ -307,11 +316,13 @@ function isIntermittent(evidence: RecoveryEvidence, symptoms: readonly Finding[]
 }
 
 /**
- * Describes a long healthy period that starts at or after `fromUs` in a system that has not recovered; undefined if there is none.
- * Under a lasting fault, there is none: outages that keep recurring show that the system does not tolerate it.
+ * Describes a long healthy period that starts at or after `fromUs` in a system that has not recovered. Returns
+ * undefined if there is none. Also returns undefined under a fault that never ends, because recurring outages then show
+ * that the system does not tolerate the fault.
  *
- * @param observedUs - The length of the observation that the period must be long for.
- * @param mayGrowAnyway - Whether the control run is degraded, so that a growing signal need not have begun with the fault.
+ * @param observedUs - The length of the observation. The minimum length of the healthy period grows with it.
+ * @param mayGrowAnyway - Whether the run without faults is degraded too, so that a growing signal may be unrelated to
+ *   the fault.
  */
 export function describeRespite(
   evidence: RecoveryEvidence,
@@ -348,7 +359,8 @@ function findHealthyWindow(
   endsUs: readonly number[],
   spanUs: number,
 ): number | undefined {
-  // A window has too few requests to find the degraded group of a pool again, so that group must look healthy on its own.
+  // Similar client groups are analyzed together as a pool. A window has too few requests to single out a degraded
+  // member of a pool, so each such member is also checked separately.
   const groups = evidence.groups.flatMap((group) => [group, ...findDegradedMembers(group, evidence)]);
   const separated = { ...evidence, groups };
   return endsUs.find((toUs) => {
@@ -402,9 +414,11 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
     states.flatMap((wanted) => [...findings, pendingEvents].filter(({ state }) => state === wanted));
   const degraded = inState("degraded", "growing");
   const [blamed] = withOutages(findings, evidence);
-  // No trend or pending action restores a system that is down. The lookahead verifies that the outage is the cause.
+  // If a required system is down, no trend or pending action can bring a recovery. The lookahead (a continuation of the
+  // run) verifies that this outage is the cause.
   const isBlocked = blamed?.outage.isRequired === true;
-  // If nothing has succeeded since a lasting fault, a backlog that drains by chance does not explain the outage.
+  // If nothing has succeeded since a permanent fault, the outage is total. Ignore backlogs that might drain by chance,
+  // because they do not explain it.
   const isTotalOutage =
     evidence.hasLastingFault && countRequests(evidence, faultEndUs, Infinity, "succeeded") === 0;
   const [improvement] =
@@ -413,8 +427,8 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
       : inState("draining", "improving", "wandering");
   const [symptom] = [...degraded, ...abnormal];
   if (improvement !== undefined && symptom!.advice === undefined && !isBlocked) {
-    // A gauge can fall because its work moves to another one, so a growing signal or the system's own backlog takes
-    // precedence.
+    // Choose the symptom to report first. A gauge can fall because its work moves to another gauge, so prefer a growing
+    // signal, then an abnormal signal of the same system.
     const isOfSystem = evidence.systems.some(({ name }) => name === improvement.owner);
     const main =
       improvement.isHint === true
@@ -469,7 +483,10 @@ export function blockedByOutage(evidence: RecoveryEvidence): string[] {
     .map(({ finding }) => finding.owner!);
 }
 
-/** Returns the degraded signals whose owners can reach a down system, first those that require it. */
+/**
+ * Returns the degraded signals of client groups and systems whose calls can reach a system that is down. Those that
+ * require the down system come first.
+ */
 function withOutages(
   findings: readonly Finding[],
   { outages }: RecoveryEvidence,
@@ -484,8 +501,9 @@ function withOutages(
 }
 
 /**
- * Checks all signals. A check mistakes the effect of a later fault for a random peak or unrelated work, so a fault that
- * starts before the system is normal is observed separately. This can extend the incident to further faults.
+ * Checks all signals. If another fault starts before the system is normal, the checks are repeated from the end of that
+ * fault. Otherwise, they would mistake its effect for a random peak or unrelated work. This can extend the incident to
+ * further faults.
  */
 function checkSignals(evidence: RecoveryEvidence): Finding[] {
   const findings = checkSignalsAfterFault(evidence);
@@ -522,11 +540,13 @@ function checkSignalsAfterFault(evidence: RecoveryEvidence): Finding[] {
       ...(system.isAsync ? [checkLoss(system, evidence)] : []),
     ]),
   ];
-  // A resource that is overloaded usually shows in the backlog of a system, too. A replication backlog does not name its cause.
+  // An overloaded CPU, disk or link usually also makes a system's backlog grow, so check those resources only if no
+  // such growth was found. A growing replication backlog does not count, because it does not identify the cause.
   const stores = new Set(systems.filter(({ isReplicated }) => isReplicated).map(({ name }) => name));
   if (!findings.some(({ state, owner }) => state === "growing" && !stores.has(owner!)))
     findings.push(...checkEach(systems, (system) => checkWaits(system, evidence)));
-  // The backlog at the clients includes the others, so it adds information only if nothing else is wrong.
+  // The requests in flight at the clients include all other backlogs, so they add information only if nothing else is
+  // wrong.
   if (!findings.some(isAbnormal))
     findings.push(
       ...checkEach(groups, (group) => checkClientBacklog(group, evidence)),
@@ -671,7 +691,10 @@ export function countRequests(
   return series.reduce((sum, { byStart }) => sum + sumBins(byStart, fromUs, toUs)[column], 0);
 }
 
-/** Returns an inconclusive verdict that recommends a longer run, and marks a plateau if the finding has no trend. */
+/**
+ * Returns an inconclusive verdict that recommends a longer run. Sets `plateau` if the signal has no trend and no action
+ * is pending, because a longer run may then look the same.
+ */
 function undecided(evidence: RecoveryEvidence, { state, isAsync }: Finding, reason: string): Recovery {
   const isPlateau = (state === "wandering" || state === "unclear") && evidence.pendingAction === undefined;
   return {

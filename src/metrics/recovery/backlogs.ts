@@ -36,16 +36,19 @@ import {
 /** A backlog is normal if it is at its baseline level in at least this fraction of the recent samples. An overloaded queue never is. */
 const MIN_NORMAL_FRACTION = 0.1;
 /**
- * A lasting fault can leave a queue just above its capacity, where it is still short from time to time, so a higher
- * fraction is required.
+ * Replaces `MIN_NORMAL_FRACTION` under a fault that never ends. Such a fault can leave a queue slightly overloaded but
+ * still short from time to time, so a higher fraction is required.
  */
 const MIN_NORMAL_FRACTION_IF_LASTING = 0.6;
 
-/** The horizon over which a "not recovered" verdict should hold, in blocks: 20 times the observation. */
+/**
+ * How far ahead a "not recovered" verdict should hold: 20 times the observation after the fault, which is `2 * BLOCKS`
+ * blocks long.
+ */
 const HORIZON_BLOCKS = 20 * 2 * BLOCKS;
-/** A backlog is held at its bound if it stays above this fraction of its peak. */
+/** A backlog counts as pinned at its size limit if it stays above this fraction of its peak. */
 const MIN_PINNED_FRACTION = 0.7;
-/** A queue with a bound below this one drains by chance now and then, unless it is almost always full. */
+/** A queue whose size limit is below this value occasionally drains by chance, unless it is almost always full. */
 const SMALL_BOUND = 100;
 /** Without a baseline, a shorter backlog is not reported: a busy queue reaches this length by chance. */
 export const MIN_REPORTED_BACKLOG = 50;
@@ -63,7 +66,10 @@ const MAX_WAITING_FRACTION = 0.75;
  */
 const MIN_BUSY_FRACTION = 0.25;
 
-/** Under a lasting fault, a backlog may settle higher than before by the number of requests that arrive in this time, µs. */
+/**
+ * Under a fault that never ends, the normal range of a backlog is raised by the number of requests that arrive in this
+ * time, µs.
+ */
 const LASTING_SLACK_US = 100_000;
 /** Work that is overdue for less than this does not delay the recovery, µs. */
 export const MIN_LAG_US = 500_000;
@@ -98,8 +104,8 @@ interface GaugeSummary {
   /** The upper limit of the normal range. */
   readonly normal: number;
   /**
-   * The same limit, computed from the lowest plausible baseline mean. A short baseline can consist of a single busy
-   * period.
+   * A stricter version of `normal`, computed from the lowest plausible baseline mean. The measured mean can be too
+   * high, because a short baseline can consist of a single busy period.
    */
   readonly surelyNormal: number;
   readonly baselineMax: number;
@@ -177,7 +183,7 @@ export function isSynchronous({
   return !(isAsync || defersWrites || holdsAcknowledged || isReplicated);
 }
 
-/** Names a system in a sentence about its measures. */
+/** Returns a system's name for use in messages, such as `"api"` or `the service`. */
 export function formatSystem({
   name,
   consumerGroups = 1,
@@ -193,7 +199,7 @@ export function formatBacklog(
   return `the replication backlog${system.name === "" ? "" : ` of ${formatSystem(system)}`}`;
 }
 
-/** Names the lag of a system in a sentence. */
+/** Returns the phrase that messages use for a system's lag (the age of its pending work). */
 export function formatLag({ name }: Pick<SystemEvidence, "name">): string {
   return `the age of the pending work of ${formatSystem({ name })}`;
 }
@@ -275,7 +281,8 @@ export function findSaturation(evidence: RecoveryEvidence): string | undefined {
     if (isSynchronous(system) && level.blocks.length > 0 && !level.late.includes(0))
       return `${formatBacklog(system)} is nonempty in every sample, with ${describeMean(level)}`;
     for (const { label, waitsUs } of waits) {
-      // Clients that are served in batches let the wait reach zero between two of them.
+      // Use the mean instead of requiring a wait in every sample. If clients are served in batches, the wait reaches
+      // zero between batches.
       const { late, lateFromUs, lastSampleUs } = summarizeGauge(waitsUs, 0, evidence);
       if (
         mean(late) >= MIN_REPORTED_WAIT_US &&
@@ -293,9 +300,10 @@ function describeWait(label: string, level: GaugeSummary): string {
 }
 
 /**
- * Returns true if a gauge grows to at least `min`. Accelerating growth, such as when retries begin, has too much
- * variance for `isGrowing`. It counts if the gauge stays above `min` and ends at its peak, at a multiple of its initial
- * value.
+ * Returns true if a gauge grows to at least `min`.
+ *
+ * Accelerating growth, such as when retries begin, has too much variance for `isGrowing`. It still counts if the gauge
+ * stays above `min`, more than doubles, and is still rising at the end.
  */
 function keepsGrowing(level: GaugeSummary, min: number): boolean {
   const { late, blocks } = level;
@@ -337,9 +345,11 @@ export function findGrowingBacklog(
 }
 
 /**
- * Describes a client group whose requests in flight grow in the second half of a run without faults; undefined if there is none.
- * This covers every queue that no component reports. The number also grows if the rate rises, or if the run is shorter than the
- * service time, and neither is a backlog.
+ * Describes a client group whose number of requests in flight grows in the second half of a run without faults. Returns
+ * undefined if there is none.
+ *
+ * This catches backlogs in queues that no component reports. Growth is ignored if a rising request rate explains it, or
+ * if the run is shorter than the service time.
  */
 export function findGrowingInFlight(
   groups: readonly ClientGroupEvidence[],
@@ -363,8 +373,9 @@ export function findGrowingInFlight(
 }
 
 /**
- * Returns true if the first requests completed in the first half of the run. It examines enough requests that 5 would
- * be expected not to, if long service times explained the number in flight at the end.
+ * Returns true if the earliest requests completed in the first half of the run, which rules out long service times as
+ * the reason for the `inFlight` requests at the end. The sample is sized so that, if long service times were the
+ * reason, 5 of its requests would be expected to fail this test.
  */
 function hasServedFirst(byStart: RequestBins, inFlight: number, endUs: number): boolean {
   const { requests, succeeded, failed, lastEndUs } = byStart;
@@ -374,7 +385,7 @@ function hasServedFirst(byStart: RequestBins, inFlight: number, endUs: number): 
   return true;
 }
 
-/** Names the number of requests in flight of a client group and operation. */
+/** Returns the phrase that messages use for the number of requests in flight of a client group and operation. */
 export function formatInFlight(group: ClientGroupEvidence, operation: string): string {
   return `the number of ${operation} requests${formatOwner(group)} in flight`;
 }
@@ -477,7 +488,10 @@ function isFilling(level: GaugeSummary): boolean {
   return driftScore(level) > 3 && level.blocks.at(-1)! > 1.05 * level.blocks[0]! + 5;
 }
 
-/** Whether all the work that a system held halfway through the observation is done, and its lag has no trend. */
+/**
+ * Whether a system keeps completing its work: everything that it held halfway through the observation is done, and its
+ * lag has no trend.
+ */
 function isTurningOver(lag: GaugeSummary): boolean {
   return lag.blocks.length > 0 && lag.after.at(-1)! < lag.lastSampleUs - lag.lateFromUs && !hasTrend(lag);
 }
@@ -502,7 +516,10 @@ function isUnqueued({ late }: GaugeSummary): boolean {
   return standardDeviation(late) <= Math.sqrt(2 * mean(late));
 }
 
-/** Work affected by a fault may take up to this multiple of the longest lag of work that arrives much later. */
+/**
+ * Work affected by a fault has a normal lag if it is within this multiple of the longest lag of unaffected work, which
+ * arrives long after the fault.
+ */
 const LATER_LAG_FACTOR = 1.5;
 
 /** Checks the age of the oldest message or key. This detects stalled work that is too little to show in the backlog size. */
@@ -536,7 +553,8 @@ function checkLag(
     LATER_LAG_FACTOR * laterUs,
     turnsOver ? 3 * Math.min(...lag.blocks) : 0,
   );
-  // A lasting fault also affects later work, until the system has adapted. That lag must stand out from the last quarter.
+  // A permanent fault also affects work that arrives after it, until the system has adapted. The lag of such work
+  // counts only if it is over three times the peak in the last quarter of the observation.
   const peakUs = isLasting ? 3 * maximum(lag.late.slice(Math.floor(lag.late.length / 2))) : Infinity;
   const last = lag.after.findLastIndex(
     (lagUs, index) =>
@@ -652,7 +670,7 @@ function checkBacklog(
   const minFraction = evidence.isLasting ? MIN_NORMAL_FRACTION_IF_LASTING : MIN_NORMAL_FRACTION;
   const aftermath = countAftermath(evidence);
   const baselineMax = level.baselineState === "short" ? undefined : level.baselineMax;
-  // In a time span without a fault or a baseline, only its second half shows which lengths are ordinary.
+  // If the time span has neither a fault nor a baseline, treat the queue lengths in its second half as normal.
   const ordinary =
     evidence.faults === 0 && baselineMax === undefined ? Math.max(normal, maximum(late)) : normal;
   const settled = settlingIndex(after, { normal: ordinary, baselineMax, aftermath }, evidence.isLasting);
@@ -707,7 +725,10 @@ function checkBacklog(
     : { ...wanderingFinding(label, level), state: "unclear" };
 }
 
-/** Whether the first samples after a fault show an ordinary peak, such as a periodic batch: the baseline has one as high, and it recurs. */
+/**
+ * Whether the first `samples` values after a fault are a routine peak, such as a periodic batch. That requires a peak
+ * at least as high in the baseline, and another in the second half of the observation.
+ */
 function isRoutine({ after, late, baselineMax }: GaugeSummary, samples: number): boolean {
   const peak = after.slice(0, samples);
   return (
@@ -718,8 +739,9 @@ function isRoutine({ after, late, baselineMax }: GaugeSummary, samples: number):
 }
 
 /**
- * Returns the index at which a backlog raised by the fault is certainly normal, or as short as before the fault.
- * `settled` is the index at which it is within its limit.
+ * Returns the index of the sample at which a backlog raised by the fault has fully drained: it is within the strict
+ * limit `surelyNormal`, or no longer than before the fault. The search starts at `settled`, where the backlog came
+ * within its ordinary limit.
  */
 function endOfDrain(
   { after, surelyNormal, beforeFault, baselineMean }: GaugeSummary,
@@ -749,8 +771,8 @@ export function endOfRaisedBacklogs(evidence: RecoveryEvidence): number {
 }
 
 /**
- * Returns the time in microseconds at which the work that a lasting fault stalled in its first seconds completes. A
- * prefix of the run can end before this lag is detectable.
+ * Returns the time in microseconds at which the work that stalled in the first seconds of a permanent fault completes.
+ * A prefix of the run can end before this lag is detectable.
  */
 export function endOfStalledWork(evidence: RecoveryEvidence): number {
   return maximum(
@@ -765,7 +787,7 @@ export function endOfStalledWork(evidence: RecoveryEvidence): number {
 function mayDrain(level: GaugeSummary, isDropping: boolean, { isLasting }: RecoveryEvidence): boolean {
   const { late, blocks } = level;
   const peak = maximum(late);
-  // If the gauge has fallen and risen again more than once, draining does not restore the system.
+  // If the gauge has fallen and risen again more than once, another fall would not mean that the system has recovered.
   const extremes = late
     .filter((value) => value <= 0.5 * peak || value >= 0.75 * peak)
     .map((value) => Number(value > peak / 2));
@@ -777,7 +799,7 @@ function mayDrain(level: GaugeSummary, isDropping: boolean, { isLasting }: Recov
   if (!isDropping && fastest * HORIZON_BLOCKS < blocks.at(-1)! / 2) return false;
   const isFree = !isDropping && !isMeanReverting(level);
   if (isLasting) return isFree && blocks.at(-1)! < blocks[0]!;
-  // A gauge that is pinned at a bound can still escape if its fluctuations are large compared with the bound.
+  // A backlog that is pinned at its size limit can still drain if its fluctuations are large compared with that limit.
   const isSmallBound = peak < SMALL_BOUND && mean(late) < 0.95 * peak;
   return isFree || isSmallBound || late.some((value) => value < MIN_PINNED_FRACTION * peak);
 }
@@ -868,8 +890,9 @@ function driftScore({ blocks }: Pick<GaugeSummary, "blocks">): number {
 }
 
 /**
- * Summarizes a backlog or a lag whose baseline may contain an earlier overload. A baseline far above the level at which the backlog later
- * settles is not normal, so that level replaces it. A backlog that is still draining may settle at zero.
+ * Summarizes a backlog or a lag whose baseline may contain an earlier overload. If the baseline is far above the level
+ * at which the gauge later settles, the settled level defines the normal range instead. For a backlog that is still
+ * draining, the settled level is taken to be zero.
  */
 function summarizeBacklog(
   values: readonly number[],
@@ -958,7 +981,10 @@ function summarizeGauge(values: readonly number[], slack: number, evidence: Timi
   };
 }
 
-/** Returns the means of `late` in blocks of equal duration. Where the sampling interval changes, their numbers of samples differ. */
+/**
+ * Splits `late`, the samples in the second half of the observation, into blocks of equal duration and returns their
+ * means. If the sampling interval changes, the blocks have different numbers of samples.
+ */
 function blockMeans(values: readonly number[], late: readonly number[], evidence: Timing): number[] {
   const { faultEndUs, endUs } = evidence;
   const fromUs = (faultEndUs + endUs) / 2;

@@ -1,6 +1,9 @@
 /**
- * Bounds a recovery time that may include a random busy period. Near its capacity, a queue leaves the limits of a short baseline by
- * chance. A control run shows these periods only if the fault leaves the later random numbers unchanged, and a load change does not.
+ * Gives a range for a recovery time that may include a random busy period.
+ *
+ * A queue near its capacity can exceed the normal range of a short baseline by chance. A control run (the same run
+ * without the faults) has the same busy periods only if the fault leaves the later random numbers unchanged. A load
+ * change alters them.
  */
 import { mean, standardDeviation } from "../../base/index.ts";
 import { REQUEST_BIN_US, sumBins } from "../request-log.ts";
@@ -16,16 +19,20 @@ type Recovered = Extract<Recovery, { kind: "recovered" }>;
 const MIN_BUSY_US = 2_000_000;
 /** The shortest part of a recovery time that is reported as uncertain, in microseconds. */
 const MIN_UNCERTAIN_US = 1_000_000;
-/** A backlog must outlast the recovery time by at least this fraction of it to make that time uncertain. */
+/** The recovery time is uncertain if a backlog caused by the fault outlasts it by at least this fraction. */
 const MIN_UNCERTAIN_FRACTION = 0.1;
 /** A peak is not random if it exceeds this multiple of the highest one outside the incident. */
 const MAX_PEAK_FACTOR = 3;
-/** Differences in the fraction of failed requests up to this one are noise. */
+/** Differences in the failure rate up to this value are treated as noise. */
 export const FAILURE_NOISE = 0.01;
 
 /**
- * Adds the range in which the effect of the fault ended, if a random busy period can explain a part of the recovery time, or if the
- * limit for such periods hides the rest of the fault's backlog. The verdict is inconclusive if that backlog outlasts the run.
+ * Adds a range for the time at which the fault's effect ended, in two cases:
+ * - A random busy period can explain part of the recovery time.
+ * - The normal range, which allows for busy periods, is wide enough to hide the rest of the backlog that the fault
+ *   caused.
+ *
+ * Returns an inconclusive verdict if the backlog that the fault caused outlasts the run.
  */
 export function withBusyPeriod(evidence: RecoveryEvidence, recovery: Recovered): Recovery {
   const { faultEndUs, recoveryTimeUs } = recovery;
@@ -100,11 +107,15 @@ export function hasFailures(
 }
 
 /**
- * Compares a queue during an incident with the time before the first fault and after the last recovery.
+ * Determines how much of a queue's backlog the fault caused, by comparing the incident with the time before the first
+ * fault and after the last recovery.
  *
  * @param control - The same queue in the run without the faults, if there is one.
- * @returns Until when the fault clearly keeps the queue long, when it is first no longer than `control` (`Infinity` if never), when
- *   it is next empty, and whether it has a random peak before the recovery.
+ * @returns
+ * - `causedUntilUs`: until when the fault clearly keeps the queue long.
+ * - `drainedUs`: when the queue is first no longer than `control`, or `Infinity` if never.
+ * - `emptyUs`: when the queue is next empty after `causedUntilUs`.
+ * - `isRandom`: whether the queue has a random peak before the recovery.
  */
 function attributeBacklog(
   { values, noise }: Queue,
@@ -120,7 +131,8 @@ function attributeBacklog(
   const baseline = values.slice(row(baselineStartUs), row(faultStartUs));
   const spans = [baseline, values.slice(row(lastRecoveryUs ?? normalUs))];
   const ordinary = spans.flat();
-  // The changes over the duration of the fault show how much the queue grows by chance.
+  // Estimate how much the queue grows by chance, from its changes over fault-free intervals that are as long as the
+  // fault.
   const changes = spans.flatMap((span) =>
     span.slice(end - start).map((value, index) => value - span[index]!),
   );

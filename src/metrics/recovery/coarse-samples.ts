@@ -9,8 +9,8 @@ import { lastCompletionUs } from "./requests.ts";
 type Recovered = Extract<Recovery, { kind: "recovered" }>;
 
 /**
- * Makes the recovery time an upper bound if it depends on coarse samples. A backlog can drain at any time before the first sample after
- * its fault, so this also covers the faults that seem harmless.
+ * Turns the recovery time into an upper bound if it depends on widely spaced samples. This also applies to faults that
+ * seem harmless, because a backlog could have formed and drained before the first sample after the fault.
  */
 export function withSamplingBound(evidence: RecoveryEvidence, recovery: Recovered): Recovered {
   if (recovery.isWithoutEffect) return recovery;
@@ -52,8 +52,8 @@ export function observedAtUs(evidence: RecoveryEvidence, timeUs: number): number
 }
 
 /**
- * Returns the number of samples needed to observe a state. An off-grid sample can be up to one interval older than the
- * regular sample that it replaces.
+ * Returns the number of samples needed to observe a state. It is 2 if a system uses off-grid samples (taken between the
+ * regular sampling times), because those can be up to one interval older than the regular samples that they replace.
  */
 function samplesNeeded({ systems }: RecoveryEvidence): number {
   return systems.some(({ isOffGrid }) => isOffGrid) ? 2 : 1;

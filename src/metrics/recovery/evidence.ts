@@ -13,19 +13,24 @@ export interface RecoveryEvidence extends LastingEffects {
   /** The client groups and systems of the subgraph. */
   readonly names: ReadonlySet<string>;
   /**
-   * False for a bystander, unless a time span with `from` selects it. The times are then those of the other subgraphs'
-   * faults.
+   * False if the run's faults affect only other subgraphs (`isBystander`), unless a time span with `from` selects this
+   * one. When false, the fault times in this object are those of the other subgraphs' faults.
    */
   readonly isDisturbed: boolean;
-  /** True if the run has faults or load changes, but none has had an effect on this subgraph or is still in force there. */
+  /**
+   * True if the run has faults or load changes, but none of them has affected this subgraph or is still in force in it.
+   */
   readonly isBystander: boolean;
-  /** The baseline is the time from here, the end of any warm-up of the load, to `faultStartUs`. */
+  /** Start of the baseline, which lasts until `faultStartUs`. It is the end of the load's warm-up, if there is one. */
   readonly baselineStartUs: number;
   /** Start of the first fault after the baseline. */
   readonly faultStartUs: number;
   /** End of the last fault, or its start if it never ends. */
   readonly faultEndUs: number;
-  /** The evidence up to each later fault, reconfiguration and load change, in time order; undefined if there are too many. */
+  /**
+   * One "stage" for each fault, reconfiguration or load change after the first: the evidence for the run up to that
+   * event. In time order. Undefined if there are too many.
+   */
   readonly earlierStages: readonly RecoveryEvidence[] | undefined;
   /** The faults, reconfigurations and load changes, in the order of their start. Empty in a time span with `from`. */
   readonly intervals: readonly FaultInterval[];
@@ -38,11 +43,17 @@ export interface RecoveryEvidence extends LastingEffects {
    * `intervals`, this is also set for a time span with `from`.
    */
   readonly periods: readonly Pick<FaultInterval, "fromUs" | "toUs">[];
-  /** Whether no fault or change has had an effect. If any has, those without an effect are omitted. */
+  /**
+   * True if no fault or change has had an effect. Otherwise, the faults without an effect are left out of this
+   * evidence.
+   */
   readonly isWithoutEffect: boolean;
   /** Whether a fault that has had no effect so far is still in force at the end. */
   readonly hasUnusedFault: boolean;
-  /** A fault with an effect whose `every` continues after the end of the run. It is endless if it has no `until`, and cumulative if a repetition is still in force. */
+  /**
+   * A fault that has had an effect and would keep repeating (`every`) after the end of the run. `isEndless` means that
+   * it has no `until`. `isCumulative` means that a repetition is still in force.
+   */
   readonly repeatingFault?:
     | { readonly description: string; readonly isEndless: boolean; readonly isCumulative: boolean }
     | undefined;
@@ -52,20 +63,26 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly groups: readonly ClientGroupEvidence[];
   readonly sampleTimesUs: readonly number[];
   readonly systems: readonly SystemEvidence[];
-  /** Events in the kernel's queue at each sample: the backlogs of CPUs, disks and links. */
+  /** The number of events in the kernel's queue at each sample. It reflects the backlogs of CPUs, disks and links. */
   readonly pendingEvents: readonly number[];
   /** Describes a timer, cooldown or scheduled fault that can still change the outcome after the end of the run. */
   readonly pendingAction: string | undefined;
   /**
-   * The longest rate limit window whose limit is exceeded at the end, in microseconds. A shorter healthy period may be
-   * only part of its cycle.
+   * The longest rate limit window whose limit is exceeded at the end of the run, in microseconds. A healthy period
+   * shorter than this may be just one phase of the limiter's cycle.
    */
   readonly cycleUs?: number;
-  /** The time that the effect of a fault takes to pass through the delivery delays, µs. */
+  /** How long the configured message delivery delays can postpone the effect of a fault, µs. */
   readonly delayUs?: number;
-  /** A time span in which the signals are those of the control run, so that the faults did not cause a peak in it, µs. */
+  /**
+   * A time span in which the signals match those of the control run (the same run without the faults), µs. A peak in
+   * this span was not caused by the faults.
+   */
   readonly matchesControlUs?: readonly [fromUs: number, toUs: number] | undefined;
-  /** Replaces `matchesControlUs` if requests fail in that span. The recovery time then gets a range that starts here, µs. */
+  /**
+   * The start of a span in which the signals match those of the run without the faults, but requests fail, µs. It is
+   * set instead of `matchesControlUs`, and the recovery time is then reported as a range that starts here.
+   */
   readonly failsLikeControlFromUs?: number;
   /** When the signals first returned to normal, µs. Set only if they peak again later and the control run also has peaks. */
   readonly lullFromUs?: number;
@@ -80,13 +97,16 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly longTails?: ReadonlyMap<string, LongTail> | undefined;
   /** The latencies in the run without the faults (see `findNormalLatencies`), if a series of slow requests may follow a fault. */
   readonly normalLatencies?: ReadonlyMap<string, NormalLatency> | undefined;
-  /** Describes cached data, a reserve or a delay that can still hide the effect of a fault. */
+  /**
+   * Describes something that can still hide the effect of a fault at the end of the run, such as cached data, a finite
+   * reserve or a delivery delay.
+   */
   readonly mask:
     | { readonly description: string; readonly advice?: Advice; readonly isStoppedClient?: true }
     | undefined;
   /**
-   * The nearest unavailable system, preferably a required one, for each client group or system that is down or can
-   * reach one that is down.
+   * Maps each client group or system to the nearest system that is down: itself, or one that its calls can reach. A
+   * system that it requires is preferred.
    */
   readonly outages: ReadonlyMap<string, Outage>;
 }
@@ -104,7 +124,10 @@ export interface FaultInterval {
   readonly isLoad: boolean;
   /** Whether it pauses only clients, which then send no requests. */
   readonly isClientPause: boolean;
-  /** For a reconfiguration or load reduction that is reverted, the interval that it would have otherwise. */
+  /**
+   * Set for a reconfiguration or load reduction that is later reverted: the interval that it would have if it were
+   * never reverted.
+   */
   readonly withoutUndo?: FaultInterval | undefined;
 }
 
@@ -125,15 +148,21 @@ export interface LastingEffects {
 /** A system whose replicas are all down or paused at the end, with no fault scheduled to change that. */
 export interface Outage {
   readonly system: string;
-  /** Whether every path to it leads through a cache, so that it may not be needed. */
+  /** Whether every call path to the down system leads through a cache, so that requests may not need it. */
   readonly isBehindCache: boolean;
-  /** Whether every request of some operation needs it: one path has no cache and no call that only some requests make. */
+  /**
+   * Whether every request of some operation needs the down system. That is the case if some call path to it has no
+   * cache and no optional call.
+   */
   readonly isRequired: boolean;
-  /** Whether every path to it has a call with a `probability`, so that no operation will ever require it. */
+  /**
+   * Whether every call path to the down system has a call with a `probability`, so that no operation will ever require
+   * it.
+   */
   readonly isOptional: boolean;
 }
 
-/** A client group, or a pool of similar groups. */
+/** The evidence for a client group, or for a pool: several similar groups that are analyzed as one. */
 export interface ClientGroupEvidence {
   /** For a pool, the name of its first group. */
   readonly name: string;
@@ -145,11 +174,11 @@ export interface ClientGroupEvidence {
   readonly stoppedClients: number;
   /** The name of a client that a fault slows down. */
   readonly slowedClient: string | undefined;
-  /** Whether a client has load left at the end. */
+  /** Whether any client would send more requests after the end of the run. */
   readonly isSending: boolean;
   /** Whether a client has a timeout or a deadline at the start or at the end. */
   readonly hasTimeout: boolean;
-  /** When its load ended; Infinity if it has load left or never had any. */
+  /** When the group stopped sending, µs. Infinity if it has more to send or never had any load. */
   readonly stoppedUs: number;
   readonly operations: ReadonlyMap<string, RequestSeries>;
 }
@@ -166,7 +195,10 @@ export function formatRequests(group: ClientGroupEvidence, operations: readonly 
   return `${prefix}requests${formatOwner(group)}`;
 }
 
-/** Returns until when the conditions after the fault stay the same: no client group stops and no further fault starts, µs. */
+/**
+ * Returns the first time after the fault at which conditions change, because a client group stops or another fault
+ * starts, µs. Returns the end of the run if neither happens.
+ */
 export function unchangedUntilUs({ groups, startsUs, faultEndUs, endUs }: RecoveryEvidence): number {
   return [...groups.map(({ stoppedUs }) => stoppedUs), ...startsUs]
     .filter((us) => us > faultEndUs)
@@ -178,7 +210,10 @@ export function endOfFaults({ periods, endUs }: RecoveryEvidence, beforeUs = end
   return periods.reduce((last, { fromUs, toUs }) => (fromUs < beforeUs ? Math.max(last, toUs) : last), 0);
 }
 
-/** The measures of a system by `Measure.role`, summed over its replicas, at each sample. */
+/**
+ * The time series of one system, with one value per sample. Each array sums the measures with one `Measure.role` over
+ * the system's replicas.
+ */
 export interface SystemEvidence {
   readonly name: string;
   /** Whether it responds before it processes a request, so that its clients do not notice a backlog or a loss. */
@@ -189,14 +224,14 @@ export interface SystemEvidence {
   readonly holdsAcknowledged: boolean;
   /** Set if its backlog consists of the updates that the replica furthest behind has not applied. */
   readonly isReplicated?: true;
-  /** Set if its backlog comes from off-grid samples (see `isAliased`). */
+  /** Set if `backlog` was sampled between the regular sampling times to avoid aliasing (see `isAliased`). */
   readonly isOffGrid?: true;
-  /** The replicas that lack more than half of that backlog in the last sample. */
+  /** The replicas that are missing more than half of the replication backlog in the last sample. */
   readonly laggingReplicas?: readonly string[];
   /** The number of consumer groups. A message counts once for each. Default: 1. */
   readonly consumerGroups?: number;
   readonly backlog: readonly number[];
-  /** The maximum over the replicas, µs. */
+  /** The age of the oldest pending work, as the maximum over the replicas, µs. */
   readonly lag: readonly number[];
   readonly inFlight: readonly number[];
   readonly warmth: readonly number[];
@@ -204,11 +239,14 @@ export interface SystemEvidence {
   /** `completed` and `dropped` are cumulative. */
   readonly completed: readonly number[];
   readonly dropped: readonly number[];
-  /** For an asynchronous system: the parts of `dropped` by `Measure.fate`. They are not truncated with the other samples. */
+  /**
+   * For an asynchronous system: `dropped` broken down by cause (`Measure.fate`). Unlike the other series, `truncate`
+   * does not shorten these.
+   */
   readonly droppedByFate?: ReadonlyMap<string, readonly number[]>;
   /**
-   * For an asynchronous system, the number of deliveries that have had no response and whose message is gone. Not
-   * truncated with the other samples.
+   * For an asynchronous system: the number of deliveries that got no response and whose message the system no longer
+   * holds. Unlike the other series, `truncate` does not shorten this one.
    */
   readonly unconfirmed?: readonly number[];
   /**
@@ -218,7 +256,10 @@ export interface SystemEvidence {
   readonly waits: readonly {
     readonly label: string;
     readonly waitsUs: readonly number[];
-    /** Whether it is busy at the end of the run, with more than the few slow items of ordinary queueing. */
+    /**
+     * Whether the resource is still busy at the end of the run, with more items waiting than ordinary queueing
+     * explains.
+     */
     readonly mayGrow: boolean;
   }[];
 }
@@ -240,7 +281,7 @@ export interface Finding {
   readonly signal?: string;
   /** The client group or system that has the signal. */
   readonly owner?: string;
-  /** True for a signal that can rule out "not recovered" but that does not rule out "recovered". */
+  /** True for a weak signal. It can prevent the verdict "not recovered", but never the verdict "recovered". */
   readonly isHint?: true;
   /** True for a backlog of work that clients do not wait for. */
   readonly isAsync?: true;

@@ -12,13 +12,16 @@ import { REQUEST_BIN_US } from "../request-log.ts";
 import type { FaultInterval, RecoveryEvidence } from "./evidence.ts";
 import { typicalMaxDurationUs } from "./requests.ts";
 
-/** The time from one return to normal until the next. */
+/** The faults between two returns to normal, and the recovery that follows them. */
 export interface Incident {
   /** The evidence up to the first fault after the incident. */
   readonly stage: RecoveryEvidence;
   /** The time since which all signals are normal, µs. */
   readonly normalUs: number;
-  /** Its faults that have ended, or that are lasting and began in it, in the order of their start. A fault that ends later is tolerated. */
+  /**
+   * The incident's faults in order of their start: those that have ended, and permanent ones that began during it. A
+   * fault that ends only after the recovery is left out, because the system tolerates it.
+   */
   readonly faults: readonly FaultInterval[];
 }
 
@@ -38,7 +41,7 @@ export function findIncidents(evidence: RecoveryEvidence, lastNormalUs: number):
     const finish = (normalUs: number, endedUs: number): void => {
       const faults = stage.intervals
         .filter(({ toUs }) => toUs > settledUs && toUs <= endedUs)
-        // Only the undo of a change is left if the change itself belongs to an earlier incident.
+        // If a change was made in an earlier incident, only its reversal belongs to this one.
         .map((one) =>
           (one.withoutUndo?.toUs ?? Infinity) > settledUs ? one : { ...one, withoutUndo: undefined },
         );
@@ -50,7 +53,8 @@ export function findIncidents(evidence: RecoveryEvidence, lastNormalUs: number):
     const normalUs = stage === evidence ? lastNormalUs : normalBeforeFault(stage);
     if (normalUs === undefined) continue;
     const earlierEndsUs = normalUs === stage.faultEndUs ? openEndsUs().filter((us) => us < normalUs) : [];
-    // A mild degradation shows only in an observation that begins with it.
+    // A mild degradation is detected only if the observation starts where the degradation does, so check from the end
+    // of each earlier fault.
     const harmEndsUs = earlierEndsUs.flatMap((fromUs) => {
       const us = endOfHarm(stage, fromUs);
       return us > fromUs ? [us] : [];
@@ -61,11 +65,13 @@ export function findIncidents(evidence: RecoveryEvidence, lastNormalUs: number):
 }
 
 /**
- * Returns the recoveries of an incident, counting only some of its faults. A recovery time starts when none of them is in force. A later
- * fault does not restart it unless the system was normal in between.
+ * Returns the recovery times of an incident, counting only the given `faults`. A recovery time starts when none of
+ * these faults is in force. A later fault restarts the clock only if the system was normal in between.
  *
- * @param withoutFaultsFrom - Returns the signals of a control run that lacks the faults from a given time on, if it finishes.
- * @param observeFrom - Returns when the system is normal according to the rest of the run after a given time, if that is conclusive.
+ * @param withoutFaultsFrom - Returns the evidence of a control run that omits the faults from a given time on, or
+ *   undefined if that run does not finish.
+ * @param observeFrom - Analyzes the rest of the run after a given time, and returns when the system is normal, or
+ *   undefined if that is inconclusive.
  */
 export function timeRecoveries(
   { stage, normalUs }: Incident,
@@ -75,7 +81,8 @@ export function timeRecoveries(
 ): TimedRecovery[] {
   const recoveries: TimedRecovery[] = [];
   const outages = mergeOverlapping(faults);
-  // A gap may end too soon to confirm a recovery, but a control run is identical up to its end and can be observed for longer.
+  // The gap before the next fault may be too short to confirm a recovery. A control run without that fault is identical
+  // during the gap and can be observed for longer.
   const normalInControl = (faultEndUs: number, nextUs: number): number | undefined => {
     const control = withoutFaultsFrom(nextUs);
     const us = control && normalSince({ ...control, faultEndUs });
@@ -85,13 +92,14 @@ export function timeRecoveries(
   const normalAfter = (index: number, isOrigin: boolean): number | undefined => {
     const [faultEndUs, nextUs] = [outages[index]!.toUs, outages[index + 1]?.fromUs];
     if (nextUs === undefined) {
-      // If the incident ends with a fault that is not counted, it may have been over before that fault.
+      // If the incident's last fault is not one of `faults`, the system may have been normal before that fault started.
       const last = stage.intervals.find(({ fromUs, toUs }) => fromUs > faultEndUs && toUs === normalUs);
       return (last && normalInControl(faultEndUs, last.fromUs)) ?? normalUs;
     }
     const gap = withoutCaught({ ...stage, faultEndUs, endUs: nextUs - 1 });
     if (isObservable(gap)) return firstNormalUs(gap) ?? normalInControl(faultEndUs, nextUs);
-    // Testing only the first of these gaps limits the cost of rapidly repeating faults.
+    // This gap between faults is too short to observe. Use a control run only for the first such gap, which limits the
+    // cost of rapidly repeating faults.
     return isOrigin ? normalInControl(faultEndUs, nextUs) : undefined;
   };
   for (let index = 0; index < outages.length;) {
@@ -99,7 +107,8 @@ export function timeRecoveries(
     let us = normalAfter(index++, true);
     const following = index;
     while (us === undefined) us = normalAfter(index++, false);
-    // Observations of different spans can disagree about a mild fault. The one that starts at the origin decides, as with `from`.
+    // Analyses of different time spans can disagree about a mild fault. Prefer the one that starts at the end of
+    // `origin`, which matches what the user gets with `from`.
     const observedUs = observeFrom(origin.toUs);
     const limitUs = outages[index]?.fromUs ?? (normalUs >= stage.faultEndUs ? stage.endUs : Infinity);
     if (observedUs !== undefined && observedUs <= limitUs) {
@@ -111,7 +120,7 @@ export function timeRecoveries(
   return recoveries;
 }
 
-/** Joins faults that overlap or touch. The result names the end of the last one. */
+/** Merges faults that overlap or touch. Each merged interval takes its `endEvent` from the fault that ends last. */
 export function mergeOverlapping(faults: readonly FaultInterval[]): FaultInterval[] {
   const outages: FaultInterval[] = [];
   for (const fault of faults) {
@@ -122,14 +131,17 @@ export function mergeOverlapping(faults: readonly FaultInterval[]): FaultInterva
   return outages;
 }
 
-/** Returns when a stage that ends at the start of another fault became normal; undefined if it did not. */
+/**
+ * Given the evidence up to the start of another fault, returns when the system became normal, or undefined if it did
+ * not.
+ */
 function normalBeforeFault(stage: RecoveryEvidence): number | undefined {
   return normalSince(stage) === undefined ? firstNormalUs(withoutCaught(stage)) : testedNormalUs(stage);
 }
 
 /**
- * Excludes the requests that the next fault catches in flight, so that they do not make the time before it look
- * degraded.
+ * Shortens the evidence to exclude the requests that are in flight when the next fault starts. They would make the time
+ * before that fault look degraded.
  */
 function withoutCaught(before: RecoveryEvidence): RecoveryEvidence {
   return { ...before, endUs: before.endUs - typicalMaxDurationUs(before) };
@@ -147,7 +159,10 @@ function normalDuringFault(stage: RecoveryEvidence, fromUs: number): number | un
     : normalUs;
 }
 
-/** Like `firstNormalUs` for evidence that is normal at its end, but undefined if a silence leaves that untested. */
+/**
+ * Like `firstNormalUs`, for evidence that is normal at its end. Returns undefined if no request started between the
+ * apparent recovery and the end, because the recovery is then untested.
+ */
 function testedNormalUs(before: RecoveryEvidence): number | undefined {
   const normalUs = firstNormalUs(before)!;
   return findSilence(before, normalUs + REQUEST_BIN_US)?.toUs === before.endUs ? undefined : normalUs;
@@ -161,8 +176,9 @@ function firstNormalUs(before: RecoveryEvidence): number | undefined {
 }
 
 /**
- * Returns the last evidence of harm from `fromUs` on, for a stage that is normal from its start. The harm can have ended before the
- * change that begins the stage, or during its ramp. Latencies are compared as if the load were unchanged, so that they count.
+ * Returns the time of the last sign of harm after `fromUs`, for a part of the run that looks normal ever since its last
+ * fault or change. The harm can have ended before that change, or while the change was ramping up. Load changes are
+ * ignored here, because they would excuse a higher latency.
  */
 function endOfHarm(stage: RecoveryEvidence, fromUs: number): number {
   const since = {

@@ -1,6 +1,6 @@
 /**
- * Separates the slow requests that a fault causes from those that a system with a long latency tail always has. A baseline is often too
- * short to contain the latter, so their frequency comes from the run without the faults.
+ * Separates slow requests caused by a fault from a system's normal long latency tail. A baseline is often too short to
+ * contain that tail, so the tail is measured in a control run (the same run without the faults).
  */
 import { countLeading, ln } from "../../base/index.ts";
 import { MIN_OVERDUE_US } from "../coverage.ts";
@@ -16,7 +16,11 @@ import { allRequestsOf, type ClientGroupEvidence, type RecoveryEvidence } from "
 import { countOf } from "./tail-latency.ts";
 import { isClearlyFewer, maximum } from "./trend.ts";
 
-/** A request is slow if it takes this multiple of the mean latency, or `MIN_SLOW_FACTOR` times the mean and `MIN_OVERDUE_US`. */
+/**
+ * A request is slow if it meets either condition:
+ * - It takes at least this multiple of the mean latency.
+ * - It takes at least `MIN_SLOW_FACTOR` times the mean, and at least `MIN_OVERDUE_US`.
+ */
 const SLOW_FACTOR = 20;
 const MIN_SLOW_FACTOR = 5;
 /** Slow requests are a tail if they are at most this fraction of the requests around them. */
@@ -25,7 +29,10 @@ const MAX_TAIL_FRACTION = 0.2;
 const NEIGHBOR_BINS = 10;
 /** Requests that complete within this many microseconds after a fault are not evidence of a tail. */
 const CAUGHT_US = 1_000_000;
-/** A request that takes this multiple of the longest one in the control run is not part of its tail. */
+/**
+ * A request is an outlier, not part of the normal tail, if it takes this multiple of the longest request in the run
+ * without the faults.
+ */
 const OUTLIER_FACTOR = 1.5;
 /** A control run with this many outliers still in flight is considered to leak requests. */
 const MIN_HANGING = 2;
@@ -34,7 +41,10 @@ export const MAX_CENSORED_FRACTION = 0.1;
 const MIN_CENSORED = 2;
 /** The rate increases of slow requests that the CUSUM test checks for. */
 const RATE_RATIOS = [2, 4, 16, 64, 1024];
-/** The log-likelihood ratio at which an excess is significant. It allows for the many spans and durations that are tried. */
+/**
+ * The log-likelihood ratio at which an excess of slow requests is significant. It allows for multiple comparisons,
+ * because many time spans and durations are tested.
+ */
 const MIN_LOG_LIKELIHOOD = 10;
 
 /** Requests with a similar start and duration. For those in flight, the duration is their age. */
@@ -58,14 +68,17 @@ export interface ControlRequests {
 export interface LongTail {
   readonly byOperation: ReadonlyMap<string, ControlRequests>;
   readonly all: ControlRequests;
-  /** The length and the end of the time span in which they started, µs. */
+  /** The length and the end of the time span in which these requests started, µs. */
   readonly spanUs: number;
   readonly endUs: number;
   /** The duration of the longest slow request, µs. */
   readonly longestUs: number;
 }
 
-/** Whether a client group has slow requests that a fault does not obviously explain: earlier ones, or isolated ones. */
+/**
+ * Whether a client group has slow requests that a fault does not obviously explain, because they were slow before the
+ * first fault or are isolated among fast requests.
+ */
 export function hasSlowOutliers({ operations }: ClientGroupEvidence, evidence: RecoveryEvidence): boolean {
   const { faultStartUs, faultEndUs, intervals } = evidence;
   const faults = intervals.length > 0 ? intervals : [{ fromUs: faultStartUs, toUs: faultEndUs }];
@@ -87,8 +100,9 @@ export function hasSlowOutliers({ operations }: ClientGroupEvidence, evidence: R
 }
 
 /**
- * Returns the tails of the client groups of a control run, by name. A group has none if its slow requests hang, come in bursts or start only
- * after the baseline, because it is then degraded without the faults.
+ * Returns the long latency tail of each client group in a control run (the run without the faults), by group name. A
+ * group is omitted if its slow requests hang, come in bursts or start only after the baseline. Such a group is degraded
+ * even without the faults.
  */
 export function findLongTails(control: RecoveryEvidence): Map<string, LongTail> {
   const { groups, faultStartUs, endUs } = control;
@@ -125,8 +139,8 @@ export function findLongTails(control: RecoveryEvidence): Map<string, LongTail> 
 }
 
 /**
- * Returns the tail of a client group or pool. A pool is named after its first member, so the lookup excludes members:
- * the pool's tail does not describe their requests.
+ * Returns the long latency tail of a client group or of a pool of groups. Returns undefined for a member of a pool: the
+ * first member has the same name as the pool, but the pool's tail does not describe its requests.
  */
 export function tailOf(
   group: ClientGroupEvidence,
@@ -147,7 +161,10 @@ export interface TailExcess {
   readonly completedUs: number;
 }
 
-/** Returns the excess after the fault if a client group has a long tail, and the excess ends in the first half of the observation. */
+/**
+ * Returns when a client group's slow requests stop exceeding its normal long tail after the fault. Returns undefined if
+ * the group has no long tail, or if the excess lasts into the second half of the observation.
+ */
 export function findTailExcess(
   group: ClientGroupEvidence,
   evidence: RecoveryEvidence,
@@ -161,8 +178,8 @@ export function findTailExcess(
 }
 
 /**
- * Returns an upper bound, in microseconds, on how long an unusual number of the requests in flight at the end of the
- * fault remain in flight.
+ * Considers the requests in flight at the end of the fault. Returns an upper bound, in microseconds, on how long more
+ * of them stay in flight than the normal tail explains.
  */
 function excessInFlightUs(
   { operations }: ClientGroupEvidence,
@@ -176,7 +193,8 @@ function excessInFlightUs(
   const outliers = atLeast(remaining, OUTLIER_FACTOR * tail.longestUs);
   if (outliers.length > 0) return longestUs(outliers);
   const highestUs = levelsOf(remaining, MIN_OVERDUE_US).findLast((levelUs) => {
-    // By Little's law, this many requests are in flight with more than `levelUs` to go. One more request allows for an unseen one.
+    // By Little's law, `expected` requests are normally in flight with more than `levelUs` left. One extra request is
+    // added in case the control run missed one by chance.
     const long = atLeast(tail.all.samples, levelUs);
     const totalUs = long.reduce((sum, one) => sum + one.requests * (one.durationUs - levelUs), levelUs);
     const expected = totalUs / tail.spanUs;
@@ -186,7 +204,10 @@ function excessInFlightUs(
   return 2 * (highestUs ?? 0);
 }
 
-/** Compares each operation, and all of them together, with the tail from `fromUs` on. Both times are `fromUs` if there is no excess. */
+/**
+ * Compares the slow requests from `fromUs` on with the normal tail, for each operation and for all operations together.
+ * If there is no excess, both returned times are `fromUs`.
+ */
 function measureExcess(
   { operations }: ClientGroupEvidence,
   tail: LongTail,
@@ -198,7 +219,8 @@ function measureExcess(
     reference: tail.byOperation.get(operation)?.samples ?? [],
   }));
   if (pairs.length > 1) pairs.push({ series: allRequestsOf({ operations }), reference: tail.all.samples });
-  // A duration that the control run never reaches can still occur once in as many requests.
+  // Even a duration that the control run never reached gets a probability of 1/N, where N is that run's number of
+  // requests.
   const unseen = 1 / countOf(tail.all.samples);
   let [endUs, completedUs] = [fromUs, fromUs];
   const extend = (startUs: number, durationUs: number): void => {
@@ -215,12 +237,13 @@ function measureExcess(
     for (const levelUs of levelsOf(samples, meanUs)) {
       const long = atLeast(reference, levelUs);
       const referenceCount = countOf(long);
-      // A sample gives all its requests their mean start time. For long requests, that forms clusters that did not occur.
+      // All requests in a `Sample` share their mean start time. For long requests, this creates artificial clusters, so
+      // the test must allow for overdispersion.
       const dispersion =
         levelUs < MIN_OVERDUE_US || referenceCount === 0
           ? 1
           : long.reduce((sum, one) => sum + one.requests * one.requests, 0) / referenceCount;
-      // Requests that started later could not reach this duration before the end.
+      // Count only the requests that started early enough to reach this duration before the end of the control run.
       const eligible = countOf(reference.filter(({ startUs }) => startUs + levelUs <= tail.endUs));
       const fraction = (referenceCount + 2 * Math.sqrt(referenceCount)) / Math.max(1, eligible) + unseen;
       const counts = countByRow(atLeast(samples, levelUs), timesUs.length);
@@ -233,8 +256,9 @@ function measureExcess(
 }
 
 /**
- * Returns the row after the span from `first` on in which slow requests most clearly exceed a fraction of all requests; 0 if none does so
- * significantly. This is a Poisson CUSUM test (Lucas 1985) for each of several increases.
+ * Finds the span of rows, from `first` on, in which slow requests most clearly exceed `fraction` of all requests.
+ * Returns the row after that span, or 0 if no excess is significant. Runs a Poisson CUSUM test (Lucas 1985) for each of
+ * `RATE_RATIOS`.
  *
  * @param dispersion - The variance of the counts, as a multiple of that of Poisson counts.
  */
@@ -292,7 +316,10 @@ function samplesSinceBaseline(series: RequestSeries, evidence: RecoveryEvidence)
   );
 }
 
-/** Whether requests take so long compared with the baseline that those that complete in it are mostly the fast ones. */
+/**
+ * Whether the baseline is censored: requests take so long compared with its length that mostly the fast ones complete
+ * within it.
+ */
 export function isBaselineCensored(
   { byStart, byEnd }: Pick<RequestSeries, "byStart" | "byEnd">,
   evidence: RecoveryEvidence,
@@ -309,7 +336,8 @@ function slowLimitUs(series: RequestSeries, evidence: RecoveryEvidence): number 
   const { byEnd } = series;
   const toUs = evidence.faultStartUs - REQUEST_BIN_US + 1;
   const recent = sumBins(byEnd, baselineFromUs(evidence), toUs);
-  // Slow requests can block all closed-loop clients for the whole second half.
+  // Fall back to the whole baseline if nothing succeeded in its second half. Slow requests can block all closed-loop
+  // clients for that long.
   const { succeeded, latencyUs } =
     recent.succeeded > 0 ? recent : sumBins(byEnd, evidence.baselineStartUs, toUs);
   if (latencyUs === 0) return Infinity;

@@ -87,7 +87,10 @@ function checkLossFraction(system: SystemEvidence, evidence: RecoveryEvidence): 
   };
 }
 
-/** Describes a loss that stays clearly above its baseline after `normalFromUs`, although it is within the tolerance. */
+/**
+ * Describes a message loss rate that stays clearly above its baseline after `normalFromUs`, although it is within the
+ * tolerance.
+ */
 export function findLossIncrease(evidence: RecoveryEvidence, normalFromUs: number): string | undefined {
   const { systems, faultEndUs, endUs } = evidence;
   const lateUs = [Math.max(normalFromUs, (faultEndUs + endUs) / 2), endUs] as const;
@@ -146,7 +149,10 @@ function countIn(
   return (totals[indexAt(toUs + 1, evidence) - 1] ?? 0) - (totals[indexAt(fromUs, evidence) - 1] ?? 0);
 }
 
-/** Returns the completed messages as successes and the discarded ones as failures, in the bin that ends at their sample. */
+/**
+ * Converts a system's message counts to request bins: completed messages become successes, and discarded messages
+ * become failures. The counts of each sample go into the bin that ends at that sample.
+ */
 function toOutcomes(
   { completed, dropped }: SystemEvidence,
   { sampleTimesUs }: RecoveryEvidence,

@@ -12,7 +12,7 @@ export interface Stragglers {
   readonly requests: number;
   /** How many of them are still in flight at the end of the run. */
   readonly inFlight: number;
-  /** When the last of them completed, or else the end of the run, µs. */
+  /** When the last of these requests completed, or the end of the run if some are still in flight, µs. */
   readonly untilUs: number;
   /** Set if none of the requests still in flight has a client timeout. */
   readonly hasNoTimeout?: true;
@@ -20,8 +20,9 @@ export interface Stragglers {
 
 /**
  * Whether a system returns to normal after the last fault, reconfiguration or load change. Plain data.
- * `faultEndUs` is the virtual time at which the last one ended, or began if it never ends, µs. If the system recovered,
- * it refers to the one with the longest recovery time.
+ *
+ * `faultEndUs` is the virtual time in microseconds at which the last such event ended, or began if it never ends. If
+ * the system recovered, `faultEndUs` instead refers to the event with the longest recovery time.
  */
 export type Recovery =
   | {
@@ -71,8 +72,8 @@ export type Recovery =
       /** Set if a fault or reconfiguration is still in force at the end. */
       readonly hasLastingFault?: true;
       /**
-       * Set if a message loss or a mean latency stays clearly above its baseline under a lasting fault or load change.
-       * The clause states both values.
+       * A clause that compares a message loss rate or a mean latency with its baseline. Set if the value stays clearly
+       * above the baseline under a permanent fault or load change.
        */
       readonly slowdown?: string;
       /** Set if there are closed-loop clients and a standing backlog. The clause states the mean backlog. */
@@ -82,7 +83,7 @@ export type Recovery =
        * slowly than before.
        */
       readonly asyncSystems?: readonly string[];
-      /** One clause for each store whose replicas are not all covered by the signals, if any. */
+      /** One clause for each store in which the replication to some replicas is not measured, if any. */
       readonly unmeasuredReplication?: readonly string[];
       /**
        * The virtual times in microseconds between which the system recovered. Set if random busy periods or failures
@@ -116,13 +117,16 @@ export type Recovery =
       readonly reason: string;
       /** Whether a longer run of the same scenario can decide the question. */
       readonly needsLongerRun: boolean;
-      /** The symptom, if it has no trend and no reaction is pending, so that a longer run may look the same. */
+      /**
+       * The symptom, set if it has no trend and the system has no pending reaction (such as a timer). A longer run may
+       * then look the same.
+       */
       readonly plateau?: string;
       /** True if the plateau is a backlog of work that clients do not wait for. */
       readonly isAsyncPlateau?: true;
       /**
-       * The observed time in microseconds, which is a lower bound on the recovery time. Set if a backlog grows
-       * throughout, with and without the faults.
+       * The length of the observation in microseconds, which is a lower bound on the recovery time. Set if a backlog
+       * grows throughout the observation, both with and without the faults.
        */
       readonly overloadedForUs?: number;
     };
@@ -131,7 +135,7 @@ export type Recovery =
 export const TOO_MANY_FAULTS =
   'the run has too many faults or changes to measure the longest recovery time. Use "recovery-time" with "from" at the end of a fault and "to" before the next one';
 
-/** Qualifies a statement about a continuation of a run in which a fault with `every` would keep repeating. */
+/** Suffix for statements about a continuation of the run that omits the later repetitions of a fault with `every`. */
 export const WITHOUT_REPETITIONS = " with no further fault repetitions";
 
 /** Formats a recovery as a short title, such as "No recovery within 20 s", and a reason, which can be empty if the system recovered immediately. */
@@ -181,7 +185,7 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
       reason: [...notes, ...persistence, ...unmeasured, TOO_MANY_FAULTS].join("; "),
     };
   notes.push(
-    // The longest recovery time is 0 only if all are, so no fault stands out.
+    // If the longest recovery time is 0, all faults tie, so do not name one as the origin.
     ...(recoveryTimeUs === 0 && lookahead === undefined ? [] : [origin]),
     ...(laterFaults === undefined
       ? []

@@ -55,13 +55,16 @@ import {
 
 /** Goodput must reach this fraction of the rate of new requests. */
 const MIN_GOODPUT = 0.95;
-/** A baseline failure rate up to this one counts as normal for the system. Above it, the system was not healthy to begin with. */
+/**
+ * A baseline failure rate up to this value counts as normal for the system. Above it, the system was not healthy to
+ * begin with.
+ */
 const MAX_BASELINE_FAILURES = 0.1;
 /** Under a lasting fault, the goodput of closed-loop clients must reach this fraction of its baseline. */
 const MIN_CLOSED_LOOP_GOODPUT = 2 / 3;
 /**
- * Under a lasting fault, new and steady failures up to this rate are normal. A higher rate would affect the p99
- * latency.
+ * Under a fault that never ends, a new and steady failure rate up to this value is tolerated. A higher rate would
+ * affect the p99 latency.
  */
 const MAX_LASTING_FAILURES = 0.01;
 /** A failure rate above this multiple of the tolerated one is clearly elevated. */
@@ -69,27 +72,33 @@ const ELEVATED_FACTOR = 1.5;
 /** Fewer slow requests than this can be a coincidence, whatever their latency. */
 const MIN_SLOW_REQUESTS = 3;
 /**
- * Requests that outlast a recovery by this many microseconds more than their typical duration are reported as
- * stragglers.
+ * Requests that are still in flight long after a recovery are reported as stragglers. The threshold is their typical
+ * maximum duration plus this many microseconds.
  */
 const MIN_STRAGGLER_US = 2_000_000;
 /** The minimum number of hanging requests that indicates a leak. */
 const MIN_HANGING = 3;
-/** A baseline without failures is a coincidence, with a probability of 5% or more, if fewer than this many are expected in it. */
+/**
+ * If fewer than this many failures are expected in the baseline, seeing none can be a coincidence (with a probability
+ * of 5% or more).
+ */
 const MIN_EXPECTED_FAILURES = 3;
 /**
- * An outage requires as many excess failures as there are requests in this many microseconds, unless it directly
- * follows the fault.
+ * To count as an outage, the excess failures must add up to this many microseconds' worth of requests. Failures that
+ * directly follow the fault are exempt.
  */
 const MIN_OUTAGE_US = 500_000;
 /** An outage needs this many failures above the tolerated rate, which is a likelihood ratio of about 1000 to 1. */
 const MIN_EXCESS_FAILURES = 4;
-/** Extra failures required per unit of the background failure rate, which adds noise to the sum: `MIN_LOG_LIKELIHOOD` / (2 × 0.05). */
+/**
+ * Background failures add noise to the CUSUM test, so an outage needs this many extra failures times the background
+ * failure rate. The value is `MIN_LOG_LIKELIHOOD` / (2 × 0.05).
+ */
 const NOISE_PER_BACKGROUND = 70;
 /** The natural logarithm of a likelihood ratio of about 1000 to 1. */
 const MIN_LOG_LIKELIHOOD = 7;
 
-/** Requests in flight may change a quoted failure rate by this fraction of its value. */
+/** The largest relative bias that requests still in flight may introduce into a reported failure rate. */
 const MAX_CENSORING_BIAS = 0.02;
 
 const SEND_MORE = changeScenario("Keep the clients sending after the fault, or raise their rate");
@@ -106,8 +115,8 @@ interface Stream {
   readonly baselineFromUs: number;
   readonly baselineToUs: number;
   /**
-   * The requests of the control run, set if the latency has a long tail. They then replace the baseline as the normal
-   * latency.
+   * The requests of the run without the faults, set if the latency has a long tail. They then define the normal latency
+   * instead of `baseline`.
    */
   readonly control?: ControlRequests | undefined;
   /** See `RecoveryEvidence.randomFailureRate`. */
@@ -162,7 +171,7 @@ export function checkClientGroup(group: ClientGroupEvidence, evidence: RecoveryE
     const normalUs = maximum(goodput.map(({ normalFromUs = Infinity }) => normalFromUs));
     findings.push(...(group.pool?.members ?? []).flatMap((one) => checkMember(one, normalUs, evidence)));
   }
-  // The tail adds information only if nothing else is wrong.
+  // The tail latency adds information only if nothing else is wrong.
   return findings.some(({ state }) => state !== "normal")
     ? findings
     : [...findings, ...checkAll((stream) => checkTailLatency(stream, evidence))];
@@ -178,9 +187,12 @@ function censorFrom(stream: Stream, fromUs: number): Stream {
 }
 
 /**
- * Returns the decisive findings for one group of a pool, which sticky routing can affect on its own: lasting harm, and
- * an outage that continues past `poolNormalUs`, the end of the pool's outage. Weaker findings are ignored, because they
- * occur by chance among many groups.
+ * Checks one member of a pool of similar client groups, because sticky routing can harm one group alone. Returns only
+ * two kinds of findings:
+ * - Persistent degradation.
+ * - An outage that continues past `poolNormalUs`, the end of the whole pool's outage.
+ *
+ * Weaker findings are ignored, because they occur by chance among many groups.
  */
 function checkMember(
   group: ClientGroupEvidence,
@@ -200,7 +212,7 @@ function checkMember(
   return [...goodput, ...[...latency, checkBlockedClients(group, streams, evidence)].filter(isDegraded)];
 }
 
-/** Returns the groups of a pool that are more degraded than the state of the whole pool explains. */
+/** Returns the members of a pool of similar client groups that are clearly more degraded than the pool as a whole. */
 export function findDegradedMembers(
   group: ClientGroupEvidence,
   evidence: RecoveryEvidence,
@@ -230,8 +242,8 @@ export function findDegradedMembers(
 }
 
 /**
- * Checks the mean latency of the client groups and operations whose baselines are too small to evaluate alone, as one stream. Those
- * without any baseline are left out, because they may always be slow.
+ * Merges the client groups and operations whose baselines are too small to evaluate alone, and checks their combined
+ * mean latency. Those with no baseline at all are left out, because they may always be slow.
  */
 export function checkPooledLatency(evidence: RecoveryEvidence): Finding {
   const members = evidence.groups.flatMap((group) =>
@@ -323,7 +335,7 @@ function describeTogether(
   return findings.map((finding) => (finding.state === "normal" ? finding : { ...finding, description }));
 }
 
-/** Reports requests that have no baseline. A lasting fault may have slowed them down by an unknown amount. */
+/** Reports requests that have no baseline, because a permanent fault may have slowed them down by an unknown amount. */
 function checkBaseline(stream: Stream, evidence: RecoveryEvidence): Finding {
   const { label, bins, baseline } = stream;
   const isUsed = sumBins(bins, evidence.faultEndUs, Infinity).succeeded > 0;
@@ -354,7 +366,8 @@ function toStream(
   const endUs = evidence.faultStartUs - REQUEST_BIN_US + 1;
   const startOf = (fraction: number): number => endUs - fraction * (endUs - evidence.baselineStartUs);
   const lastPart = (fraction: number): RequestTotals => sumBins(byEnd, startOf(fraction), endUs);
-  // An earlier backlog may still have been draining.
+  // Use only the last eighth of the baseline if it is much faster than the second half, because an earlier backlog may
+  // still have been draining.
   const [half, tail] = [lastPart(1 / 2), lastPart(1 / 8)];
   const isSettling =
     tail.succeeded >= 2 * MIN_REQUESTS && meanLatency(half) > MAX_LATENCY_FACTOR * meanLatency(tail);
@@ -389,7 +402,10 @@ function overdueAgeUs(totals: RequestTotals, deviationUs = latencyDeviation(tota
   return MAX_LATENCY_FACTOR * meanLatency(totals) + 4 * deviationUs;
 }
 
-/** Applies the goodput rule to outcomes that are not requests of clients. Also returns the time span of their baseline, µs. */
+/**
+ * Applies the goodput check to outcomes other than client requests, such as a queue's completed and discarded messages.
+ * Also returns the time span of their baseline, µs.
+ */
 export function checkOutcomes(
   bins: RequestBins,
   evidence: RecoveryEvidence,
@@ -415,7 +431,8 @@ function checkGoodput(
   const outages = findOutages(stream, tolerated, background, evidence);
   const late = outcomesIn(stream, (faultEndUs + endUs) / 2, Infinity);
   const last = outages[0];
-  // A system that failed before the fault too may just be between two outages.
+  // If many requests already failed before the fault, the system may just be between two outages. Its last outage must
+  // then end in the first half of the observation.
   const isProven = before <= MAX_BASELINE_FAILURES || (last?.toUs ?? 0) <= (faultEndUs + endUs) / 2;
   const isOver =
     last === undefined ? !exceeds(late, tolerated, 2) : hasEnded(stream, outages, tolerated, evidence);
@@ -461,7 +478,7 @@ function checkGoodput(
       description: `none of the ${label} ${formatSpan((faultEndUs + endUs) / 2, endUs)} has completed`,
       ...(!group.isSending && { advice: SEND_MORE }),
     };
-  // Otherwise, if these clients have finished, the verdict depends on the clients that are still sending.
+  // This group has finished sending, so the verdict depends on any clients that are still sending.
   if (late.known === 0)
     return isAnyClientSending(evidence) ? { state: "normal", normalFromUs: last!.toUs } : stopped;
   const rate = late.failed / late.known;
@@ -475,7 +492,7 @@ function checkGoodput(
       advice,
     };
   }
-  // Without the baseline, a similar failure rate would read as an effect of the fault.
+  // Mention a comparable baseline failure rate. Otherwise, the reader would attribute all the failures to the fault.
   const isBaselineRelevant = before > Math.min(MAX_BASELINE_FAILURES, rate / 4);
   const description = isBaselineRelevant ? `${symptom} (${failedBefore})` : symptom;
   const rates = failureRates(stream, (faultEndUs + endUs) / 2, endUs);
@@ -518,8 +535,8 @@ function checkGoodput(
 }
 
 /**
- * Returns the earliest time from which the random failure rate of a stream can explain its failures up to `toUs`, by a Poisson
- * likelihood ratio test. Returns `toUs` if the stream has no such rate.
+ * Returns the earliest time from which all failures up to `toUs` are consistent with the stream's `randomFailureRate`,
+ * by a Poisson likelihood ratio test. Returns `toUs` if the stream has no such rate.
  */
 function startOfRandomFailures(stream: Stream, fromUs: number, toUs: number): number {
   const {
@@ -551,7 +568,10 @@ function toleratedRate(background: number): number {
   return 1 - MIN_GOODPUT * (1 - background);
 }
 
-/** Whether the last outage would end clearly before `normalFromUs` if the failures since then were the background rate. */
+/**
+ * Whether the recovery time depends on the assumed background failure rate. Repeats the outage search with the failure
+ * rate since `normalFromUs` as the background, and returns true if the last outage then ends clearly earlier.
+ */
 function dependsOnBackground(stream: Stream, normalFromUs: number, evidence: RecoveryEvidence): boolean {
   const { failed, known } = outcomesIn(stream, normalFromUs, Infinity);
   const background = upperRate(failed / Math.max(1, known), known);
@@ -565,8 +585,8 @@ function describeUnsuccessful(bins: RequestBins): string {
 }
 
 /**
- * Whether the failure rate falls from the first half of a time span to the second by more than three binomial standard errors. The
- * rates of a few blocks can be close together by chance, so their spread alone can understate the noise.
+ * Whether the failure rate falls from the first half of a time span to the second by more than three binomial standard
+ * errors. The binomial error is used because the spread of a few per-block rates can understate the noise by chance.
  */
 function hasFewerFailures(stream: Stream, fromUs: number, toUs: number): boolean {
   const middleUs = (fromUs + toUs) / 2;
@@ -586,9 +606,9 @@ function failureRates(stream: Stream, fromUs: number, toUs: number): number[] {
 }
 
 /**
- * Returns true if the failure rates of the whole observation are well above a limit and not declining. Bursts make them
- * vary too much for a test of three standard errors, so a fixed margin is used instead. The lookahead must confirm that
- * margin in a longer run.
+ * Returns true if the failure rates of the whole observation are well above a limit and not declining. Bursts make the
+ * rates vary too much for a test of three standard errors, so a fixed margin is used instead. The lookahead (a
+ * continuation of the run) must confirm that margin.
  */
 function isSteadilyElevated(rates: readonly number[], limit: number): boolean {
   return (
@@ -604,8 +624,10 @@ function formatFailureRate(rate: number): string {
 }
 
 /**
- * States the fraction of failed requests from `fromUs` on, as the metric `availability` counts it. If more are overdue than have failed,
- * it counts those too, and leaves out the requests that are too young to be overdue.
+ * Describes the fraction of requests from `fromUs` on that failed, counted as in the `availability` metric.
+ *
+ * If overdue requests outnumber failed ones, the fraction also includes the overdue requests, and ignores requests that
+ * are too recent to be overdue.
  */
 function describeFailures(stream: Stream, fromUs: number, endUs: number): string {
   const { label, bins, overdueBeforeUs } = stream;
@@ -646,7 +668,10 @@ function describeBaseline({ baselineFromUs, baselineToUs }: Stream): string {
   return `those completed ${formatSpan(baselineFromUs, baselineToUs)}`;
 }
 
-/** Whether the last requests failed under a fault that is still in force, even if they did so before a later fault. */
+/**
+ * Whether the stream's last requests failed under a fault that is still in force, even if the stream ended before the
+ * run's last fault.
+ */
 function endsFailingUnderLastingFault(
   stream: Stream,
   tolerated: number,
@@ -717,7 +742,10 @@ export function requestRate(byStart: readonly RequestBins[], fromUs: number): nu
   return requests / (lastUs + REQUEST_BIN_US - fromUs);
 }
 
-/** Whether the requests since the last outage show that it is over, and that it is not one in a series. */
+/**
+ * Whether the requests since the last outage show that it is over, and that no further outage in a recurring series is
+ * due.
+ */
 function hasEnded(
   stream: Stream,
   outages: readonly Outage[],
@@ -725,10 +753,11 @@ function hasEnded(
   { faultEndUs, endUs }: RecoveryEvidence,
 ): boolean {
   const { toUs } = outages[0]!;
-  // Among the youngest requests, the successes are known before the timeouts are.
+  // Leave out the most recent requests. Their successes are known sooner than their timeouts, which would bias the
+  // result.
   const since = outcomesIn(stream, toUs, stream.overdueBeforeUs);
   const seriesUs = outages.length > 1 ? toUs - outages.at(-1)!.toUs : 0;
-  // The run of successes must be too long to be a coincidence at the failure rate of the outages.
+  // The streak of successes must be too long to be a coincidence at the failure rate of the outages.
   const during = outcomesIn(stream, faultEndUs, toUs);
   const isConvincing =
     (since.known * during.failed) / during.known >= Math.min(3, during.failed) + 2 * since.failed * tolerated;
@@ -738,9 +767,11 @@ function hasEnded(
 }
 
 /**
- * Returns the length in microseconds of the longest gap between two outages, or of the longest period within them in
- * which requests failed no more often than since the last one. A healthy period at the end of a run is evidence only if
- * it is longer.
+ * Returns the length of the longest lull, in microseconds. A lull is either:
+ * - A gap between two outages.
+ * - A period during the outages whose failure rate is no higher than the rate since the last outage.
+ *
+ * A healthy period at the end of a run shows a recovery only if it is longer than every lull.
  */
 function longestLullUs(stream: Stream, outages: readonly Outage[]): number {
   const { timesUs } = stream.bins;
@@ -780,7 +811,9 @@ function checkLatency(
   const { faultEndUs, endUs, isLasting, hasLastingFault, isLoadRaised } = evidence;
   const settledUs = settledLimitUs(bins, evidence);
   const backloggedUs = settledUs + MIN_OVERDUE_US;
-  // A higher load has a higher normal latency, and the backlogs show whether it is stable. Without a baseline, only a drain counts.
+  // Skip the comparison with the baseline if it has too few requests, or if the load was raised: a higher load has a
+  // higher normal latency, and the backlog checks show whether it is stable. Only measure when the slow requests from a
+  // draining backlog end.
   if ((isLoadRaised && !hasLastingFault) || baseline.succeeded < (hasLastingFault ? 1 : MIN_REQUESTS)) {
     const drainedUs = (settledUs < Infinity ? settledUs : sparseLimitUs(stream, evidence)) + MIN_OVERDUE_US;
     return {
@@ -788,7 +821,8 @@ function checkLatency(
       normalFromUs: endOfSlowRequests(bins, faultEndUs, Math.min(endUs, slowUntilUs), drainedUs),
     };
   }
-  // A baseline far above the level at which the latency later settles contains a backlog.
+  // If the baseline latency is far above the level at which the latency later settles, the baseline contained a
+  // backlog. Use the settled level instead.
   const limitUs = normalUs > backloggedUs ? settledUs : limitOf(normalOf(stream), normalUs);
   if (hasLastingFault && endsSlow(bins, limitUs, evidence))
     return {
@@ -809,7 +843,8 @@ function checkLatency(
     settled === 0 ? faultEndUs : Math.min(slowUntilUs, batches[settled]?.fromUs ?? endUs),
     limitUs,
   );
-  // Batches, not requests, are the samples: one long busy period must not outweigh the time around it.
+  // Use batch means as the samples, not single requests, so that one long busy period does not outweigh the time around
+  // it.
   const since = latencyBatches(bins, normalFromUs).map(({ meanUs }) => meanUs);
   const recent = since.slice(Math.floor(since.length / 2));
   const hasSettled = settled < batches.length || normalFromUs < endUs - (endUs - faultEndUs) / 4;
@@ -832,7 +867,8 @@ function checkLatency(
     return { rate, variance: rate / (toUs - fromUs) };
   };
   const [early, late] = [rateOf(evidence.baselineStartUs, evidence.faultStartUs), rateOf(bounds[0]!, endUs)];
-  // The load change may concern other clients, so the increase must exceed two standard errors of Poisson arrivals.
+  // The load change may have applied to other clients, so require this stream's rate to rise by more than two standard
+  // errors of Poisson arrivals.
   const isLoadHigher = isLoadRaised && late.rate - early.rate > 2 * Math.sqrt(early.variance + late.variance);
   // A busy queue can exceed its baseline for a long time by chance, or because of a higher load.
   const mayBeQueueing = isLasting ? isLoadHigher : hasBusyQueue(withoutReplicationBacklogs(evidence));
@@ -857,7 +893,8 @@ function checkStall(group: ClientGroupEvidence, evidence: RecoveryEvidence): Fin
   if (untilUs <= faultEndUs + MIN_OVERDUE_US) return { state: "normal" };
   const { byStart } = allRequestsOf(group);
   const { timesUs, lastEndUs, longestUs } = byStart;
-  // The baseline can lie between the stall and a later fault.
+  // Measure the typical duration both in the baseline and after the stall. The baseline is not always earlier: it can
+  // lie between the stall and a later fault.
   const beforeUs = longestWithinUs(byStart, baselineStartUs, faultStartUs);
   const afterUs = maximum(longestUs.filter((_, row) => timesUs[row]! >= untilUs));
   // A lasting change can raise the typical duration.
@@ -872,7 +909,8 @@ function checkStall(group: ClientGroupEvidence, evidence: RecoveryEvidence): Fin
   const next = countLeading(timesUs.length, (row) => timesUs[row]! < slowUntilUs);
   const releasedUs = Math.min(untilUs, lastEndUs[next - 1]!);
   if (releasedUs > endUs) return ongoing;
-  // Between two requests, only the one that waits shows whether the stall continues.
+  // The stall lasts until the waiting request completes or the next request starts, whichever comes first. There is no
+  // other evidence between two requests.
   const normalFromUs = Math.max(slowUntilUs, Math.min(releasedUs, timesUs[next] ?? Infinity));
   return { state: "normal", normalFromUs, signal: `the latency of ${label}` };
 }
@@ -887,7 +925,10 @@ export function lastCompletionUs(groups: readonly ClientGroupEvidence[], beforeU
   );
 }
 
-/** Returns the start of the oldest request that completes after a time, µs; that time if no such request started before it. */
+/**
+ * Returns the start time of the oldest request that was in flight at `atUs` and completed later, µs. Returns `atUs` if
+ * there is none.
+ */
 export function oldestStartUs(groups: readonly ClientGroupEvidence[], atUs: number): number {
   return groups
     .flatMap(({ operations }) => Array.from(operations.values()))
@@ -918,7 +959,10 @@ function withoutReplicationBacklogs(evidence: RecoveryEvidence): RecoveryEvidenc
   return { ...evidence, systems };
 }
 
-/** Returns the latency limit with the last quarter of the observation as the baseline, µs; Infinity if too few of its requests succeeded. */
+/**
+ * Returns the upper limit of normal latency, using the last quarter of the observation as the baseline, µs. Returns
+ * Infinity if too few requests succeeded in that quarter.
+ */
 function settledLimitUs(bins: RequestBins, evidence: RecoveryEvidence): number {
   const toUs = unchangedUntilUs(evidence);
   const settled = sumBins(bins, toUs - (toUs - evidence.faultEndUs) / 4, toUs);
@@ -929,9 +973,9 @@ function settledLimitUs(bins: RequestBins, evidence: RecoveryEvidence): number {
 }
 
 /**
- * Returns the latency limit in microseconds for requests that are too rare for `settledLimitUs`: the higher of the
- * limits from the baseline and from the second half of the observation. Returns Infinity if these have too few
- * requests, or if the requests in the second half do not succeed.
+ * Returns the upper limit of normal latency, in microseconds, for requests that are too rare for `settledLimitUs`. It
+ * is the higher of two limits, computed from the baseline and from the second half of the observation. Returns Infinity
+ * if those periods have too few requests, or if too many requests in the second half did not succeed.
  */
 function sparseLimitUs(stream: Stream, evidence: RecoveryEvidence): number {
   const toUs = unchangedUntilUs(evidence);
@@ -965,8 +1009,9 @@ function describeNormal(stream: Stream, latency: string): string {
 const MIN_SLOWDOWN = 1.1;
 
 /**
- * Describes the mean latency that exceeds its baseline by the largest factor, and by three standard errors, in the last part of the
- * observation; undefined if there is none. The part starts in the middle, or at `normalFromUs` if that is later.
+ * Describes the largest significant rise in the mean latency of any client group and operation, or returns undefined if
+ * there is none. A rise is significant if it exceeds three standard errors. It is measured from the middle of the
+ * observation, or from `normalFromUs` if that is later.
  */
 export function findSlowdown(evidence: RecoveryEvidence, normalFromUs: number): string | undefined {
   const { groups, faultEndUs, endUs } = evidence;
@@ -979,7 +1024,8 @@ export function findSlowdown(evidence: RecoveryEvidence, normalFromUs: number): 
       const [before, after] = [normalOf(stream), sumBins(stream.bins, fromUs, endUs)];
       if (before.succeeded === 0 || after.succeeded === 0) return [];
       const factor = meanLatency(after) / meanLatency(before);
-      // Starved clients complete few requests. A deviation assumed from their own mean would hide any slowdown.
+      // Starved clients complete few requests. `assumedDeviation` would derive the standard deviation from their own
+      // high mean, which would hide any slowdown.
       const deviationUs =
         after.succeeded >= MIN_SLOW_REQUESTS && after.succeeded < MIN_REQUESTS
           ? Math.max(latencyDeviation(after), latencyDeviation(before), 2 * meanLatency(before))
@@ -994,11 +1040,13 @@ export function findSlowdown(evidence: RecoveryEvidence, normalFromUs: number): 
 }
 
 /**
- * Describes a censored baseline whose latency is below the latency from `normalFromUs` on, which makes ordinary
- * requests look slow. Returns undefined if there is none, or if a control run replaces it.
+ * Describes a censored baseline (one in which mostly the fast requests completed) whose latency is below the latency
+ * from `normalFromUs` on. Such a baseline makes ordinary requests look slow. Returns undefined if there is none, or if
+ * the run without the faults is used instead of the baseline.
  */
 export function findLowBaseline(evidence: RecoveryEvidence, normalFromUs: number): string | undefined {
-  // If requests are normally shorter than this, a backlog has censored the baseline, and the signals show when it has drained.
+  // If requests normally take less than `minUs`, the baseline was censored by a backlog, not by long requests. The
+  // other signals show when that backlog has drained.
   const minUs = MAX_CENSORED_FRACTION * (evidence.faultStartUs - evidence.baselineStartUs);
   const low = evidence.groups
     .flatMap((group) => streamsOf(group, evidence))
@@ -1029,7 +1077,8 @@ function endsSlow(
 
 function checkTailLatency(stream: Stream, evidence: RecoveryEvidence): Finding {
   const { faultStartUs, faultEndUs, endUs, isLoadRaised, lastingFromUs } = evidence;
-  // A higher load has a longer normal tail. Under a lasting fault, the control run provides it.
+  // A higher load has a longer normal tail, so the baseline does not apply. If there is also a permanent fault, the
+  // tail is compared with the run without the faults instead.
   if (isLoadRaised) return { state: "normal" };
   const baseline =
     stream.control?.latencies ?? latencySamples(stream, stream.baselineFromUs, faultStartUs - REQUEST_BIN_US);
@@ -1062,8 +1111,9 @@ function checkTailLatency(stream: Stream, evidence: RecoveryEvidence): Finding {
 }
 
 /**
- * Returns the end of the bin before `toUs` at which the latency in excess of `limitUs` has its largest sum. A batch of a rare
- * operation spans a long time, and this finds the change within it.
+ * Returns the time at which slow requests end: the end of the bin before `toUs` where the cumulative sum of (latency -
+ * `limitUs`) peaks. This locates the change more precisely than latency batches do, which span a long time for a rare
+ * operation.
  */
 function endOfSlowRequests(
   { timesUs, succeeded, latencyUs }: RequestBins,
@@ -1112,7 +1162,8 @@ function checkHanging(
   const inPart = (from: number, to: number): number =>
     spanUs <= 0 ? 0 : countInFlight(bins, fromUs + from * spanUs, fromUs + to * spanUs);
   const hanging = inPart(0, 1);
-  // The end of an outage leaves only old requests in flight, and a long latency tail leaves only recent ones.
+  // A leak leaves both old and recent requests in flight. In contrast, a past outage leaves only old ones, and a long
+  // latency tail leaves only recent ones.
   const isLeak = hasLastingFault
     ? hanging >= (group.closedLoopClients > 0 ? 1 : MIN_HANGING)
     : hanging >= MIN_HANGING && inPart(0, 1 / 2) > 0 && inPart(1 / 2, 1) > 0;
@@ -1126,7 +1177,8 @@ function checkHanging(
       description: `some ${label} are very slow or hang without a response (${countInFlight(bins, 0, oldUs)} of the ${inFlight} in flight started before ${formatTime(oldUs)})`,
     };
   const description = `${label} keep hanging without a response (${inFlight} in flight)`;
-  // The fault itself can catch the requests that started just before it.
+  // Look only at the first half of the time before the fault, because the fault itself can block requests that started
+  // just before it.
   return countInFlight(bins, 0, faultStartUs / 2) === 0
     ? { state: "degraded", description }
     : {
@@ -1137,8 +1189,9 @@ function checkHanging(
 }
 
 /**
- * Returns the time in microseconds until which sparse requests, or a minority of the requests, steadily hang or are
- * slow: 0 if they never do, and Infinity if they still do. A prefix of the run can be too short to show this.
+ * Returns the time in microseconds until which a small share of the traffic (a rare operation, or a minority of the
+ * requests) keeps hanging or being slow. Returns 0 if that never happens, and Infinity if it is still happening. A
+ * prefix of the run can be too short to show this.
  */
 export function endOfSteadyHarm(evidence: RecoveryEvidence): number {
   const endsUs = evidence.groups.flatMap((group) =>
@@ -1164,7 +1217,7 @@ function checkResidualFailures(stream: Stream, evidence: RecoveryEvidence): Find
     .slice(1)
     .filter((toUs, index) => sumBins(bins, bounds[index]!, toUs).failed > 0);
   const { failed, requests } = sumBins(bins, bounds[0]!, endUs);
-  // A lasting fault is allowed to fail the same fraction of requests that it is allowed to slow down.
+  // Under a permanent fault, up to 1% of requests may fail, just as the slowest 1% may be slow.
   const isTolerated =
     isLasting && (isLoadChanged || !exceeds({ failed, known: requests }, MAX_LASTING_FAILURES, 2));
   if (isTolerated || failed < MIN_REQUESTS || failingBlocks.length < 0.75 * BLOCKS)
@@ -1197,8 +1250,12 @@ export function isIdleBetween(groups: readonly ClientGroupEvidence[], fromUs: nu
 }
 
 /**
- * Describes the requests that were in flight between two times and failed or took unusually long, with the shortest span of start times
- * that contains them all, and counts the failures outside that span; undefined if there are neither.
+ * Describes the impact of an incident on the requests in flight between `startUs` and `normalUs`. The text gives:
+ * - How many failed, and how long the slowest took if that was unusually long.
+ * - The shortest range of start times that contains all of these requests.
+ * - The number of failures outside that range.
+ *
+ * Returns undefined if there is nothing to report.
  */
 export function describeImpact(
   groups: readonly ClientGroupEvidence[],
@@ -1225,7 +1282,8 @@ export function describeImpact(
   const count = (column: keyof RequestTotals, sinceUs = fromUs, untilUs = toUs): number =>
     series.reduce((sum, bins) => sum + sumBins(bins, sinceUs, untilUs)[column], 0);
   const hasSpan = fromUs < Infinity;
-  // Requests that start after the span can have failed before the first fault.
+  // Count the later failures from the end of the span if some requests after it failed, which they can have done before
+  // the first fault.
   const laterUs = hasSpan && count("failed", toUs, normalUs) > 0 ? toUs : nextBinUs(normalUs);
   const [earlier, later] = [
     count("failed", 0, Math.min(fromUs, laterUs)),
@@ -1271,8 +1329,8 @@ export function findStragglers(evidence: RecoveryEvidence, normalUs: number): St
 }
 
 /**
- * Returns the last time up to about `toUs` at which requests from before the end of the fault succeeded long after it, as they do
- * after a backoff, µs; 0 if too few did so to disturb the system.
+ * Returns the last time, up to about `toUs`, at which a request that started before the end of the fault succeeded long
+ * afterward, as happens after a backoff, µs. Returns 0 if there were too few such requests to disturb the system.
  */
 export function endOfRetries(evidence: RecoveryEvidence, toUs: number): number {
   const { groups, faultEndUs } = evidence;
@@ -1316,7 +1374,10 @@ export function hasUnclassifiedSlowRequests({
   return successes < SMALL_BASELINE && series.some(isSlow);
 }
 
-/** Whether a span is only a gap between the failures of a rare operation: it has no success in it, and its next request fails. */
+/**
+ * Whether a time span is only a gap between the failures of a rare operation: the operation has no success in the span,
+ * and its next request fails.
+ */
 export function isBetweenFailures(
   { groups, faultEndUs }: RecoveryEvidence,
   fromUs: number,
@@ -1325,7 +1386,7 @@ export function isBetweenFailures(
   return groups.some(({ operations }) =>
     Array.from(operations.values()).some(({ byStart }) => {
       const { timesUs, succeeded } = byStart;
-      // If no request follows, the last one counts.
+      // If no request starts after `fromUs`, use the last request before it.
       const row = Math.min(
         timesUs.length - 1,
         countLeading(timesUs.length, (at) => timesUs[at]! < fromUs),
@@ -1399,7 +1460,8 @@ function lostTimeUs(
     const first = countLeading(timesUs.length, (row) => timesUs[row]! < fromUs);
     for (let row = first; timesUs[row]! < completedByUs; row++) {
       const durationUs = totalUs[row]! / requests[row]!;
-      // The durations under one key differ by less than a factor of 2, so no later request reaches into the span.
+      // Durations in one `byDuration` bucket differ by less than a factor of 2, so no later request can have started
+      // within the span.
       if (timesUs[row]! - 2 * durationUs > toUs) break;
       if (key < 0 || durationUs > slowUs)
         sumUs += requests[row]! * overlapUs(timesUs[row]! - durationUs, timesUs[row]!);
@@ -1442,7 +1504,8 @@ function checkClosedLoopRate(
     3 * error,
     3 * Math.sqrt(Math.max(0, error * error - lockstepVariance)) + clients / BLOCKS,
   );
-  // Clients that have finished, or that are blocked, are not slow. A block can also be empty because it is shorter than a request.
+  // Clients that have finished or are blocked do not count as slow. A time block without completions does not prove
+  // either, because the block may be shorter than one request.
   const isActive =
     counts.every((one) => one > 0) ||
     (isSending &&
@@ -1476,8 +1539,9 @@ function checkClosedLoopRate(
 }
 
 /**
- * Describes a mean or tail latency, or a goodput of closed-loop clients, that is beyond its tolerance in a time span
- * when compared with the same clients in a run without the faults; undefined if there is none.
+ * Compares each client group with the same group in the run without the faults, over a time span. Describes the first
+ * mean latency, tail latency or closed-loop goodput that is worse by more than its tolerance. Returns undefined if
+ * there is none.
  */
 export function findHarm(
   groups: readonly ClientGroupEvidence[],
@@ -1524,7 +1588,7 @@ function describeHarm(
     found.succeeded + 2 * Math.sqrt(normal.succeeded) < MIN_CLOSED_LOOP_GOODPUT * normal.succeeded
   )
     return `${found.succeeded} of the ${label} ${formatSpan(fromUs, toUs)} succeed, against ${normal.succeeded} without the faults`;
-  // Earlier requests that complete in the span show an earlier state.
+  // Exclude requests that started before the span, because their latency reflects the system's earlier state.
   const samplesOf = (one: RequestSeries): LatencySample[] =>
     latencySamples(one, fromUs, toUs).filter(({ endUs, latencyUs }) => endUs - latencyUs >= fromUs);
   return checkTail(
@@ -1535,7 +1599,10 @@ function describeHarm(
   ).description;
 }
 
-/** Returns the mean latency in a time span without the few bins that add the most to it, which can be a coincidence, µs. */
+/**
+ * Returns the trimmed mean latency in a time span, µs. It omits the few bins with the highest total latency, which can
+ * be a coincidence.
+ */
 function trimmedMeanUs({ timesUs, succeeded, latencyUs }: RequestBins, fromUs: number, toUs: number): number {
   const rows = timesUs
     .flatMap((us, row) => (us >= fromUs && us < toUs && succeeded[row]! > 0 ? row : []))
@@ -1576,7 +1643,7 @@ function checkBlockedClients(
   if (closedLoopClients === 0) return { state: "normal" };
   if (blocked <= tolerated) {
     const sparseUs = MAX_LATENCY_FACTOR * longestWithinUs(allRequestsOf(group).byStart, 0, faultStartUs);
-    // A baseline is preferred, because the latencies of the whole run change with its length.
+    // Prefer the baseline for the overdue threshold. A threshold from the whole run would change with the run's length.
     const typicalUs = maximum(
       streams.map(({ baseline }) =>
         Math.min(
@@ -1612,7 +1679,10 @@ function checkBlockedClients(
   return { state: blockedSince((faultEndUs + endUs) / 2) > tolerated ? "degraded" : "unclear", description };
 }
 
-/** Returns the completed requests that were in flight at a time, in batches that completed within 100 ms after `doneUs`. */
+/**
+ * Returns the requests that were in flight at `atUs` and later completed. They are grouped into batches, and each batch
+ * completed within 100 ms after its `doneUs`.
+ */
 function requestsAcross(
   { byDuration }: Stream,
   atUs: number,
@@ -1621,7 +1691,8 @@ function requestsAcross(
   for (const [key, { timesUs, requests, totalUs }] of byDuration)
     for (let row = countLeading(timesUs.length, (at) => timesUs[at]! < atUs); row < timesUs.length; row++) {
       const [doneUs, durationUs] = [timesUs[row]!, totalUs[row]! / requests[row]!];
-      // The durations under one key differ by less than a factor of 2.
+      // Durations in one `byDuration` bucket differ by less than a factor of 2, so no later request can have started
+      // before `atUs`.
       if (doneUs - 2 * durationUs > atUs) break;
       if (doneUs - durationUs < atUs)
         batches.push({ doneUs, durationUs, requests: requests[row]!, isFailed: key < 0 });

@@ -1,7 +1,9 @@
 /**
- * Finds a series of slow requests after a fault, such as those of a warm-up. At a low rate, the whole series can be shorter than one of
- * the batches that the mean latency needs, and the baseline can be too small to define "slow". This test therefore considers each
- * request, and compares it with the control run. Behind a queue or a stream, it considers each message instead.
+ * Finds a series of slow requests after a fault, such as the requests during a warm-up.
+ *
+ * The mean latency check can miss such a series at a low request rate: the series can be shorter than one of its
+ * batches, and the baseline can be too small to define "slow". This test therefore compares each request with the
+ * control run (the same run without the faults). For a queue or a stream, it compares each message.
  */
 import { countLeading, formatInstant, formatTime, groupBy, ln, mean } from "../../base/index.ts";
 import { sumBins, type RequestBins } from "../request-log.ts";
@@ -22,18 +24,32 @@ export const MAX_LATENCY_FACTOR = 3;
 export const MIN_REQUESTS = 10;
 /** A baseline with fewer requests than this can leave single operations without a usable mean. */
 export const SMALL_BASELINE = 3 * MIN_REQUESTS;
-/** From this rate on, a batch of `MIN_REQUESTS` is short enough to locate the end of a series. */
+/**
+ * At this request rate or above, the mean latency check is precise enough: its batches of `MIN_REQUESTS` are short
+ * enough to locate the end of a series of slow requests.
+ */
 const MAX_RATE_PER_US = MIN_REQUESTS / 1_000_000;
-/** The fractions of slow requests that a series is tested for. The lower ones occur if only some replicas or calls are slow. */
+/**
+ * Each value is a hypothesis for the fraction of requests that are slow during a series. The lower fractions occur if
+ * only some replicas or calls are slow.
+ */
 const SERIES_FRACTIONS = [0.75, 0.3, 0.1];
-/** A fraction is tested only if it is at least this multiple of the normal one. */
+/**
+ * A value of `SERIES_FRACTIONS` is tested only if it is at least this multiple of the normal fraction of slow requests.
+ */
 const MIN_INCREASE = 2;
 /** The log-likelihood ratios from which a series is significant (odds of about 400 to 1) and plausible (20 to 1). */
 const SIGNIFICANT = 6;
 const PLAUSIBLE = 3;
-/** The ends whose log-likelihood is within this of the maximum form a confidence interval of about 95%. */
+/**
+ * The candidate end points of a series whose log-likelihood is within this margin of the maximum form a confidence
+ * interval of about 95%.
+ */
 const END_MARGIN = 1.92;
-/** A series that ends at most this long after the other signals are normal does not justify a control run, µs. */
+/**
+ * A series of slow requests must outlast the other signals by more than this to justify an extra run without the
+ * faults, µs.
+ */
 const MIN_EXTENSION_US = 1_000_000;
 
 /** The latency of a client group without the faults. A request is slow if it exceeds `MAX_LATENCY_FACTOR` times its operation's mean. */
@@ -41,12 +57,15 @@ export interface NormalLatency {
   /** The mean latency of each operation that has a success, µs. */
   readonly meansUs: ReadonlyMap<string, number>;
   readonly slowFraction: number;
-  /** The highest latency of an observation, µs. */
+  /** The highest latency of any observation, µs. */
   readonly longestUs: number;
   readonly observations: number;
 }
 
-/** The successful requests of one operation that started in one time bin. They are not independent, so they count once. */
+/**
+ * The successful requests of one operation that started in one time bin. They are not independent, so they count as one
+ * observation.
+ */
 interface Observation {
   readonly operation: string;
   /** When the requests start, or when a message completes, µs. */
@@ -63,8 +82,9 @@ interface Series {
 }
 
 /**
- * Returns the normal latency of each client group of a control run by name, and that of each system's messages by `formatLag`. The
- * first half of the baseline may be a cold start.
+ * Returns the normal latencies, measured in a control run (the run without the faults). Client groups are keyed by
+ * name, and the messages of a system by `formatLag(system)`. The first half of the baseline is skipped, because it may
+ * be a cold start.
  */
 export function findNormalLatencies(control: RecoveryEvidence): Map<string, NormalLatency> {
   const fromUs = (control.baselineStartUs + control.faultStartUs) / 2;
@@ -75,9 +95,10 @@ export function findNormalLatencies(control: RecoveryEvidence): Map<string, Norm
 }
 
 /**
- * Whether the baseline cannot rule out a series that outlasts the other signals, so that the run needs `findNormalLatencies`.
+ * Whether a series of slow requests may outlast the other signals, as far as the baseline can tell. If so, the analysis
+ * needs a run without the faults and `findNormalLatencies`.
  *
- * @param normalUs - Returns the time from which the other signals are normal, if they are.
+ * @param normalUs - Returns the time from which the other signals are normal, or undefined if they are not.
  */
 export function mayHaveSlowSeries(evidence: RecoveryEvidence, normalUs: () => number | undefined): boolean {
   const ofRequests = evidence.groups.map((group) => {
@@ -90,7 +111,8 @@ export function mayHaveSlowSeries(evidence: RecoveryEvidence, normalUs: () => nu
   });
   const ofMessages = evidence.systems.flatMap((system) => {
     const baseline = baselineLag(system, evidence);
-    // The control run will have more observations, and the same outliers will be significant against those.
+    // Assume at least `SMALL_BASELINE` observations. The run without the faults will have more than the baseline, which
+    // can make the same outliers significant.
     const normal = { ...baseline, observations: Math.max(baseline.observations, SMALL_BASELINE) };
     return findMessageSeries(system, normal, evidence).map((one) => (one.hasEnded ? one.lastUs : Infinity));
   });
@@ -98,7 +120,10 @@ export function mayHaveSlowSeries(evidence: RecoveryEvidence, normalUs: () => nu
   return lastUs === Infinity || (lastUs > 0 && lastUs > (normalUs() ?? 0) + MIN_EXTENSION_US);
 }
 
-/** Returns the end of the last significant series, µs; 0 if there is none. Without a control run, the baseline is the reference. */
+/**
+ * Returns the end of the last significant series of slow requests or messages, µs; 0 if there is none. Compares with
+ * the run without the faults if available, otherwise with the baseline.
+ */
 export function endOfSlowSeries(evidence: RecoveryEvidence): number {
   const { groups, systems, normalLatencies } = evidence;
   const ofRequests = groups
@@ -167,8 +192,8 @@ function findMessageSeries(
 }
 
 /**
- * Returns the latency reference for a series. A lasting fault may make many requests slow and still be tolerated, so
- * only outliers against its settled state count.
+ * Returns the normal latency to compare the observations with. A permanent fault may slow down many requests and still
+ * be tolerated. In that case, only outliers count, measured against the last quarter of the observation too.
  */
 function referenceFor(
   observed: readonly Observation[],
@@ -207,7 +232,10 @@ export function checkSlowSeries(group: ClientGroupEvidence, evidence: RecoveryEv
   });
 }
 
-/** Returns the plausible series among all requests of a client group, and among those of each operation, if they are sparse. */
+/**
+ * Returns the plausible series of slow requests in a client group. Tests each low-rate operation separately, and also
+ * all operations together if their combined rate is low.
+ */
 function findSeries(group: ClientGroupEvidence, normal: NormalLatency, evidence: RecoveryEvidence): Series[] {
   const sparse = sparseOperations(group, evidence);
   const names = Array.from(sparse.keys()).filter((name) => normal.meansUs.has(name));
@@ -221,8 +249,8 @@ function findSeries(group: ClientGroupEvidence, normal: NormalLatency, evidence:
     return { operations, ...locateSeries(observations, reference) };
   };
   const joint = seriesOf(names.length > 1 && isSparse(allRequestsOf(group).byStart, evidence) ? names : []);
-  // A rare operation locates the end of a series less precisely, so it needs separate evidence to extend the joint
-  // series.
+  // A rare operation locates the end of a series less precisely than all operations together. It may extend the
+  // combined series only with evidence from after that series ends.
   const coveredUs = joint.logLikelihood >= SIGNIFICANT ? joint.lastUs : -Infinity;
   const single = names.map((name) => seriesOf([name], coveredUs));
   return [joint, ...single].filter(({ logLikelihood }) => logLikelihood >= PLAUSIBLE);
@@ -243,8 +271,10 @@ function withoutQueued(observations: readonly Observation[], normal: NormalLaten
 }
 
 /**
- * Returns the most likely series that starts with the first observation. Its end is the earliest plausible one, so that a request
- * that is slow by chance does not extend it. Chance does not explain an outlier, which is slow even against the longest normal request.
+ * Returns the most likely series of slow requests that starts with the first observation.
+ *
+ * The earliest plausible end is chosen, so that a request that is slow by chance does not extend the series. An outlier
+ * does extend it: it is far slower than the longest normal request, which chance does not explain.
  */
 function locateSeries(
   observations: readonly Observation[],
@@ -270,8 +300,9 @@ function locateSeries(
 }
 
 /**
- * Tests whether a sequence of events starts at a higher frequency than normal, and estimates the index of the change point (Hinkley and
- * Hinkley 1970). It stops after `length` values if a significant stretch has had the normal frequency.
+ * Tests whether `events` starts with a stretch in which `true` has the frequency `fraction` instead of
+ * `normalFraction`, and estimates the index of the change point (Hinkley and Hinkley 1970). The scan stops once a
+ * significant stretch has had the normal frequency. The returned `length` is the number of values scanned.
  */
 function scan(events: readonly boolean[], normalFraction: number, fraction: number) {
   const sums: number[] = [];
@@ -292,7 +323,10 @@ function scan(events: readonly boolean[], normalFraction: number, fraction: numb
   };
 }
 
-/** Returns the operations that are too rare for batches; none under a raised load, which has a higher normal latency. */
+/**
+ * Returns the operations that are too rare for the batches of the mean latency check. Returns none if the load was
+ * raised, because the normal latency is then higher.
+ */
 function sparseOperations(
   group: ClientGroupEvidence,
   evidence: RecoveryEvidence,
@@ -337,8 +371,9 @@ function baselineLag(system: SystemEvidence, evidence: RecoveryEvidence): Normal
 }
 
 /**
- * Returns an observation for each sampling interval in which the oldest message of a system completes, if it arrived from `fromUs`
- * on. Its latency is the lag in the previous sample, which is 0 for a message that no sample shows.
+ * Derives message latencies from a system's lag samples. Returns one observation for each sampling interval in which
+ * the oldest message completed, provided that it arrived at or after `fromUs`. Its latency is the lag in the previous
+ * sample, or 0 if the message came and went between two samples.
  */
 function observeMessages(
   { lag, completed }: SystemEvidence,
@@ -377,7 +412,10 @@ function summarizeLag(
   };
 }
 
-/** Summarizes the observations. An operation with few observations gets at least the mean of all operations. */
+/**
+ * Summarizes the observations. For an operation with few observations, the mean is raised to the mean of all operations
+ * if that is higher.
+ */
 function summarize(observations: readonly Observation[]): NormalLatency {
   const latenciesOf = (some: readonly Observation[]): number[] => some.map(({ latencyUs }) => latencyUs);
   const all = latenciesOf(observations);

@@ -14,24 +14,30 @@ import {
   standardError,
 } from "./trend.ts";
 
-/** The percentiles that are compared. The lower one detects a smaller slowdown of more requests. */
+/** The percentiles that are compared. The p95 detects a slowdown that is smaller but affects more requests. */
 const PERCENTILES = [99, 95];
 /** A percentile may reach this multiple of the reference. */
 const MAX_TAIL_FACTOR = 3;
 /** The minimum number of requests for a reference to have a usable tail. */
 const MIN_REFERENCE_REQUESTS = 20;
 /**
- * Slow requests have ended if this many more were expected since the last one, which corresponds to odds of about 1000
- * to 1.
+ * Slow requests count as over if, at their earlier frequency, this many more would have been expected since the last
+ * one. That corresponds to odds of about 1000 to 1.
  */
 const MIN_MISSING_SLOW = 7;
 /** Slow requests come in busy periods. They count as over after a quiet time of this multiple of the longest gap between busy periods. */
 const LULL_FACTOR = 2;
 /** Fewer slow requests than this can be a coincidence. */
 const MIN_SLOW_REQUESTS = 10;
-/** A reference without slow requests is a coincidence, with a probability of 5% or more, if fewer than this many are expected in it. */
+/**
+ * If fewer than this many slow requests are expected in the reference, seeing none can be a coincidence (with a
+ * probability of 5% or more).
+ */
 const MIN_EXPECTED_SLOW = 3;
-/** An excess must show in this many blocks. Toward the end of a decay, chance decides whether a block has one. */
+/**
+ * An excess of slow requests must appear in this many of the `BLOCKS` time blocks. Not all are required, because a
+ * decaying excess can miss its last blocks by chance.
+ */
 const MIN_EXCESS_BLOCKS = 0.75 * BLOCKS;
 
 /** Latency samples, and the time span in which their requests completed. */
@@ -63,10 +69,11 @@ export function checkTail(
 }
 
 /**
- * Checks when an excess in the tail that begins with the observation ends.
+ * Finds the end of an excess of slow requests that is present from the start of the observation.
  *
  * @param compare - See `checkTail`.
- * @param isLasting - Whether the cause persists. If the time since the end is then no more than a lull, the whole observation decides.
+ * @param isLasting - Whether the cause persists. If so, a short quiet time after the excess may be only a lull, and the
+ *   whole observation is checked instead.
  */
 export function checkEndOfTail(
   label: string,
@@ -90,9 +97,12 @@ export function checkEndOfTail(
 }
 
 /**
- * Returns when the last request of an excess that begins with the observation started, and the longest lull within the excess, µs.
- * The cumulative sum of the slow requests beyond the normal fraction peaks where their fraction falls to the normal one, so healthy
- * time after that does not move the end. Of its successive peaks, the last one that ends a sustained excess counts.
+ * Finds an excess of slow requests that is present from the start of the observation. Returns when its last request
+ * started and its longest lull, µs.
+ *
+ * It uses the cumulative sum of slow requests beyond the normal fraction. That sum peaks where the fraction returns to
+ * normal, so healthy time afterward does not move the end. If there are several peaks, the last one that ends a
+ * sustained excess is used.
  */
 function findInitialExcess(
   percent: number,
@@ -144,9 +154,11 @@ function isSignificant(slow: number, count: number, referenceCount: number): boo
 }
 
 /**
- * Returns the latency above which a request is slow, and the fraction of slow requests that is normal.
- * That fraction exceeds `tail` if the reference is within three binomial standard errors of it: with a cache that misses about 5% of
- * the time, chance decides whether the p95 is a hit or a miss.
+ * Returns the latency above which a request is slow, and the largest fraction of slow requests that is normal.
+ *
+ * That fraction is the larger of `tail` and the reference's own slow fraction plus three binomial standard errors. The
+ * margin matters near a step in the distribution: with a cache that misses about 5% of the time, chance decides whether
+ * the p95 is a hit or a miss.
  */
 function tailLimit(
   reference: readonly LatencySample[],
@@ -158,7 +170,10 @@ function tailLimit(
   return { slowUs, maxFraction: Math.max(tail, fraction + 3 * error) };
 }
 
-/** Returns the slow requests, with their fraction in total and in each block, if that steadily exceeds the normal one. */
+/**
+ * Returns the slow requests and their fraction, overall and per time block, if that fraction steadily exceeds the
+ * normal fraction.
+ */
 function findSteadyExcess(
   tail: number,
   { samples, fromUs, toUs }: Observation,
@@ -216,7 +231,8 @@ function describeTail(
   const tail = (100 - percent) / 100;
   const { slowUs } = tailLimit(reference, tail);
   const fraction = countOf(samples.filter(({ latencyUs }) => latencyUs > slowUs)) / countOf(samples);
-  // If most requests are slow, a high percentile would show the few that always are.
+  // If most requests are slow, report the median. A high percentile would show the few requests that are slow even
+  // without a fault.
   const quoted = fraction > 0.5 ? 50 : percent;
   const format = (some: readonly LatencySample[]): string =>
     `about ${formatTime(tailLatencyUs(some, (100 - quoted) / 100))}`;

@@ -14,7 +14,10 @@ export function nextBinUs(timeUs: number): number {
   return Math.ceil(timeUs / REQUEST_BIN_US) * REQUEST_BIN_US;
 }
 
-/** Names the time span of a figure that is summed over bins. The times are not rounded, so a metric can use them as `from` and `to`. */
+/**
+ * Formats the time span of a value that is summed over bins. The times are exact, so the user can pass them to a metric
+ * as `from` and `to`.
+ */
 export function formatSpan(fromUs: number, toUs: number): string {
   return `from ${Math.min(nextBinUs(fromUs), Math.round(toUs)) / 1e6} s to ${Math.round(toUs) / 1e6} s`;
 }
@@ -79,13 +82,13 @@ interface Reference {
 /**
  * Returns the index at which a signal settles at or below `normal`, or `values.length` if it does not.
  *
- * An excursion is a value far above the random peaks of the signal. After a fault that has ended, the signal settles at
- * its first return to normal that no excursion closely follows, unless a later peak is twice as high as an excursion.
- * The baseline gives the height of random peaks, so the result does not depend on the length of the run. Only a peak
- * after the aftermath must also stand out from the last quarter.
- *
- * A lasting fault changes the random peaks and can take effect late, so the signal then settles after its last
- * excursion above the last quarter.
+ * An "excursion" is a value over three times the signal's random peaks.
+ * - After a fault that has ended, the baseline gives the height of random peaks, so the result does not depend on the
+ *   length of the run. The signal settles at its first return to normal that no excursion closely follows.
+ * - A later peak of twice the excursion threshold postpones this. If it comes more than `AFTERMATH_US` after the fault,
+ *   it must also stand out from the last quarter of the values.
+ * - A permanent fault changes the random peaks and can take effect late. The last quarter then gives the height of
+ *   random peaks, and the signal settles after its last excursion.
  */
 export function settlingIndex(
   values: readonly number[],

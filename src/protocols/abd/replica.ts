@@ -4,7 +4,10 @@ import type { Query, QueryReply, Update, UpdateReply } from "./messages.ts";
 import type { AbdState } from "./state.ts";
 import { isNewer, INITIAL_VERSION, type Version } from "./version.ts";
 
-/** Prefixes of the disk cells that hold a key's copy and the ID of a session's latest write started on this node. */
+/**
+ * Prefixes of disk cell names. A key cell holds this node's copy of a key. A session cell holds the ID of the session's
+ * latest write that this node started.
+ */
 export const KEY_CELL = "key:";
 export const SESSION_CELL = "session:";
 

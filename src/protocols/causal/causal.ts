@@ -43,10 +43,11 @@ export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
     neverFired,
   ) => ({
     dependencyTimeout: neverFired("wait-timeout"),
-    // Without dependencies, a write is applied twice, which changes the outcome of conflicts.
+    // With `dependencies: false`, a write is applied twice (on arrival and when durable), which changes the outcome of
+    // conflicts.
     dependencies:
       hasEarlyWrite !== true && hasConflict !== true && "no write arrived before its dependencies",
-    // With `conflicts: arrival`, a write from a session is dropped if a later one of that session has overtaken it.
+    // With `conflicts: arrival`, a session's write is dropped if a later write of the same session has overtaken it.
     conflicts:
       !(hasEarlyWrite && hasSessionWrite) &&
       hasConflict !== true &&

@@ -43,8 +43,8 @@ function respondToRead(state: CausalState, client: NodeId, request: ClientReques
 }
 
 /**
- * Turns a request into a write, unless it is a duplicate. This is the `cid` check of lazy replication, limited to one
- * replica.
+ * Turns a request into a write, unless it is a duplicate. This is the duplicate check by call ID (`cid`) in Ladin et
+ * al. 1992, limited to one replica.
  */
 function acceptWrite(state: CausalState, client: NodeId, request: ClientRequest, ctx: Context): void {
   const { index, taken } = state;

@@ -3,8 +3,8 @@ import type { VectorClock } from "../timestamps/vector.ts";
 import type { CausalState } from "./state.ts";
 
 /**
- * The token that a session carries between replicas. In lazy replication (Ladin et al. 1992) it is the label, or `prev`
- * when sent with a request.
+ * The session token that a client carries between replicas. Ladin et al. 1992 call it the label, or `prev` when it is
+ * sent with a request.
  *
  * The token includes a clock because of retries. A client that times out retries on another replica, so two replicas
  * may accept the same write. If each used its own clock, the copy with the greater timestamp could appear after a

@@ -26,8 +26,8 @@ export interface ChainIs {
   readonly kind: "ChainIs";
   readonly configuration: Configuration;
   /**
-   * The heartbeat being acknowledged, or 0 for none. `leaseSince` identifies the membership that the lease is for by
-   * the configuration in which it began.
+   * `round` is the heartbeat being acknowledged, or 0 for none. `leaseSince` is the number of the configuration in
+   * which the server joined. The lease is valid only for that membership.
    */
   readonly round: number;
   readonly leaseSince: number;

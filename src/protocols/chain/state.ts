@@ -34,7 +34,10 @@ export interface ServerState {
   isCurrent: boolean;
   /** The index that the server must reach to catch up, as reported by its predecessor, or −1 if unknown. */
   goal: number;
-  /** The number of the fsync after which the server has caught up, or 0 until it reaches `goal`. */
+  /**
+   * The number of the fsync that persists the server's caught-up flag, or 0 until the server reaches `goal`. The server
+   * counts as caught up once that fsync completes.
+   */
   currentSync: number;
 
   /** The processed updates (`Hist` in the paper). Only durable entries are executed and forwarded. */

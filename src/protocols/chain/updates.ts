@@ -17,8 +17,8 @@ import { replyToPredecessor, ship } from "./shipping.ts";
 import type { ServerState } from "./state.ts";
 
 /**
- * Stores updates from the predecessor, in order (§3). A message from another configuration is ignored, and is resent
- * once both servers agree.
+ * Stores updates from the predecessor, in order (§3). A message from another configuration is ignored. The predecessor
+ * resends it once both servers have the same configuration.
  */
 export function onUpdate(state: ServerState, from: NodeId, message: Update, ctx: Context): void {
   const { configuration, log } = state;

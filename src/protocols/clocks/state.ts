@@ -28,7 +28,8 @@ export interface ClocksState {
   physicalUs: number;
   greatestUs: number;
   /**
-   * Counts of concurrent event pairs found on receipt: those that their timestamps order, and those that they do not.
+   * Counts of the concurrent event pairs found when receiving a message. `ordered` counts pairs whose timestamps imply
+   * an order anyway, and `unordered` counts the rest.
    */
   ordered: number;
   unordered: number;

@@ -12,8 +12,8 @@ export interface Assignment extends WrittenValue {
 }
 
 /**
- * The time and node of an assignment, for any kind of clock. Lamport and physical clocks use `c` only to break their
- * own ties.
+ * The timestamp and node of an assignment. It has the shape of a hybrid timestamp for every kind of clock. With Lamport
+ * and physical clocks, the logical component `c` only breaks ties on one node.
  */
 export interface Stamp extends HybridStamp {
   readonly node: number;

@@ -20,7 +20,10 @@ export interface OrSet {
 export interface Member {
   readonly element: Value;
   readonly text: string;
-  /** The counter of each replica's surviving addition, or 0 for none. Never empty and never ends in 0. */
+  /**
+   * For each replica, the counter of its addition of this element that has not been removed, or 0 for none. Never empty
+   * and never ends in 0.
+   */
   readonly tags: VectorClock;
 }
 
@@ -58,7 +61,6 @@ function remove(set: OrSet, { element, tags }: Extract<SetEffect, { do: "remove"
   return { seen: set.seen, members: withMember(set.members, { element, text, tags: surviving }) };
 }
 
-/** Merges two states. */
 export function mergeOrSets(a: OrSet, b: OrSet): OrSet {
   const members: Member[] = [];
   let left = 0;

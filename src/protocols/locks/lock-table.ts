@@ -5,8 +5,8 @@
  * An older transaction wounds (aborts) a younger one that holds a conflicting lock, and a younger transaction waits for
  * an older one. Waits therefore cannot form a cycle.
  *
- * Owners are numbers, and smaller means older. The table only reports which owners to wound. If one can no longer be
- * aborted, the requester waits for it, and the program must ensure that it finishes.
+ * Owners are numbers, and smaller means older. The table only reports which owners to wound. If a wounded owner can no
+ * longer be aborted, the requester waits for it, and the program must ensure that this owner finishes.
  */
 export interface LockTable {
   readonly locks: Map<string, Lock>;

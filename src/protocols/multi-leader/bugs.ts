@@ -13,7 +13,10 @@ export const BUGS = ["none", "merge-by-sum", "remove-by-value", "tie-by-arrival"
 
 export type Bug = (typeof BUGS)[number];
 
-/** The kind of replication that each bug requires to have an effect. A local removal always covers every addition that is present. */
+/**
+ * The replication mode that each bug needs in order to have an effect. `remove-by-value` needs operation-based
+ * replication, because a correct local removal also removes every addition that is present.
+ */
 export const REQUIRED_REPLICATION: Readonly<Partial<Record<Bug, "state" | "operation">>> = {
   "merge-by-sum": "state",
   "remove-by-value": "operation",

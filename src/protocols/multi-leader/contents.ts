@@ -26,7 +26,10 @@ export function valuesOfKeys(state: MultiLeaderState): ReadonlyMap<string, Value
   return new Map(Array.from(state.contents.keys(), (key) => [key, valueOf(state, key)]));
 }
 
-/** Records whether an assignment is about to be compared with one from another replica. */
+/**
+ * Notes whether `incoming` competes with a stored assignment from another replica, or ties with its timestamp. Used
+ * only to report options that had no effect.
+ */
 export function observeWriter(state: MultiLeaderState, key: string, incoming: unknown): void {
   const { stampOf } = typeOf(state);
   const [held, other] = [stampOf?.(contentOf(state, key)), stampOf?.(incoming)];

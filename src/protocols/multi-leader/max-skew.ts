@@ -9,9 +9,9 @@ import type { MultiLeaderState } from "./state.ts";
  * of most of its peers therefore redirects writes to one of them. For comparison, CockroachDB nodes shut down
  * (`--max-offset`), and Cassandra rejects individual writes by timestamp (`maximum_timestamp_fail_threshold`).
  *
- * A report contains the sender's clock and the receiver's lead as measured at the receiver's previous report. Message
- * delay can only make a lead look smaller, so there are no false positives. A partitioned replica uses the last reports
- * that it received.
+ * A report contains the sender's clock reading, and how far the receiver's clock was ahead when the receiver's previous
+ * report arrived. Message delay can only make that lead look smaller, so there are no false positives. A partitioned
+ * replica uses the last reports that it received.
  */
 export function clockReport({ leads }: MultiLeaderState, to: NodeId, ctx: Context): Pick<Summary, "clock"> {
   if (leads === undefined) return {};
@@ -40,8 +40,8 @@ function isTooFarAhead(state: MultiLeaderState, ctx: Context): boolean {
 }
 
 /**
- * Returns the peers that this replica's clock leads by more than `maxSkew` if they are a majority of its peers,
- * otherwise an empty list.
+ * Returns the peers whose clocks are more than `maxSkew` behind this replica's. Returns an empty list unless they are a
+ * majority of its peers.
  */
 function slowerMajority({ options, leads }: MultiLeaderState, ctx: Context): readonly NodeId[] {
   if (leads === undefined) return [];

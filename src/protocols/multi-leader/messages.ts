@@ -39,7 +39,8 @@ export interface Summary {
 }
 
 /**
- * The sender's clock, and how far the receiver's clock was ahead of it at the receiver's last report, in microseconds.
+ * `localUs` is the sender's clock reading. `leadUs` is how far the receiver's clock was ahead of the sender's when the
+ * receiver's last report arrived. Both are in microseconds.
  */
 export interface ClockReport {
   readonly localUs: number;

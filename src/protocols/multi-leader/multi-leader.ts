@@ -81,7 +81,8 @@ export const multiLeader: Program<MultiLeaderState, AnyMessage, MultiLeaderOptio
       maxSkew: isAlone,
       gossipInterval: isAlone,
       bug:
-        // Two writes at one node can have the same timestamp.
+        // `tie-by-arrival` can matter even with a single node, because two writes at one node can have the same
+        // timestamp.
         (bug !== "tie-by-arrival" && isAlone) ||
         (required !== replication && `it applies only to \`replication: ${required}\``) ||
         noWrites ||

@@ -55,7 +55,7 @@ export function onContents(state: MultiLeaderState, from: NodeId, message: Conte
       continue;
     }
     change(state, key, merged, ctx);
-    // If a local write loses before any peer has seen it, only this replica can record the loss.
+    // If a local write is superseded before any peer has seen it, only this replica can record that it was discarded.
     if (typeOf(state).stampOf?.(held)?.node === state.self) noteLoser(state, key, held, ctx);
     observeKeyStamp(state, key, ctx);
   }

@@ -28,7 +28,10 @@ export interface MultiLeaderState {
   readonly byState: StateBasedState;
 }
 
-/** The offset between two clocks, in microseconds. Each lead underestimates the true one by a message delay. */
+/**
+ * How far each of two clocks is ahead of the other, in microseconds. Both values underestimate the true lead by one
+ * message delay.
+ */
 export interface Lead {
   /** The peer's lead over this replica, as measured here. */
   readonly theirsUs: number;

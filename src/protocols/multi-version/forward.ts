@@ -3,8 +3,8 @@ import type { ClientRequest, Message, MessageStyle, NodeId } from "../../runtime
 /**
  * A request forwarded to the node that executes it, which responds to the client directly.
  *
- * A redirect would count as a second attempt, and a client does not treat an abort as definite after several attempts
- * (decision 13).
+ * Forwarding is used instead of a redirect, which would count as a second attempt. After several attempts, a client no
+ * longer treats an abort as a definite failure (decision 13).
  */
 export interface Forward extends Message {
   readonly kind: "Forward";

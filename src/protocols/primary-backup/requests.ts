@@ -32,7 +32,10 @@ export function onRequest(
   }
 }
 
-/** Returns the log position that a session has seen. A token from a later epoch fences the node that receives it. */
+/**
+ * Returns the log position in a session token, which is the latest position that the session has seen. A token from a
+ * later epoch fences the node that receives it.
+ */
 function positionOf(token: Value | undefined): readonly [epoch: number, index: number] {
   return Array.isArray(token) ? (token as [number, number]) : [0, 0];
 }

@@ -41,8 +41,8 @@ export interface PrimaryBackupState {
   /** The epoch that this candidate is requesting. `promises` lists the nodes that have granted it. */
   asking: number;
   /**
-   * The attempt that a candidate is on, if an operator promoted it. It retries until it becomes primary or learns of a
-   * later epoch.
+   * Set if an operator promoted this candidate: whether this is its first attempt or a retry. It retries until it
+   * becomes primary or learns of a later epoch.
    */
   promotion?: "first" | "retry";
   /**
@@ -56,8 +56,8 @@ export interface PrimaryBackupState {
   /** The number of batches that this primary has sent. */
   round: number;
   /**
-   * The first index of this primary's epoch. Until that entry is acknowledged, the primary does not know which earlier
-   * entries are.
+   * The first log index of this primary's epoch. Until that entry is acknowledged, the primary does not know which
+   * earlier entries have been acknowledged.
    */
   firstIndex: number;
   waitingReads: WaitingRead[];

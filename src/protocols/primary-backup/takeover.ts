@@ -39,7 +39,8 @@ export function startTakeover(state: PrimaryBackupState, ctx: Context): void {
  * its state.
  */
 export function onTakeover(state: PrimaryBackupState, from: NodeId, message: Takeover, ctx: Context): void {
-  // Two backups promoted at the same time would each withdraw in favor of the other. Give the later epoch one attempt.
+  // Ignore a competing request for an earlier epoch during this node's first attempt. Otherwise, two backups promoted
+  // at the same time would each withdraw in favor of the other.
   if (state.promotion === "first" && message.epoch < state.asking) return;
   if (
     message.epoch < state.epoch ||

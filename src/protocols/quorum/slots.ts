@@ -4,8 +4,8 @@ import { countOf, NO_NODE, operationNumber, type Pending, type QuorumState } fro
 import { OPERATION_TIMER } from "./timers.ts";
 
 /**
- * An operation has one slot per home replica of its key. A slot is filled by a reply from that replica or its fallback
- * (§4.6).
+ * Tracks the replies to a read or write. An operation has one reply slot for each home replica of its key (the first n
+ * nodes of the preference list). A slot is filled by a reply from that replica or its fallback (§4.6).
  *
  * A node that misses the timeout is suspected until its next message arrives. There is no other failure detector.
  */
@@ -30,13 +30,19 @@ export function extendTimeout(state: QuorumState, operation: number, pending: Pe
   ctx.setTimer(OPERATION_TIMER, state.options.timeoutUs, countOf(operation));
 }
 
-/** Returns the slot that a node's reply can fill, or −1 if there is none. */
+/**
+ * Returns the index in `homes` of the replica that a node's reply counts for: the node itself, or the replica that it
+ * is a fallback for. Returns −1 if there is none.
+ */
 export function slotOf({ homes, standIns }: Pending, node: NodeId): number {
   const slot = homes.indexOf(node);
   return slot < 0 ? standIns.indexOf(node) : slot;
 }
 
-/** Records a reply. Returns false if the slot was already filled. */
+/**
+ * Records a reply for the home replica at index `slot`. Returns false if that replica or its fallback has already
+ * replied.
+ */
 export function markReplied(pending: Pending, slot: number): boolean {
   if ((pending.answered & (1 << slot)) !== 0) return false;
   pending.answered |= 1 << slot;
@@ -44,7 +50,7 @@ export function markReplied(pending: Pending, slot: number): boolean {
   return true;
 }
 
-/** Returns the slots that have no reply yet. */
+/** Returns the indices in `homes` of the replicas for which no reply has arrived yet. */
 function openSlots({ homes, answered }: Pending): number[] {
   const open: number[] = [];
   for (let slot = 0; slot < homes.length; slot++) if ((answered & (1 << slot)) === 0) open.push(slot);
@@ -60,8 +66,8 @@ export function suspectSilent(state: QuorumState, pending: Pending): void {
 }
 
 /**
- * Assigns a fallback to each open slot whose home replica is suspected, using the next unsuspected nodes in the
- * preference list. Returns the slots that got one.
+ * Assigns a fallback node to each home replica that is suspected and has not replied, using the next unsuspected nodes
+ * in the preference list. Returns the indices in `homes` that got a fallback.
  */
 export function chooseFallbacks(state: QuorumState, pending: Pending): number[] {
   const { placement, suspects, self } = state;

@@ -45,7 +45,10 @@ interface Tombstones {
   readonly byTimer: DenseMap<readonly [key: string, time: number]>;
 }
 
-/** An operation that this node coordinates. It remains pending until every slot is filled or it times out. */
+/**
+ * An operation that this node coordinates. It remains pending until every home replica or its fallback has replied, or
+ * until it times out.
+ */
 export type Pending = PendingWrite | PendingRead;
 
 interface Slots {
@@ -54,11 +57,11 @@ interface Slots {
   readonly id: number;
   readonly key: string;
   readonly token: Value | undefined;
-  /** The home replica of each slot. */
+  /** The key's home replicas: the first n nodes of its preference list. An index into this array is called a slot. */
   readonly homes: readonly NodeId[];
-  /** The fallback for each slot, or -1 for a slot without one. Empty until the first fallback is chosen. */
+  /** The fallback node for each entry of `homes`, or -1 for none. Empty until the first fallback is chosen. */
   standIns: NodeId[];
-  /** A bitmask of the filled slots, and their count. */
+  /** `answered` is a bitmask of the entries of `homes` that have a reply, and `answers` is their count. */
   answered: number;
   answers: number;
   /** Whether the client has been sent its response, or will never get one. */

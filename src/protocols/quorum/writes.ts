@@ -142,8 +142,8 @@ function sendWrite(
 }
 
 /**
- * Returns whether this node can coordinate a write. Only a home replica may create a dot, because it holds all of its
- * earlier ones (see `Copy`).
+ * Returns whether this node can coordinate a write. With version vectors, only a home replica of the key may create a
+ * dot (a version's unique ID), because only a home replica stores all the dots that it created earlier (see `Copy`).
  */
 function mayCoordinate({ options, self }: QuorumState, homes: readonly NodeId[]): boolean {
   return options.versions !== "vector" || homes.includes(self);
@@ -162,8 +162,8 @@ function redirect(
 }
 
 /**
- * Tolerance for a clock reading at or before the last version's time, in microseconds. A larger gap means that the
- * clock was stepped back, and the new reading is used as is.
+ * If the clock reads up to this many microseconds before the last version's timestamp, the new version gets that
+ * timestamp plus one. A larger gap means that the clock was stepped back, and the reading is used as is.
  */
 const CLOCK_TOLERANCE_US = 1_000;
 

@@ -69,8 +69,9 @@ function isFresh(
 }
 
 /**
- * Lowers `nextIndex` after a rejection (§5.3): to just past the conflicting term if this log has that term, otherwise
- * to the follower's first index of it. It always stays above `matchIndex`.
+ * Lowers `nextIndex` after a rejection (§5.3). If the leader's log has the conflicting term, `nextIndex` moves to just
+ * past the leader's last entry of that term. Otherwise it moves to the follower's first index of that term. It always
+ * stays above `matchIndex`.
  */
 function decreaseNextIndex(
   state: RaftState,

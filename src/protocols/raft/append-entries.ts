@@ -11,8 +11,8 @@ import { resetElectionTimer } from "./timers.ts";
 /** Handles the AppendEntries RPC on a follower (Figure 2). */
 export function onAppendEntries(state: RaftState, from: NodeId, message: AppendEntries, ctx: Context): void {
   if (message.term < state.currentTerm) {
-    // The sender may since have become leader of this term. Reply with round 0, so that a round from its earlier term
-    // confirms nothing.
+    // Reply with heartbeat round 0, which confirms no reads. The sender may since have become leader of the current
+    // term, and would otherwise mistake the old round number for a current one.
     reject(state, from, { ...message, round: 0 }, 0, 0, ctx);
     return;
   }

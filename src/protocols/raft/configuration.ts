@@ -12,7 +12,6 @@ export function otherVotersOf(ctx: Context): readonly NodeId[] {
   return ctx.peers;
 }
 
-/** Returns the size of a majority. */
 export function majorityOf(ctx: Context): number {
   return (votersOf(ctx).length >> 1) + 1;
 }

@@ -27,8 +27,8 @@ export function sendEntries(state: RaftState, ctx: Context): void {
 }
 
 /**
- * Sends AppendEntries to the followers. Those at the same index share one message. A follower with a probe in flight
- * gets an empty message if this is a round, and otherwise none.
+ * Sends AppendEntries to the followers. Followers at the same index share one message. A follower with a probe in
+ * flight is skipped, except in a heartbeat round (`isRound`), when it gets an empty message.
  */
 function sendToAll(state: RaftState, isRound: boolean, ctx: Context): void {
   let message: AppendEntries | undefined;

@@ -43,11 +43,14 @@ export interface RaftState {
   isTransferElection: boolean;
   /** The last vote that this node sent, for itself or another node. Volatile, and used only by the invariants. */
   sentVote: { term: number; candidate: NodeId };
-  /** The time on this node's clock, in microseconds, and the term in which it last heard from a current leader. */
+  /** When this node last heard from a current leader: the time on its own clock in microseconds, and the term. */
   heardLeaderUs: number;
   heardTerm: number;
 
-  /** Replication progress by node. Empty unless this node is the leader, whose own entry tracks its disk. */
+  /**
+   * Replication progress by node. Empty unless this node is the leader. The leader's own entry tracks how much of its
+   * log is durable.
+   */
   progress: Progress[];
   reading: ReadState;
   /** The target of the leadership transfer in progress. */
@@ -90,7 +93,10 @@ export interface ReadState {
    * drift stays within its bound.
    */
   leaseEndUs: number;
-  /** Whether a transfer was started in this term. Its target may be elected at any later time, so no lease is valid. */
+  /**
+   * Whether a leadership transfer was started in this term. The transfer's target may be elected at any later time, so
+   * no lease is valid.
+   */
   isLeaseBarred: boolean;
 }
 

@@ -16,8 +16,8 @@ import type { RaftState } from "./state.ts";
  */
 
 /**
- * Tolerance for reading a tick early. Timers have microsecond resolution, and readings of a drifting clock are rounded
- * down.
+ * A clock reading up to this many microseconds before a tick counts as having reached it. Timers have microsecond
+ * resolution, and readings of a drifting clock are rounded down.
  */
 const ROUNDING_US = 2;
 

@@ -48,7 +48,8 @@ export const redis: Program<RedisState, RedisMessage, RedisOptions> = {
     if (!isPrimary(state)) sendSync(state, ctx);
   },
   countdowns({ copies, options: { minReplicas, maxLagUs } }, localUs) {
-    // Writes are rejected once the last of the required replicas has been silent for too long.
+    // Writes are rejected once fewer than `minReplicas` replicas have reported within `maxLag`, so track the replica
+    // with the `minReplicas`-th most recent report.
     const silentUs =
       copies.map(({ heardUs }) => localUs - heardUs).sort((a, b) => a - b)[minReplicas - 1] ?? 0;
     return [{ name: "`maxLag` limit", elapsedUs: silentUs <= maxLagUs ? silentUs : 0 }];

@@ -16,8 +16,8 @@ export interface RedisState {
   /** The replication ID, which identifies a history of commands. A promoted node starts a new one. */
   history: number;
   /**
-   * The replication ID and offset at the time of promotion. They allow replicas of that history to resynchronize
-   * partially.
+   * The previous replication ID and the offset at which this node was promoted. They let replicas that still have that
+   * ID resynchronize partially.
    */
   before: { readonly history: number; readonly offset: number };
   /** All executed writes, in order. The length is the replication offset. */

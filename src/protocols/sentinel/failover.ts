@@ -17,7 +17,7 @@ const QUERY_INTERVAL_US = 1_000_000;
 const HELLO_US = 2_000_000;
 /** How long a reply from another sentinel remains valid. */
 const REPLY_VALIDITY_US = 5 * QUERY_INTERVAL_US;
-/** Maximum random delay added before a sentinel that voted for another starts its own failover. */
+/** Maximum random delay before a sentinel that voted for another sentinel may start its own failover. */
 const DESYNC_US = 1_000_000;
 const ELECTION_US = 10_000_000;
 

@@ -81,8 +81,8 @@ export function onReport(state: SentinelState, from: NodeId, report: InfoReply, 
   }
   if (report.primary === state.primary || state.failover !== undefined) return;
   if (from === state.primary) {
-    // Until it knows of a failover, a sentinel learns the primary from the store, because it need not be the first
-    // node.
+    // Before the first failover, adopt the primary that the Redis nodes report. The sentinel initially assumes the
+    // first node, which may be wrong.
     if (state.configuration === 0) adopt(state, report.primary, 0, ctx);
     return;
   }

@@ -69,10 +69,10 @@ export interface SingleNodeState {
   hasDeduplicated?: true;
   /** The log replay after a restart, during which the node ignores messages. */
   readonly replaying?: {
-    /** The end of the replay, on the work clock. */
+    /** The end of the replay, in `ctx.workTime()`. */
     readonly untilUs: number;
     readonly durationUs: number;
-    /** The monotonic time just after the latest message that it ignored. */
+    /** The monotonic time just after the latest message that the node ignored during the replay. */
     ignoredUntilUs: number;
   };
 }
@@ -249,9 +249,10 @@ function onRequest(state: SingleNodeState, from: NodeId, request: ClientRequest,
 }
 
 /**
- * Returns whether another request has carried the same write within the window. If not, records the write's idempotency
- * key, unless the session table will skip the request as retried or stale. A compare-and-set is never a duplicate,
- * because its result is not stored.
+ * Returns whether a different request has already carried the same write within the idempotency window.
+ *
+ * If not, records the write's idempotency key. The key is not recorded for a retried or stale request, which the
+ * session table will skip anyway. A compare-and-set is never a duplicate, because its result is not stored.
  */
 function isDuplicate(
   { window, loggedIds, machine }: SingleNodeState,

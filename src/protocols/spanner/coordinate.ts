@@ -115,8 +115,8 @@ function requestLock(
 }
 
 /**
- * Handles a granted lock. If the transaction has already ended, the lock went to a delayed copy of the request and is
- * released.
+ * Handles a granted lock. If the transaction has already ended, the shard granted the lock for a delayed `Lock`
+ * message, so it is told to release it.
  */
 export function onLockReply(
   state: SpannerState,

@@ -50,8 +50,8 @@ export type LogRecord =
   | { readonly do: "abort"; readonly session: number; readonly request: number };
 
 /**
- * Appends a record and runs `due` once it is durable. Without `due`, no fsync is issued, because losing the record only
- * causes extra messages.
+ * Appends a record. If `due` is set, that step runs once the record is durable. Otherwise no fsync is issued, because
+ * losing such a record only causes extra messages.
  */
 export function append(log: LogState, record: LogRecord, due: DeferredStep | undefined, ctx: Context): void {
   ctx.disk.append(LOG_FILE, record);

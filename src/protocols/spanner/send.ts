@@ -8,7 +8,10 @@ export function sendMessage(state: SpannerState, to: NodeId, message: SpannerMes
   else ctx.send<SpannerMessage>(to, message);
 }
 
-/** Schedules the retransmission of a transaction's message. A node without peers has no message that can be lost. */
+/**
+ * Schedules the retransmission of a transaction's message. A single node needs none, because its messages to itself
+ * cannot be lost.
+ */
 export function scheduleInquiry({ options }: SpannerState, number: number, ctx: Context): void {
   if (ctx.replicas.length > 1) ctx.setTimer("inquiry", options.retransmitIntervalUs, number);
 }

@@ -36,10 +36,10 @@ export function createParticipation(state: SpannerState, id: number): Participat
 }
 
 /**
- * Wounds the younger transactions that block an older one (§4.2.1).
+ * Wounds (requests the abort of) the younger transactions that block an older one (§4.2.1).
  *
- * The shard cannot abort a prepared transaction, but still notifies its coordinator, which can. That transaction may be
- * waiting for the older one on another shard.
+ * The shard cannot abort a prepared transaction, but it still notifies the coordinator, which can. This avoids a
+ * deadlock, because the prepared transaction may be waiting for the older one on another shard.
  */
 function wound(state: SpannerState, ids: readonly number[], ctx: Context): void {
   for (const id of ids) {

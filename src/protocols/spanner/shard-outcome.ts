@@ -12,9 +12,9 @@ const RETENTION_US = 10_000_000;
 /**
  * Handles phase 2 on a shard.
  *
- * An unknown transaction has already been applied, and is acknowledged again once that is durable. If it were
- * acknowledged earlier, the shard could query the outcome after a crash, and a coordinator that had forgotten the
- * transaction would reply with an abort.
+ * If the shard no longer knows the transaction, it has already applied it, and acknowledges again only once the apply
+ * record is durable. An earlier acknowledgment would let the coordinator forget the transaction. After a crash, the
+ * shard would then query the outcome and be told to abort.
  */
 export function onCommit(state: SpannerState, from: NodeId, { id, timestamp }: Commit, ctx: Context): void {
   const { shard, log } = state;

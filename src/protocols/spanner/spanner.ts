@@ -145,7 +145,9 @@ export const spanner: Program<SpannerState, AnyMessage, SpannerOptions> = {
     const isAlone = replicas === 1 && "the system has only one node";
     const noWrites = !hasWrites && "no client writes";
     return {
-      // A restarted shard promises a timestamp that depends on the uncertainty. A new shard starts at timestamp 0, which is not shifted.
+      // Without commit wait, the uncertainty normally shifts all timestamps equally. There are two exceptions: a
+      // restarted shard derives its `promised` timestamp from it, and a new shard starts at timestamp 0, which is not
+      // shifted.
       clockUncertainty:
         noWrites ||
         (!(commitWait || restarts || hasNodeOptions || hasClockBehind) &&

@@ -60,10 +60,10 @@ export function restart(durable: Durable, ctx: Context, options: SpannerOptions)
 }
 
 /**
- * Restores the promise to readers, which is not persisted.
+ * Restores `shard.promised`, the timestamp at or below which no new transaction may prepare. It is not persisted.
  *
  * No read timestamp was later than `TT.now().latest` on some node, which is at most twice the uncertainty ahead of true
- * time. The new promise therefore covers all earlier reads as long as clocks stay within their bound.
+ * time. The new value therefore covers all earlier reads as long as clocks stay within their bound.
  */
 function restoreReadPromise(state: SpannerState, ctx: Context): void {
   state.shard.promised = timeAt(state, ctx).latest + 2 * state.options.clockUncertaintyUs;

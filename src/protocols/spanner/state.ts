@@ -92,8 +92,8 @@ export interface CoordinatedTransaction {
   /** Shards that have not replied in this phase. */
   missing: readonly NodeId[];
   /**
-   * The commit timestamp. It is greater than `TT.now().latest` at the start of the commit and at least every prepare
-   * timestamp (§4.2.1).
+   * The commit timestamp (§4.2.1). It is greater than `TT.now().latest` at the start of the commit, and no less than
+   * any prepare timestamp.
    */
   timestamp: number;
 }

@@ -7,7 +7,7 @@ import type { TransactionalOptions } from "./options.ts";
 
 /**
  * The state of a node, as plain data. The first replica holds all data, and the others forward requests to it. The
- * steps that wait for an fsync are the numbers of committing or aborting transactions.
+ * inherited `SyncedSteps` queues hold the numbers of the transactions whose commit or abort is waiting for an fsync.
  */
 export interface TransactionalState extends SyncedSteps<number> {
   readonly options: TransactionalOptions;

@@ -58,8 +58,8 @@ export interface BreakerPolicy extends RollingWindow {
   /** Whether a late success closes an open breaker. */
   readonly closeOnLateSuccess: boolean;
   /**
-   * The values that would apply if the scenario did not set them, from its presets or the defaults. They do not affect
-   * the breaker's decisions.
+   * The values that these settings would have if the scenario did not set them, taken from the presets or the defaults.
+   * They are used only to report settings that had no effect.
    */
   readonly inherited: { readonly minCalls: number; readonly halfOpenCalls: number };
 }
@@ -88,7 +88,10 @@ export interface Breaker {
   lastAt: number;
   lastBad: number;
   readonly slots: RollingCounts;
-  /** Whether failures have ever reached the threshold with fewer calls than `minCalls` or its inherited value. */
+  /**
+   * Whether the failures have ever reached the threshold while the window had too few calls: fewer than `minCalls` or
+   * `inherited.minCalls`.
+   */
   hadFewCalls: boolean;
 }
 
@@ -177,7 +180,10 @@ export function breakerFailureRate({ last, lastBad, slots }: Breaker, policy: Br
   return policy.windowKind === "calls" ? lastBad / last.length : slots.sumMarked / slots.sumAll;
 }
 
-/** Shorter runs of consecutive failures occur by chance. */
+/**
+ * Fewer consecutive failures than this can occur by chance, so they do not count as progress toward opening the
+ * breaker.
+ */
 const MIN_FAILURE_RUN = 10;
 
 /**

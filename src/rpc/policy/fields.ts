@@ -210,7 +210,8 @@ export const policyFields = z
           path: ["consecutiveFailures"],
         },
       )
-      // A flat result lets a policy override single `compat` keys of its preset, and one threshold with the other.
+      // Flatten the result, so that a policy can override individual `compat` keys of its preset, and so that either
+      // kind of threshold replaces the other.
       .transform(({ failureRateThreshold, consecutiveFailures, compat, ...rest }) => {
         const threshold = failureRateThreshold ?? consecutiveFailures;
         const isRate = failureRateThreshold !== undefined;

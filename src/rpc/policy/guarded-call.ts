@@ -15,7 +15,7 @@ export interface GuardedCall extends Call {
    * The time at which the call stops waiting for a bulkhead outside the retry loop, or Infinity if it is not queued.
    */
   queueDeadlineUs: number;
-  /** The number of attempts so far, excluding hedges. */
+  /** The number of rounds so far. A round is the first attempt or a retry, together with any hedges that follow it. */
   rounds: number;
   /** The number of copies in this round, including the original, and the time at which the next hedge is due. */
   copies: number;
@@ -74,9 +74,10 @@ export function unlink(call: GuardedCall, attempt: Attempt): void {
 }
 
 /**
- * Returns the attempt that a response belongs to, or undefined if that attempt was abandoned. A server that does not
- * echo the attempt number is a store, which executes a call at most once, so its `ok` completes the call whichever
- * attempt it was for.
+ * Returns the attempt that a response belongs to, or undefined if that attempt was abandoned.
+ *
+ * Stores do not echo the attempt number, so their responses are matched by node. A store executes a call at most once,
+ * so its `ok` completes the call regardless of which attempt it answers.
  */
 export function findAttemptForResponse(
   { open }: GuardedCall,

@@ -76,7 +76,7 @@ export function beginGuarded(
   start(caller, slot, call, route, nowUs);
 }
 
-/** Passes an unsent call through the layers outside the retry loop and starts its first round. */
+/** Passes an unsent call through the layers outside the retry loop and starts its first attempt. */
 function start(caller: RpcClient, slot: number, call: GuardedCall, route: Route, nowUs: number): void {
   const policy = caller.options.policy!;
   if (policy.outside.length === 0) {
@@ -104,9 +104,10 @@ function start(caller: RpcClient, slot: number, call: GuardedCall, route: Route,
 }
 
 /**
- * Replaces the caller's policy and resets the circuit breaker, rate limit and retry budget. Calls keep their deadlines.
- * Attempts already sent keep their timeouts and count toward the new bulkhead. Calls and attempts queued for the old
- * bulkhead pass through the new layers, oldest first.
+ * Replaces the caller's policy and resets the circuit breaker, rate limit and retry budget. For work in progress:
+ * - Calls keep their deadlines.
+ * - Attempts already sent keep their timeouts and count toward the new bulkhead.
+ * - Calls and attempts queued for the old bulkhead pass through the new layers, oldest first.
  */
 export function changePolicy(caller: RpcClient, policy: CallPolicy, route: Route): void {
   const nowUs = route.ctx.monotonicTime();
@@ -284,7 +285,8 @@ function sendHedge(caller: RpcClient, slot: number, call: GuardedCall, route: Ro
   const { delayUs, maxAttempts } = policy.hedging!;
   call.copies++;
   layers.counts.hedges++;
-  // Reaching the limit counts as an effect, because a higher limit might have allowed another hedge.
+  // Reaching `hedging.maxAttempts` means that the setting had an effect, because a higher limit might have allowed
+  // another hedge.
   layers.triggered["hedging.maxAttempts"] ||= call.copies > 2 || call.copies === maxAttempts;
   call.hedgeUs = call.copies < maxAttempts ? route.ctx.monotonicTime() + delayUs : Infinity;
   (call.hedgedAt ??= []).push(call.node);
@@ -403,8 +405,8 @@ function succeed(
   attributeResponse(call, attempt, arrivalUs(response, route.ctx.monotonicTime()));
   call.timing = response;
   call.isStateless = isStateless === true;
-  // Most stores deduplicate attempts, but a service does not, so a failed `cas` may have observed another of its own
-  // attempts.
+  // A failed `cas` is ambiguous if the server does not deduplicate attempts, because an earlier attempt of the same
+  // call may have changed the value. Most stores deduplicate, but services do not.
   const isAmbiguous =
     outcome === "fail" && (spent !== undefined || executesRetries === true) && !call.isReadOnly;
   if (isAmbiguous && (call.isUncertain || openAttempts(call).some(({ number }) => number > 0)))
@@ -629,7 +631,10 @@ function resumeAdmitted(
     : failCall(caller, call, entered as Failure, nowUs);
 }
 
-/** Returns the attempt of a queue entry. A retry does not inherit the position of an attempt that left the queue. */
+/**
+ * Returns the waiting attempt that a bulkhead queue entry from `queuedUs` belongs to. Attempts that began later do not
+ * match, so a retry does not inherit the queue position of an earlier attempt.
+ */
 function findWaiting({ open }: GuardedCall, queuedUs: number): Attempt | undefined {
   for (let attempt = open; attempt !== undefined; attempt = attempt.next)
     if (attempt.standing === "waits" && attempt.begunUs <= queuedUs) return attempt;

@@ -3,7 +3,10 @@ import type { RpcClient } from "../rpc-client.ts";
 import { limitCooldowns, spentReserveOf } from "../cooldowns.ts";
 import { awaitsMinimumCalls, remainingUntilOpen } from "./breaker.ts";
 
-/** Returns the cooldowns of a caller's policy at `nowUs`: its rate limit, its adaptive throttling and its circuit breaker. */
+/**
+ * Returns the states in which a caller's rate limit, adaptive throttling or circuit breaker restricts traffic at
+ * `nowUs`, or soon may (see `Cooldown`).
+ */
 export function layerCooldowns({ layers, options: { policy } }: RpcClient, nowUs: number): Cooldown[] {
   const { limit, throttle, breaker } = layers!;
   const cooldowns = limit === undefined ? [] : limitCooldowns([limit], policy!.rateLimit, nowUs);

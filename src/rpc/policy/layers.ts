@@ -22,7 +22,7 @@ import type { Trigger } from "./untriggered-layers.ts";
 /** The state of a policy, shared by all calls of a caller. Plain data. */
 export interface PolicyState {
   readonly counts: LayerCounts;
-  /** The settings that may have affected the run. */
+  /** The settings that may have affected the run. Used to report the settings that had no effect. */
   readonly triggered: Partial<Record<Trigger, boolean>>;
   readonly budget: Budget;
   readonly breaker: Breaker | undefined;
@@ -202,7 +202,8 @@ function reportResult(
   const keepsFailure = !succeeded && (policy.openTimerStart === "failure" || policy.retainOnClose === "all");
   if (ticket !== era && (state !== "open" || mayLeaveOpen || keepsFailure))
     triggered["circuitBreaker.compat.lateResults"] = true;
-  // Regardless of the number of buckets, no result leaves a time window before its full length has elapsed.
+  // Check whether the window has started to slide. No result leaves a time window before its full length has elapsed,
+  // regardless of the number of buckets.
   const slides =
     policy.windowKind === "calls"
       ? breaker.last.length === policy.size
@@ -221,7 +222,8 @@ function reportResult(
   observeTrials(layers, policy);
   if (breaker.state === "open") {
     triggered["circuitBreaker.compat.evaluateOnSuccess"] ||= succeeded;
-    // With `halfOpenFailureThreshold`, the window has already been reset.
+    // With `halfOpenFailureThreshold`, the window has already been reset, so the failure rate is unknown. Assume that
+    // the setting mattered.
     triggered["circuitBreaker.compat.inclusiveThreshold"] ||=
       policy.halfOpenFailureThreshold > 0 || breakerFailureRate(breaker, policy) === policy.threshold;
   } else if (breaker.state === "closed") {
@@ -245,7 +247,8 @@ function observeTrials(
   { breaker, triggered }: PolicyState,
   { halfOpenCalls, halfOpenFailureThreshold, inherited }: BreakerPolicy,
 ): void {
-  // The breaker is closed in generation 1 and open in generation 2.
+  // Until generation 3, the breaker has never left the open state: it is closed in generation 1 and open in generation
+  // 2.
   if (breaker!.era <= 2) return;
   triggered["circuitBreaker.halfOpenFailureThreshold"] = true;
   // Without `halfOpenFailureThreshold`, the first result decides, so further trial calls matter only if they overlap

@@ -89,8 +89,8 @@ function algorithmAllows(
   }
   if (algorithm === "sliding-window") {
     slideTo(limit, perUs, nowUs);
-    // Requiring capacity for a whole request would sustain only `calls - 1` per window, because the previous window's
-    // weight reaches 0 only at the end.
+    // Admit the request if any capacity is left, even less than one request. Requiring a whole request would sustain
+    // only `calls - 1` per window, because the previous window's weight reaches 0 only at the end.
     if (scaledWindowCount(limit, perUs, nowUs) >= calls * perUs) return false;
     limit.seen++;
     return true;

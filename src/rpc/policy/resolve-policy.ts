@@ -65,8 +65,8 @@ export function resolvePolicy(config: PolicyConfig, preset: PolicyConfig = {}): 
 }
 
 /**
- * Returns all layers in order. A layer listed before another moves directly in front of it, unless it already precedes
- * it.
+ * Returns all layers, outermost first. Starts from the default order, and moves each layer in `named` directly in front
+ * of the next named layer if it does not already precede it.
  */
 function orderOf(named: readonly Layer[]): readonly Layer[] {
   const order: Layer[] = [...LAYERS];

@@ -66,7 +66,7 @@ export const FAILURES = [
 export type Failure = (typeof FAILURES)[number];
 
 /**
- * Returns the unrounded backoff before retry number `retry` (starting at 1), in microseconds. `beforeUs` is the
+ * Returns the unrounded backoff before retry number `retry` (starting at 1), in microseconds. `previousUs` is the
  * previous backoff. `spread` and `extra` are random numbers in [0, 1).
  */
 export function retryBackoffUs(
@@ -101,8 +101,8 @@ export function retryBackoffUs(
 function grow(us: number, factor: number, times: number, capUs: number): number {
   let grown = us;
   for (let n = 0; n < times; n++) {
-    // With `capAfterJitter`, jitter can bring a backoff back below the cap, but a reduction by a factor of a million is
-    // negligible.
+    // With `capAfterJitter`, jitter can bring a backoff back below the cap. The chance of that is negligible once the
+    // backoff is a million times the cap.
     if (factor === 1 || grown === 0 || grown > capUs * 1e6) return grown;
     grown *= factor;
   }

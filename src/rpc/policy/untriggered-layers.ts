@@ -4,12 +4,13 @@ import type { PolicyState } from "./layers.ts";
 const NO_THROTTLED_RETRY = "no retry after `throttled`";
 const NO_EVICTION = "no result left the window";
 
-/** The observation to report for each setting, by path, if the setting is missing from `triggered`. */
+/** For each setting, by path, the explanation to report if it had no effect (it is missing from `triggered`). */
 const EVIDENCE = {
   timeout: "never expired",
   deadline: "never expired",
   propagateDeadline: "no service acted on an expired deadline",
-  // These two are not settings. A timeout or deadline that was propagated may have taken effect at a server.
+  // These two keys are not settings. They record that a timeout or deadline was propagated to a server, where it may
+  // have taken effect.
   "timeout.sent": "never sent",
   "deadline.sent": "never sent",
   timeoutMultipliers: "every attempt had the initial timeout",
@@ -55,8 +56,8 @@ const EVIDENCE = {
 } as const;
 
 /**
- * A setting whose effect cannot be inferred from `LayerCounts`. It also covers two events: a retry after a conflict,
- * and a call queued for the bulkhead.
+ * A key of `PolicyState.triggered`: a setting whose effect cannot be inferred from `LayerCounts`. Two keys are events
+ * instead: `retry` is a retry after a conflict, and `bulkhead` is a call queued for the bulkhead.
  */
 export type Trigger = keyof typeof EVIDENCE | "retry" | "bulkhead";
 

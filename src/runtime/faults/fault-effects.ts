@@ -278,8 +278,8 @@ function majorityRing(replicas: readonly number[], count: number): LinkSet {
 }
 
 /**
- * Ends network faults. `all` also ends faults that degrade a node, but a crashed or paused node needs `restart` or
- * `resume`.
+ * Ends network faults. With `all`, also ends faults that degrade a node. A crashed or paused node still needs `restart`
+ * or `resume`.
  */
 function heal(cluster: Cluster, what: "all" | "partitions" | "links"): Impact {
   const isPartition = (condition: Condition): boolean =>
@@ -315,14 +315,18 @@ function undo(cluster: Cluster, effect: Effect): void {
   endOutages(cluster, cluster.nodes[effect.node]!, (outage) => outage.id === effect.outage);
 }
 
-/** Applies the same outage to every selected node. The end of the fault releases all of them. */
+/**
+ * Applies the same `Outage` (a crash, pause, slowdown or other effect) to every selected node. The end of the fault
+ * removes it from all of them.
+ */
 function startOutage(cluster: Cluster, selector: readonly string[], outage: Outage): Impact {
   let isRedundant = outage.kind === "down";
   const impact = onNodes(cluster, selector, (node) => {
     isRedundant &&= node.status === "down";
     return addOutage(cluster, node, outage);
   });
-  // A second crash still matters if it outlasts the first.
+  // Mark a crash of nodes that are already down as unused for now. It still takes effect if it outlasts the first
+  // crash.
   if (isRedundant) cluster.recorder.unusedFaults.set(outage.id, "the node was already down");
   const undoing = impact.nodes.map((node): Effect => ({ do: "release", node, outage: outage.id }));
   return { ...impact, undoing };
@@ -372,8 +376,8 @@ function hasSettings({ spec, changed }: Node, settings: Readonly<Record<string, 
 }
 
 /**
- * Calls `affect` on each selected node. It returns false if the node's status prevents an effect, or a string with any
- * other reason.
+ * Calls `affect` on each selected node. The callback returns false if the node's status prevents an effect, or a string
+ * with any other reason for having no effect.
  */
 function onNodes(cluster: Cluster, selector: readonly string[], affect: (node: Node) => unknown): Impact {
   const found = resolveNodes(cluster, selector);

@@ -150,8 +150,8 @@ export interface PlannedFault {
   readonly atUs: number;
   readonly fault: Fault;
   /**
-   * Set for a fault in a repeating series that only the end of the run cuts short. The series is endless if no longer
-   * run would reach its end.
+   * Set if the fault belongs to a repeating series that would continue after the end of the run. `isEndless` means that
+   * the series has no `until`.
    */
   readonly series?: { readonly everyUs: number; readonly isEndless: boolean };
 }

@@ -17,8 +17,8 @@ export type Outage =
       readonly id: number;
       readonly kind: "down" | "paused" | "lie";
       /**
-       * Set if the outage had no effect until an earlier outage of the same kind ended. Holds that time and the reason
-       * for the lack of effect.
+       * Set if this outage had no effect until an earlier outage of the same kind ended. `timeUs` is when that
+       * happened, and `reason` explains why it had no effect before.
        */
       readonly takeover?: { readonly timeUs: number; readonly reason: string };
     }
@@ -43,8 +43,8 @@ export function addOutage(cluster: Cluster, node: Node, outage: Outage): boolean
   if (outage.kind === "drift" && outage.ppm !== node.clock.driftPpm) node.unreadClockFaults.push(outage.id);
   const wasNormal = hasNormalSpeed(node, outage.kind);
   node.outages.push(outage);
-  // Like a `heal`, a fault that cancels another one has an effect, although it slows nothing down. Like a `load`, it
-  // needs a running node for that.
+  // A fault that cancels out another slowdown has an effect, like a `heal`, even though it slows nothing down. Such a
+  // fault, or a `load`, counts as used only once the node is running.
   if (outage.kind === "load" || (!wasNormal && hasNormalSpeed(node, outage.kind))) {
     if (node.status === "up") cluster.recorder.unusedFaults.delete(outage.id);
     else node.unapplied = [...node.unapplied, { id: outage.id }];
@@ -130,7 +130,10 @@ function apply(cluster: Cluster, node: Node, kind: Outage["kind"]): void {
   }
 }
 
-/** Records that the oldest remaining crash or pause now keeps a node stopped. */
+/**
+ * Called when a crash or pause ends but another one remains. Records that the oldest remaining one has now had an
+ * effect, because it keeps the node stopped.
+ */
 function takeOver(cluster: Cluster, node: Node, kind: "down" | "paused"): void {
   const { id } = node.outages.find((outage) => outage.kind === kind)!;
   const reason = cluster.recorder.unusedFaults.get(id);

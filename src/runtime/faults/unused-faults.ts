@@ -4,7 +4,10 @@ import type { Node } from "../node/node.ts";
 import type { Outage } from "./outages.ts";
 import type { Note } from "../recording/recorder.ts";
 
-/** Faults that matter only if the run later does something specific, with the reason to report if it does not. */
+/**
+ * Faults that have an effect only if the run later does something specific, such as syncing a stalled disk. Each maps
+ * to the reason to report if that never happens.
+ */
 export const UNUSED_REASONS: Readonly<Partial<Record<Fault["do"], string>>> = {
   pause: "the node had nothing to do while it was paused, or another fault had stopped it",
   load: "the clients were paused, and did not resume while the fault was active",
@@ -18,7 +21,10 @@ export const UNUSED_REASONS: Readonly<Partial<Record<Fault["do"], string>>> = {
     "nothing became slower: the node was idle, paused or down, or `factor` multiplies a `serviceTime` and `cpuPerEvent` of 0",
 };
 
-/** Returns why the fault that a note records has had no effect so far; undefined if it has had one, or for other notes. */
+/**
+ * Returns why the fault recorded in a note has had no effect so far. Returns undefined if the fault has had an effect,
+ * or if the note is not about a fault.
+ */
 export function explainSkippedFault(
   { recorder, network, spec }: Cluster,
   { fault: note, value: id, timeUs }: Note,
@@ -38,7 +44,10 @@ export function explainSkippedFault(
     : idle;
 }
 
-/** Records that a node's current outages of one kind have had an effect. Of several pauses or crashes, only the oldest has. */
+/**
+ * Records that a node's current outages of one kind have had an effect. If several pauses or crashes overlap, only the
+ * oldest counts.
+ */
 export function markUsed({ recorder }: Cluster, { outages }: Node, kind: Outage["kind"]): void {
   for (const outage of outages) {
     if (outage.kind !== kind) continue;
@@ -50,7 +59,7 @@ export function markUsed({ recorder }: Cluster, { outages }: Node, kind: Outage[
 /** A fault, or one setting of a `reconfigure` fault, that a node can apply only when it restarts or resumes. */
 export interface UnappliedFault {
   readonly id: number;
-  /** The setting and its new value; undefined for an outage. */
+  /** The setting and its new value. Undefined unless the fault is a `reconfigure`. */
   readonly change?: { readonly setting: string; readonly value: unknown };
   /** Whether an earlier fault or the options already gave the setting this value. */
   readonly isRedundant?: boolean;
@@ -58,7 +67,10 @@ export interface UnappliedFault {
   readonly isDropped?: true;
 }
 
-/** Records the effect of the deferred faults that a node applies as it restarts or resumes, and drops the others. */
+/**
+ * Processes the faults that were deferred while a node was down or paused. Marks those that the node applies on restart
+ * or resume as having had an effect, and drops the others.
+ */
 export function settleUnapplied({ recorder }: Cluster, node: Node, event: "restart" | "resume"): void {
   // A node that resumes executes every change in order. A new process gets only the latest settings, and no `load`.
   const applies = ({ id, change }: UnappliedFault): boolean =>

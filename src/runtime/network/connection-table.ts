@@ -19,13 +19,13 @@ export interface ConnectionEnd {
   isTold: boolean;
   /**
    * The number of sent messages that the peer process has not yet received. While it is nonzero, `silentSinceUs` is the
-   * time since which the peer has received none.
+   * start of the current period in which the peer has received nothing.
    */
   unanswered: number;
   silentSinceUs: number;
   /**
-   * The event that sent a message that has been unacknowledged since `silentSinceUs`. `lastCause` is the event that
-   * sent the latest message.
+   * `silentCause` is the event that sent a message that has been unacknowledged since `silentSinceUs`. `lastCause` is
+   * the event that sent the latest message.
    */
   silentCause: number;
   lastCause: number;
@@ -34,8 +34,8 @@ export interface ConnectionEnd {
   /** The arrival time of this end's latest packet, in microseconds. No later packet arrives before it. */
   lastArrivalUs: number;
   /**
-   * The time of the pending retransmission, in microseconds. Packets that arrive earlier wait for it, because an
-   * earlier packet was lost.
+   * The time of the pending retransmission of a lost packet, in microseconds. Later packets that arrive before this
+   * time wait for it (head-of-line blocking).
    */
   resendUs: number;
   /** Consecutive failed transmissions since the last packet got through. */
@@ -61,7 +61,10 @@ export interface ConnectionEvent extends EventFields {
   readonly slot: number;
 }
 
-/** A connection event stores the connection ID in `extra`, above this many bits for the `DropReason`. */
+/**
+ * The number of low bits of a connection event's `extra` field that hold the `DropReason`. The connection ID is in the
+ * remaining bits.
+ */
 const REASON_BITS = 3;
 const REASONS = 1 << REASON_BITS;
 

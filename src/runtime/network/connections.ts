@@ -104,8 +104,10 @@ export function receivePacket(cluster: Cluster, table: ConnectionTable, packet: 
 }
 
 /**
- * Closes a node's end of a connection and returns true, unless the end is already closed, has not timed out, or the
- * close notification did not get through.
+ * Handles a disconnect event by closing the node's end of the connection, and returns true. Returns false instead if:
+ * - The end is already closed.
+ * - The event is a timeout check, and the connection has not timed out.
+ * - The event is a close notification that did not get through.
  */
 function tryDisconnect(cluster: Cluster, table: ConnectionTable, packet: ConnectionEvent): boolean {
   const connection = table.at(packet.node, packet.peer);
@@ -162,8 +164,8 @@ function deferPacket(cluster: Cluster, connection: Connection, packet: Connectio
   const { nowUs, network } = cluster;
   const end = endOf(connection, from);
   const sinceUs = cluster.kernel.queue.since[packet.slot]!;
-  // A dropped packet is included in the retransmission that got through, unless that retransmission left before the
-  // packet was sent, which can happen on a slow link.
+  // A dropped packet needs no retransmission of its own if a successful retransmission already carried it. That is not
+  // the case if the retransmission left before this packet was sent, which can happen on a slow link.
   const isCarried =
     dropReasonOf(extra) !== DropReason.none &&
     end.resends === 0 &&
@@ -211,8 +213,8 @@ function requeuePacket(
 }
 
 /**
- * Delivers the disconnect of the old connection before the first packet of a new one, which implies that the old one is
- * closed.
+ * Handles the first packet of a new connection while the receiver still has the old one open. The packet implies that
+ * the old connection is closed, so a disconnect is delivered first.
  */
 function deliverDisconnectFirst(cluster: Cluster, old: Connection, packet: ConnectionEvent): false {
   const { queue } = cluster.kernel;

@@ -36,7 +36,7 @@ export function callsInDoubt(
     if (from === callee && to === caller) ids.add(id);
   for (const { from, to, payload } of pendingMessages(cluster)) {
     const { kind, id, process } = payload as ClientRequest;
-    // A request for a particular process is ignored by its successor.
+    // A request that is addressed to a particular process is ignored after a restart, so it does not count.
     const isDeliverable = from === caller && to === callee && kind === "Request" && process === undefined;
     if (isDeliverable || (from === callee && to === caller && isSuccess(payload))) ids.add(id);
   }

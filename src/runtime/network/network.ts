@@ -54,10 +54,10 @@ export interface Condition {
   readonly links: LinkSet;
   /** The sides of a partition, for display. */
   readonly groups?: readonly (readonly NodeId[])[];
-  /** For `slow`, the new delay is `delay * factor + addUs`. */
+  /** For `slow-link`, the new delay is `delay * factor + addUs`. */
   readonly factor?: number;
   readonly addUs?: number;
-  /** Used by `lossy`, `duplicate` and `reorder`. */
+  /** Used by `packet-loss`, `duplicate` and `reorder`. */
   readonly probability?: number;
 }
 
@@ -99,11 +99,11 @@ interface Link {
   factor: number;
   addUs: number;
   /**
-   * Cached copies of this link with one more condition applied, by condition ID. Valid while `version` matches the
-   * network's.
+   * Cached copies of this link with one more network fault applied, by the ID of its `Condition`. Valid while `version`
+   * matches the network's.
    */
   variants: Map<number, Link> | undefined;
-  /** A cached copy of this link with all active conditions applied. Set only if the link is not shared. */
+  /** A cached copy of this link with all active network faults applied. Set only if the link is not shared. */
   current: Link | undefined;
   version: number;
 }
@@ -126,7 +126,7 @@ export class Network {
   copyDelayUs = -1;
 
   conditions: Condition[] = [];
-  /** IDs of current and past conditions that have not affected a message. */
+  /** IDs of current and past network faults that have not affected any message. */
   unusedConditions = new Set<number>();
   readonly #spec: NetworkSpec;
   readonly #streams: RandomStreams;
@@ -242,7 +242,10 @@ export class Network {
     return this.#sampleDrop(this.#linkOf(from, to));
   }
 
-  /** Whether the link is blocked or has 100% loss now. The faults on the link count as having had an effect. */
+  /**
+   * Whether the link is blocked or has 100% loss now. As a side effect, marks the faults on the link as having had an
+   * effect.
+   */
   dropsEverything(from: NodeId, to: NodeId): boolean {
     const link = this.#linkOf(from, to);
     return link.blocked || link.loss === 1;
@@ -259,7 +262,10 @@ export class Network {
     );
   }
 
-  /** Returns true if the link is currently blocked. The faults on the link count as having had an effect. */
+  /**
+   * Returns true if the link is currently blocked. As a side effect, marks the faults on the link as having had an
+   * effect.
+   */
   isBlocked(from: NodeId, to: NodeId): boolean {
     return this.conditions.length > 0 && this.#linkOf(from, to).blocked;
   }
@@ -397,7 +403,8 @@ export class Network {
       if (hasLink(condition.links, from, to)) current = variantOf(current, condition);
     if (this.unusedConditions.size > 0) {
       const applied = this.conditions.filter(({ links }) => hasLink(links, from, to));
-      // Only one of the conditions that drop every message has an effect. A cut takes precedence over loss: it also drops messages in flight.
+      // If several faults drop every message on this link, only one of them counts as having an effect. A cut or
+      // partition takes precedence over total loss, because it also drops messages in flight.
       const all = applied.filter(isBlocking);
       const blocking = all.find(({ kind }) => kind !== "packet-loss") ?? all[0];
       for (const condition of blocking === undefined ? applied : [blocking])

@@ -34,7 +34,7 @@ export function suspendCpu(cluster: Cluster, node: Node): WaitingEvent[] {
         tag: queue.tag[slot]!,
         extra: queue.extra[slot]!,
         cause: queue.cause[slot]!,
-        // The message was charged in advance for time that has not passed yet.
+        // The message was charged its queueing and CPU time in advance. Subtract the part that has not elapsed yet.
         payload: isMessage(kind) ? addReceiverTime(payload as Message, ownUs - leftUs, -ownUs) : payload,
         dueUs: nowUs,
         arrivalUs: queue.since[slot]!,
@@ -46,7 +46,10 @@ export function suspendCpu(cluster: Cluster, node: Node): WaitingEvent[] {
     });
 }
 
-/** Returns waiting events to the kernel's queue. Those from `suspendCpu` get their remaining CPU time at the current speed. */
+/**
+ * Returns waiting events to the kernel's queue. Events that `suspendCpu` removed get their remaining CPU time at the
+ * node's current speed.
+ */
 export function requeue(cluster: Cluster, node: Node, events: readonly WaitingEvent[]): void {
   if (events.length === 0) return;
   const { queue } = cluster.kernel;
@@ -79,7 +82,8 @@ export function requeue(cluster: Cluster, node: Node, events: readonly WaitingEv
 /** Records in a message how long it waits for its receiver, and the CPU time that it still needs. */
 function addWait(message: Message, kind: number, waitUs: number, cpuUs: number): Message | ClientRequest {
   const timed = addReceiverTime(message, waitUs, cpuUs);
-  // `holdRequest` has not counted a request that was already queued for the CPU.
+  // Record the pause time only for requests that `holdRequest` counted. It does not count a request that was already
+  // queued for the CPU when the pause began.
   if (timed.kind !== "Request" || (kind & PROCESSED) !== 0) return timed;
   const request = timed as ClientRequest;
   return { ...request, pausedUs: (request.pausedUs ?? 0) + waitUs };

@@ -52,7 +52,10 @@ export interface DiskState {
   lied: DiskWrite[];
   /** Acknowledged writes that wait for the next periodic flush. They are newer than `lied`. */
   unflushed: DiskWrite[];
-  /** For a disk with periodic flushes: the interval in which `unflushed` was acknowledged. */
+  /**
+   * For a disk with periodic flushes: the index of the flush interval in which the writes in `unflushed` were
+   * acknowledged.
+   */
   interval?: number;
 }
 
@@ -103,8 +106,11 @@ export function issueSync(
 }
 
 /**
- * Completes the oldest sync, which makes its writes durable. If `interval` is set, the disk flushes only between
- * intervals, except that a real sync (`isReal`) persists its cell writes immediately.
+ * Completes the oldest sync, which makes its writes durable.
+ *
+ * For a disk with periodic flushes, `interval` is the index of the current flush interval, and the writes become
+ * durable only when the next interval starts. The exception is a sync with `isReal` (one issued with an explicit
+ * latency), which persists its cell writes immediately.
  */
 export function completeSync(disk: DiskState, interval?: number): void {
   const sync = disk.syncs.shift();
@@ -117,7 +123,7 @@ export function completeSync(disk: DiskState, interval?: number): void {
     if (interval === undefined) persist(disk, write);
     else if (sync.isReal === true && write.do === "write") {
       persist(disk, write);
-      // Otherwise, the next flush would overwrite the cell with an older value.
+      // Discard older unflushed writes of this cell. Otherwise, the next flush would overwrite it with an older value.
       disk.unflushed = disk.unflushed.filter((older) => older.do !== "write" || older.cell !== write.cell);
     } else disk.unflushed.push(write);
   }

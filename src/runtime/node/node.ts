@@ -18,7 +18,10 @@ export interface WaitingEvent extends EventFields {
   readonly dueUs: number;
   /** When it reached the node, µs. */
   readonly arrivalUs: number;
-  /** For an event from the CPU's queue: the CPU time until it is handled, in multiples of the time of one event. */
+  /**
+   * For an event that was queued for the CPU: the CPU time left until it is handled, in multiples of the CPU time of
+   * one event.
+   */
   readonly cpuTurns?: number;
 }
 
@@ -46,7 +49,7 @@ export interface NodeSpec {
    * groups.
    */
   readonly workloadId?: number;
-  /** Set for a replica that is initially down. The fault schedule crashes it at time 0. */
+  /** Set for a spare: a replica that starts out down. The fault schedule crashes it at time 0. */
   readonly isSpare?: true;
   /** The node's disk. Default: the cluster's disk spec. */
   readonly disk?: DiskSpec;
@@ -81,7 +84,7 @@ export interface NodeState {
   unreadClockFaults: number[];
   /** Events that wait for a paused node, in order. */
   backlog: WaitingEvent[];
-  /** Undefined if `backlog` has no requests. */
+  /** The number of requests in `backlog` and their total wait. Undefined if `backlog` has no requests. */
   held: HeldRequests | undefined;
   /** Requests that wait for the CPU or are using it. */
   cpuRequests: number;
@@ -96,15 +99,18 @@ export interface NodeState {
   /** Faults that found the node down or paused, and that it has not applied since. */
   unapplied: readonly UnappliedFault[];
   /**
-   * The counter values of earlier processes at their crash, plus the waits of past pauses, in the order of
-   * `Program.measures`. Gauges are 0.
+   * Totals to add to the current process's counters, in the order of `Program.measures`: the values that earlier
+   * processes had when they crashed, plus the time that requests waited during past pauses. Gauges are 0.
    */
   pastTotals: readonly number[] | undefined;
   /** The result of `Program.saveAccounting` at the last crash; immutable. */
   accounting: unknown;
-  /** Limits `untriggeredOptions` to these findings, such as its result at the last crash; immutable. */
+  /**
+   * The result of `untriggeredOptions` at the last crash. Options that are not in it have already had an effect, so
+   * they are not reported. Immutable.
+   */
   untriggered: Ineffective | undefined;
-  /** One bit for each of `Program.timers` that has fired in any of its processes. */
+  /** One bit for each of `Program.timers` that has ever fired on this node, including before a restart. */
   firedTimerMask: number;
   /**
    * Whether a timer has waited for the CPU. Such a timer used CPU time even if an earlier event canceled it before the
@@ -262,7 +268,10 @@ export function loadNode(node: Node, saved: NodeState): void {
   node.changed = saved.changed;
 }
 
-/** Returns the options that none of a node's processes has triggered; undefined if it has not run or its program reports none. */
+/**
+ * Returns the options that have had no effect on a node, across all of its restarts. Returns undefined if the node has
+ * not run or its program does not report this.
+ */
 export function untriggeredOptions(
   { program, state, untriggered, firedTimerMask, hadQueuedTimer, clock }: Node,
   nowUs: number,

@@ -33,8 +33,8 @@ export function syncNext(queue: SyncQueue, ctx: Context, latency?: Distribution)
 }
 
 /**
- * Group commit for a program that tracks the steps, such as actions or transaction IDs, that wait for its writes to
- * become durable.
+ * Group commit for a program that defers work until its writes are durable. Each deferred item, such as an action or a
+ * transaction ID, is called a step.
  */
 export interface SyncedSteps<T> {
   /** `unsynced` holds the steps that wait for the next sync, and `syncing` those that wait for the sync in flight. */

@@ -52,7 +52,8 @@ export function stallDisk(cluster: Cluster, node: Node, forUs: number, faultId: 
   if (queue.nowUs >= node.disk.stalledUntilUs) node.disk.stalledSinceUs = queue.nowUs;
   node.disk.stalledUntilUs = endUs;
   node.disk.stalledBy = faultId;
-  // A completed sync that waits for the CPU has a flag on its kind, so this filter excludes it.
+  // Select only syncs that the disk is still working on. A completed sync that is waiting for the CPU has flags set in
+  // its `kind`, so it does not match.
   const inFlight = node.syncSlots.filter((slot) => queue.kind[slot] === EventKind.disk);
   if (inFlight.length > 0) cluster.recorder.unusedFaults.delete(faultId);
   inFlight.sort((a, b) => queue.time[a]! - queue.time[b]! || queue.sequence[a]! - queue.sequence[b]!);

@@ -74,7 +74,8 @@ export function disarm(cluster: Cluster, node: Node): void {
 }
 
 /**
- * Adjusts the work clock to the node's status and cost factor, and reschedules the remainder of all work in progress.
+ * Updates the speed of the node's work clock after a pause, resume or slowdown, and reschedules its work timers
+ * (`Program.workTimers`) for their remaining work.
  */
 export function updateWorkClock(cluster: Cluster, node: Node): void {
   const before = node.workClock;
@@ -125,7 +126,10 @@ function armedSlots(node: Node, name: string): number[] {
   return slots;
 }
 
-/** Records the event queue slot of a timer or sync, so that it can be canceled. */
+/**
+ * Stores the event queue slot of a timer or disk sync in the node's tables (`timerSlots`, `keyedTimers` or
+ * `syncSlots`), so that the event can be canceled later.
+ */
 export function register(
   cluster: Cluster,
   node: Node,
@@ -141,7 +145,10 @@ export function register(
   else (node.keyedTimers[index] ??= new DenseMap()).set(key, slot);
 }
 
-/** Removes the recorded slot of an event that has left the queue. */
+/**
+ * Reverses `register`: removes a timer or disk sync that has left the event queue from the node's tables of pending
+ * timers and syncs.
+ */
 export function unregister(
   cluster: Cluster,
   node: Node,
@@ -157,7 +164,7 @@ export function unregister(
   else node.keyedTimers[index]!.delete(key);
 }
 
-/** Registers all timers and syncs in a restored event queue. */
+/** Rebuilds every node's tables of pending timers and disk syncs from a restored event queue. */
 export function registerAll(cluster: Cluster): void {
   const { queue } = cluster.kernel;
   queue.forEachPending((slot) => {

@@ -20,11 +20,14 @@ export interface Capabilities<O = unknown> {
   readonly commandTargets?: "one" | "many";
   /** Whether progress requires a majority of the replicas. False by default. */
   needsMajority?(options: O): boolean;
-  /** True if a majority commits every update, so that the store stays correct and available without a minority. */
+  /**
+   * True if a majority commits every update, so that the store stays correct and available when a minority of replicas
+   * fails.
+   */
   readonly usesConsensus?: true;
   /**
-   * Whether something other than its `concurrency` may limit its throughput, so that idle workers do not imply spare
-   * capacity.
+   * Whether something other than the program's `concurrency` may limit its throughput, so that idle workers do not
+   * imply spare capacity.
    */
   hasOtherBottleneck?(options: O): boolean;
   /** Client operations to which it always responds with `unsupported`. Default: none. */
@@ -50,8 +53,8 @@ export interface Capabilities<O = unknown> {
    */
   tokens?(options: O): "kept" | "needless" | "ignored";
   /**
-   * Whether it handles `Cancel` by stopping work that the caller has abandoned. If not, callers never send it one.
-   * Default: false.
+   * Whether the program handles `Cancel` by stopping work that the caller has abandoned. If not, callers never send it
+   * `Cancel`. Default: false.
    */
   readonly cancels?: boolean;
   /** True if it never calls `localTime` and its timers run on the monotonic clock: clock offset, drift and steps do not affect it. */
@@ -59,13 +62,19 @@ export interface Capabilities<O = unknown> {
   /** The names of the settings that can be reconfigured while it runs (see `Program.onReconfigure`). */
   readonly reconfigurable?: readonly string[];
   /**
-   * Set if its clients read and write the data of the system that it calls. Their history is checked against that
-   * store's consistency model.
+   * Set if the program forwards its clients' reads and writes to the store that it calls. The clients' history is then
+   * checked against that store's consistency model.
    */
   readonly isProxy?: true;
-  /** Returns the name of the option, if it is set, that deduplicates writes but not compare-and-sets. A warning is printed if one can arrive. */
+  /**
+   * If an enabled option deduplicates writes but not compare-and-sets, returns its name. A warning is printed if a
+   * compare-and-set can reach this program.
+   */
   deduplicatesOnlyWrites?(options: O): string | undefined;
-  /** True if it keeps the write with the latest timestamp, and records the others in `discard` notes. Default: false. */
+  /**
+   * True if the program resolves conflicts by last write wins, and records the losing writes in `discard` notes.
+   * Default: false.
+   */
   keepsLatestWrite?(options: O): boolean;
   /** False if it never syncs its disk with these options. Default: true if it has `onDisk`. */
   usesDisk?(options: O): boolean;
@@ -79,11 +88,20 @@ export interface Capabilities<O = unknown> {
   readonly forwards?: readonly ContextField[];
   /** Lists the options that would have no effect in a scenario. A warning is printed for those that the scenario sets. */
   ineffectiveOptions?(options: O, usage: Usage): Ineffective;
-  /** Set if it responds before it calls another system, so the call graph may have a cycle through it. */
+  /**
+   * Set if the program responds before it calls another system, as a queue does. The call graph may then have a cycle
+   * through it.
+   */
   readonly isAsync?: true;
-  /** The number of consumer groups that each get every message. Its measures are sums over them. Default: 1. */
+  /**
+   * The number of consumer groups, each of which gets every message. The program's measures are sums over these groups.
+   * Default: 1.
+   */
   consumerGroups?(options: O): number;
-  /** Whether it acknowledges writes before it passes them on, although its reads may wait for a call. */
+  /**
+   * Whether the program acknowledges writes before it passes them on, as a write-behind cache does. Its reads may still
+   * wait for a downstream call.
+   */
   defersWrites?(options: O): boolean;
   /** Returns the workload kinds that it supports. Default: those that read and write keys. */
   workloads?(options: O): readonly string[];
@@ -96,8 +114,8 @@ export type ContextField = "tenant" | "priority" | "deadline" | "cancellation";
 export type Ineffective = Readonly<Record<string, string | false>>;
 
 /**
- * The prefix of the reason for a value that is never used. The setting may still change the run, by replacing a default
- * or by sending messages.
+ * A prefix for reasons in `Ineffective`. It means that the option's value is never used, although setting the option
+ * may still change the run by replacing a default or by causing messages to be sent.
  */
 export const NEVER_APPLIES = "never applies: ";
 

@@ -5,9 +5,11 @@ import type { Node } from "../node/node.ts";
 import type { ClientReply, ClientRequest, Message, NodeId } from "./program.ts";
 
 /**
- * A request that probes whether a process is running. The response waits for the CPU and for a pause to end, but not
- * for the program's work. Its value is the time in microseconds at which the process started to accept requests, so a
- * different value means a restart. The process does not respond before that time.
+ * A request that probes whether a process is running.
+ *
+ * The response waits for the CPU and for a pause to end, but not for the program's work. The response's value is the
+ * time in microseconds at which the process started to accept requests, so a changed value means a restart. A process
+ * that does not accept requests yet does not respond.
  */
 export const HEARTBEAT: Operation = { f: "heartbeat", key: "", value: null };
 

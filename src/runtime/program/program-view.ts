@@ -19,26 +19,36 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
    */
   measure?(state: S, nowUs: number): readonly number[];
   /**
-   * Returns the measures while the node is down, given the result of `Program.saveAccounting`. Gauges describe the work
-   * on its disk. Counters describe the work that was lost in the crash or has expired since, which the next process
-   * must also count. Required with `saveAccounting`; without it, all measures are 0.
+   * Returns the measures while the node is down, given the result of `Program.saveAccounting`.
+   * - Gauges describe the work on the node's disk.
+   * - Counters describe the work that was lost in the crash or has expired since. The restarted process must count this
+   *   work too.
+   *
+   * Required if the program has `saveAccounting`. By default, all measures are 0.
    */
   measureDown?(accounting: unknown, nowUs: number): readonly number[];
   /**
-   * For a store in which every replica applies every update, returns the updates that this replica has applied, as one
-   * log for each origin that orders updates. Returns undefined if the node has no such log. It is called at every
-   * sample.
+   * For a store in which every replica applies every update: returns the updates that this replica has applied. There
+   * is one log for each source of ordering, such as the leader or each writing replica. Returns undefined if the node
+   * has no such log. Called at every sample.
    */
   appliedLogs?(state: S): readonly AppliedLog[] | undefined;
-  /** The cooldowns in effect at `nowUs`, which is `workUs` on the work clock. A run that is short compared with one of them cannot show that a system stays down. */
+  /**
+   * Returns the states in which the node restricts traffic at `nowUs`, such as an open circuit breaker. `workUs` is the
+   * same instant in `Context.workTime`. A run that is short compared with such a state cannot show that a system stays
+   * down.
+   */
   cooldowns?(state: S, nowUs: number, workUs: number): readonly Cooldown[];
-  /** Returns how often the process has started each reaction that writes no note, such as a cold start. */
+  /** Returns how often the process has changed its behavior in each way that writes no note, such as a cold start. */
   reactions?(state: S): readonly Reaction[];
-  /** The node's progress toward reactions that no timer announces, at `localUs` on its wall clock and `nowUs` of virtual time. */
+  /**
+   * Returns the node's progress toward changes of behavior that have no pending timer, such as a circuit breaker
+   * opening. `localUs` is the node's wall clock, and `nowUs` is virtual time.
+   */
   countdowns?(state: S, localUs: number, nowUs: number): readonly Countdown[];
   /**
-   * For a node that serves a copy of another system's data, returns when it last fetched any and for how long it serves
-   * a copy, in microseconds. Until the copies expire, they can hide a failure of that system.
+   * For a node that serves copies of another system's data, such as a cache: returns when it last fetched data and how
+   * long it serves a copy, in microseconds. Until the copies expire, they can hide a failure of that system.
    */
   storedData?(state: S): { readonly refreshedUs: number; readonly lifetimeUs: number } | undefined;
   /** Whether the node can end a long overload by itself, for example with a circuit breaker, a retry budget or an ejection. */
@@ -46,11 +56,12 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
   /** Names a finite reserve that the node has partly spent, such as a retry budget. Until it runs out, it can hide a fault. */
   spentReserve?(state: S): string | undefined;
   /**
-   * Maps the dotted path of each option to the effect that it has not had since the node started, such as "no
-   * eviction", or to false if it may have had one. A protocol stores the evidence in the `observed` field of its state,
-   * which model checking ignores.
+   * Reports the options that have had no effect since the node started. Maps each option's dotted path to a reason,
+   * such as "no eviction", or to false if the option may have had an effect. A protocol stores the evidence in the
+   * `observed` field of its state, which model checking ignores.
    *
-   * @param neverFired - Returns that result for an option that only sets the duration of the given timers.
+   * @param neverFired - For an option that only sets the duration of the given timers: returns a reason if none of them
+   *   has fired, and false otherwise.
    */
   untriggeredOptions?(
     state: S,
@@ -58,21 +69,31 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
     nowUs: number,
     hasClockSteppedBack: boolean,
   ): Readonly<Record<string, string | false>>;
-  /** The keys of `untriggeredOptions` that do not depend on a timer expiring. Only these are reported once a timer has waited for the CPU. */
+  /**
+   * The keys of `untriggeredOptions` that do not depend on a timer expiring. Once a timer has waited for the CPU, only
+   * these are reported, because such a timer can affect the run without ever firing.
+   */
   readonly timerlessOptions?: readonly string[];
-  /** The saturation of the concurrency limit of each of its calls since the node started, in the order of `ProgramEntry.calls`. */
+  /**
+   * For each system that the node calls, how often the concurrency limit on those calls has been the bottleneck since
+   * the node started. In the order of `ProgramEntry.calls`.
+   */
   saturation?(state: S): readonly (Saturation | undefined)[];
   /**
-   * Counts the acknowledged messages or writes that the node has yet to deliver, and returns the time in microseconds
-   * since which the oldest has been due (Infinity if none is). It is called at the end of a run. `missing` contains the
-   * IDs of the `atMostOnceDeliveries` that no consumer has.
+   * Counts the acknowledged messages or writes that the node has yet to deliver. `sinceUs` is the time at which the
+   * oldest became due, or Infinity if none is due. Called at the end of a run.
+   *
+   * @param missing - The IDs of the `atMostOnceDeliveries` that no consumer has.
    */
   undelivered?(
     state: S,
     nowUs: number,
     missing?: ReadonlySet<number>,
   ): { readonly count: number; readonly sinceUs: number };
-  /** The deliveries whose message the node no longer holds, and for whose response it still waits. It is called at the end of a run. */
+  /**
+   * Returns the deliveries that still await a response although the node no longer holds their message. Called at the
+   * end of a run.
+   */
   atMostOnceDeliveries?(state: S): readonly { readonly node: number; readonly id: number }[];
   /** The start times of the calls that hold some of the node's capacity while it waits for their responses, µs. */
   outstanding?(state: S): readonly number[];
@@ -87,9 +108,8 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
 /**
  * A value that is sampled over time. Its `kind` is one of:
  *
- * - `total`: a counter that starts at 0 with each process and never decreases. `measureNode` adds the counts of earlier
- *   processes.
- * - `level`: a gauge.
+ * - `counter`: starts at 0 with each process and never decreases. `measureNode` adds the counts of earlier processes.
+ * - `gauge`: a current level, such as a queue length.
  */
 export interface Measure {
   readonly kind: "counter" | "gauge";
@@ -151,13 +171,19 @@ export interface Cooldown {
   readonly name: string;
   /** Total duration, µs; Infinity if it does not end with time. */
   readonly durationUs: number;
-  /** True if it delays the effect of a fault instead of the recovery, as a delivery delay does. It rules out "recovered" only. */
+  /**
+   * True if this state delays the effect of a fault instead of the recovery, as a delivery delay does. It then prevents
+   * the verdict "recovered", but not "not recovered".
+   */
   readonly isLatent?: true;
   /** True if it starts over when it ends, so that a steady overload alternates between successes and failures. */
   readonly isPeriodic?: true;
 }
 
-/** Progress toward a reaction, such as an ejection or a failover. While it advances, the node's behavior is not final. */
+/**
+ * Progress toward a change of behavior, such as an ejection or a failover. While a countdown advances, the node's
+ * behavior is not final.
+ */
 export type Countdown = {
   /** A noun phrase, such as "circuit breaker threshold". */
   readonly name: string;
@@ -221,14 +247,20 @@ export interface LogCell {
   readonly committed: boolean;
 }
 
-/** A change of behavior that the state of a node triggers. */
+/**
+ * A change of behavior that a node's own state triggers, such as the opening of a circuit breaker, and how often it has
+ * occurred.
+ */
 export interface Reaction {
   /** A noun phrase, such as "a cold start". */
   readonly name: string;
   readonly count: number;
   /** For a reaction that rejects requests, the duration of each occurrence, in microseconds. */
   readonly outageUs?: number;
-  /** True if nothing has counted toward it, such as a failed call toward opening a circuit breaker. */
+  /**
+   * True if nothing has happened that could trigger this reaction. For a circuit breaker, this means that no call has
+   * failed.
+   */
   readonly hasNoCause?: boolean;
 }
 

@@ -76,11 +76,11 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
   onRestart(durable: Durable, ctx: Context, options: O, accounting?: unknown): S;
   /**
    * Returns plain data that keeps the measures exact after a crash, such as which messages were already delivered.
-   * `measureDown` and the next process receive it. `durable` is the disk content after the crash, and `ctx` is
+   * `measureDown` and the restarted process receive it. `durable` is the disk content after the crash, and `ctx` is
    * read-only.
    *
-   * A real process would have lost this data, so it may influence behavior only where one of the `assumptions` makes a
-   * write durable immediately.
+   * A real process would have lost this data, so it must not influence behavior. The only exception is a write that the
+   * program's `assumptions` declare to be durable immediately.
    */
   saveAccounting?(state: S, durable: Durable, ctx: Context): unknown;
   /**
@@ -88,7 +88,10 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
    * reason.
    */
   onCommand?(state: S, request: string, about: NodeId | undefined, ctx: Context): string | undefined;
-  /** Makes this client issue an operation from an `operation` fault. Its workload supports such operations. */
+  /**
+   * Makes this client issue an operation from an `operation` fault. The operation is one that the client's workload
+   * supports.
+   */
   onOperation?(state: S, operation: Operation, ctx: Context): void;
   /**
    * Applies new settings from a `reconfigure` fault. They are among those that `reconfigurable` lists, and are validated like
@@ -123,7 +126,10 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
    * acknowledged updates that a later leader discarded. Returns undefined for a node without a log.
    */
   log?(state: S): readonly (ClientRequest | null)[] | undefined;
-  /** True if it executes every command in its `log`. Default: a session table skips those that are not newer than their session's latest. */
+  /**
+   * True if the program executes every command in its `log`. By default, a session table skips commands that are not
+   * newer than their session's latest command.
+   */
   readonly ignoresSessions?: true;
   /** The number of commands in `log` that this process knows to be committed: their result may be sent to clients. Default: all. */
   committedCount?(state: S): number;
@@ -152,7 +158,10 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
    * and the timeline's lane colors use it.
    */
   roleOf?(state: S): Role;
-  /** For a program that ignores requests while it starts: the monotonic time since which it has ignored none, or Infinity until it is ready. */
+  /**
+   * For a program that ignores requests while it starts up: returns the monotonic time since which it has accepted
+   * every request, or Infinity if it is not ready yet.
+   */
   readySince?(state: S, ctx: Context): number;
   /** Returns the size of a message on the wire, for links with a bandwidth. Default: 100. */
   sizeBytes?(message: M): number;
@@ -172,7 +181,7 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
 
 /** A new request rate, in operations per microsecond, which is reached linearly over `rampUs`. */
 export interface Load {
-  /** The ID of the fault that sets it. A load is passed again when a later one ends. */
+  /** The ID of the fault that sets this load. When a later `load` fault ends, `onLoad` receives this load again. */
   readonly id?: number;
   readonly perUs: number;
   readonly rampUs: number;
@@ -216,12 +225,18 @@ export interface Context {
   hasRoles(group: string): boolean;
   /** Returns true if the group's program handles `Cancel`. */
   cancels(group: string): boolean;
-  /** True for a spare that is not running, which a service registry would not list. Only for building a member list at startup. */
+  /**
+   * True for a spare (a replica that starts out down) that is not running, which a service registry would not list. Use
+   * it only to build a member list at startup.
+   */
   isStoppedSpare(id: NodeId): boolean;
   /**
-   * Returns the IDs of this node's calls that a restart of `callee` has not undone: the request is in flight or in
-   * progress, or a successful response is in flight or was dropped. A real node cannot know this, so use it only to
-   * count losses. It scans all pending events.
+   * Returns the IDs of this node's calls to `callee` that may still take effect, or already have, even if `callee` has
+   * restarted:
+   * - The request is in flight or in progress.
+   * - A successful response is in flight or was dropped.
+   *
+   * A real node cannot know this, so use it only to count losses. It scans all pending events.
    *
    * @param isOwn - Returns whether a session belongs to this node.
    */
@@ -261,8 +276,8 @@ export interface Context {
    */
   localTime(): number;
   /**
-   * Reads the wall clock to start an interval. The value may only be compared with a later `localTime()`, so this reading alone
-   * does not count as an effect of a clock fault.
+   * Reads the wall clock at the start of an interval. Use the value only to compare it with a later `localTime()`.
+   * Unlike `localTime()`, this call does not mark a clock fault as having had an effect.
    */
   intervalStart(): number;
   /**
@@ -309,7 +324,10 @@ export interface Durable {
   readonly files: Readonly<Record<string, AppendList<unknown>>>;
 }
 
-/** Set by the simulator on a request or response: its time from reaching its receiver until it is handled. Only measurements, queue timeouts and deadlines may use it. */
+/**
+ * The time that a request or response spent at its receiver before the program handled it. Set by the simulator. Only
+ * measurements, queue timeouts and deadlines may use it.
+ */
 export interface ReceiverTime {
   /** The wait for the CPU or for a pause to end, µs. */
   readonly queuedUs?: number;
@@ -352,16 +370,21 @@ export interface ClientRequest extends Message, ReceiverTime, Pick<Operation, "o
    */
   readonly deadlineUs?: number;
   /**
-   * The start time of the only process that may execute the request, which does so at most once however often it
-   * arrives. If omitted, any process executes every copy. Only services honor this. The response to a heartbeat reports
-   * the start time.
+   * Restricts the request to one process of the receiver, identified by its start time, which a heartbeat response
+   * reports. That process executes the request at most once, however often it arrives. If omitted, any process executes
+   * every copy. Only services honor this.
    */
   readonly process?: number;
-  /** Set by a stream on a copy that it sends in case the first was lost. The receiver executes only one of them. */
+  /**
+   * Set by a stream on a copy that it sends in case the original was lost. The receiver executes only one of the two.
+   */
   readonly isRetransmission?: true;
   /** Set by the simulator on the two copies of a request that the network duplicates. Only for classifying and counting failures. */
   readonly copy?: 1 | 2;
-  /** The part of `queuedUs` for which the receiver's measures counted the request as held by a pause, µs. */
+  /**
+   * The part of `queuedUs` during which the request waited for a paused receiver, as counted by the receiver's
+   * measures, µs.
+   */
   readonly pausedUs?: number;
 }
 

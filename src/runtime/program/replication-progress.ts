@@ -8,7 +8,7 @@ import type { AppliedLog } from "./program-view.ts";
 export interface ReplicaProgress {
   readonly node: NodeId;
   readonly applied: number;
-  /** The updates that it has not applied, and that a running replica of its store has. */
+  /** The number of updates that this replica has not applied, but that some running replica of its store has. */
   readonly missing: number;
 }
 

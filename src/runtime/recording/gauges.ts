@@ -4,9 +4,12 @@ import type { NodeId } from "../program/program.ts";
 
 /** A gauge that is tracked at every event, because periodic samples would miss the values between them. */
 export interface TrackedGauge {
-  /** The name of a `SampleColumn`. Between the events of a node, its value must not rise, unless it is an age. */
+  /** The name of a `SampleColumn`. Unless `isAge` is set, the value must not rise between two events of a node. */
   readonly measure: string;
-  /** True for an age in µs, which rises with time. It may drop without an event, but only at a fixed limit, such as a retention. */
+  /**
+   * True if the gauge is an age in µs, which rises with time. An age may drop without an event, but only on reaching a
+   * fixed limit, such as a retention period.
+   */
   readonly isAge?: boolean | undefined;
   /**
    * If set, the result is the first time at which the gauge is in this inclusive range. Otherwise, the result is the
@@ -41,7 +44,7 @@ export interface SavedGauges {
 /**
  * Records the exact maxima and first-crossing times of gauges for each interval between two samples.
  *
- * A maximum or a lower bound uses the value after every event. An upper bound uses only the value after the last event
+ * Maxima and `atLeast` bounds are evaluated after every event. An `atMost` bound is evaluated only after the last event
  * at each virtual time, because intermediate values can be transient. For example, a resumed node moves the requests
  * that waited for it into its own queue one event at a time.
  */
@@ -55,7 +58,7 @@ export class GaugeTracker {
   #results: Float64Array;
   #values: Float64Array;
   #sinceUs: Float64Array;
-  /** Indexes of probes. */
+  /** Lists of probe indexes: all probes, the probes of each node, and the probes that the current event can affect. */
   readonly #all: readonly number[];
   readonly #byNode: readonly number[][];
   #affected: readonly number[] = [];
@@ -129,7 +132,10 @@ export class GaugeTracker {
     return (this.#values[index] = this.probes[index]!.read(nowUs));
   }
 
-  /** Returns a probe's result including the time since its latest value, in which the node's state lasted through `lastUs`. */
+  /**
+   * Returns a probe's result, extended to cover the time since its last reading. The node's state did not change from
+   * that reading through `lastUs`.
+   */
   #resultUntil(index: number, nowUs: number, lastUs: number): number {
     const probe = this.probes[index]!;
     const result = this.#results[index]!;
@@ -143,7 +149,10 @@ export class GaugeTracker {
   }
 }
 
-/** Returns the greater of `max` and the age that an item from `originUs` reaches by `nowUs`, or before it expires. */
+/**
+ * Returns the greater of `max` and the highest age that an item created at `originUs` reaches. The item ages until
+ * `nowUs`, or until it expires if that is earlier.
+ */
 function maxAge({ read }: Probe, max: number, originUs: number, nowUs: number): number {
   const isPresent = (timeUs: number): boolean => read(timeUs) === timeUs - originUs;
   const recordUs = originUs + max + 1;
@@ -153,8 +162,8 @@ function maxAge({ read }: Probe, max: number, originUs: number, nowUs: number): 
 }
 
 /**
- * Returns the first time up to `lastUs` at which a gauge is in its range, or Infinity. The gauge can only fall from
- * `value` at `sinceUs`.
+ * Returns the first time up to `lastUs` at which a gauge is in its range, or Infinity. The gauge had `value` at
+ * `sinceUs` and can only fall after that.
  */
 function firstTimeInRange(
   { node, range, read }: Probe,
@@ -163,7 +172,7 @@ function firstTimeInRange(
   lastUs: number,
 ): number {
   const { atLeast, atMost } = range!;
-  // A crash empties a node without finishing its work.
+  // A node that is down never satisfies an upper bound, because a crash empties it without finishing its work.
   if (value < atLeast || (atMost < Infinity && node.status === "down")) return Infinity;
   if (value <= atMost) return sinceUs;
   if (read(lastUs) > atMost) return Infinity;

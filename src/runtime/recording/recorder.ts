@@ -98,8 +98,9 @@ export class Recorder {
   /** The number of operations that clients have invoked. */
   begun = 0;
   /**
-   * Faults that have begun but have not affected anything yet, by id (the value of their note), with the reason to report if they
-   * never do. The code that applies a fault to a sync, timer or event deletes its entry. See also `Network.unusedConditions`.
+   * Faults that have started but have not affected anything yet. Maps the fault's ID (the value of its note) to the
+   * reason to report if it never has an effect. The code that applies a fault to a sync, timer or event deletes its
+   * entry. See also `Network.unusedConditions`.
    */
   unusedFaults = new Map<number, string>();
   /** Aggregates metrics when the history is not recorded. Undefined if it is. */

@@ -26,8 +26,8 @@ export interface Sample {
 }
 
 /**
- * The backlogs at some time since the previous sample. The phase varies, so that a periodic workload cannot stay in
- * step with it.
+ * An extra sample of the backlogs, taken at a varying offset between two regular samples. The offset varies so that a
+ * periodic workload cannot cause aliasing.
  */
 export interface OffGridSample {
   /** Indexed like `Samples.offGridColumns`. */
@@ -78,9 +78,9 @@ export interface SampleColumn {
  * Periodic samples of the programs' measures, from which charts and service metrics are computed. A sample reflects all
  * events up to and including its time.
  *
- * Programs are polled when a sample is due. There are 10 samples per second in the first 10 minutes, and the interval
- * grows tenfold with each further power of ten. The schedule does not depend on the length of the run, so a branch can
- * share the samples.
+ * Programs are polled when a sample is due. The interval is 100 ms for the first 10 minutes, 1 s until 100 minutes, 10
+ * s until 1,000 minutes, and so on. The schedule does not depend on the length of the run, so a run that branches from
+ * this one can share the samples.
  */
 export class Samples {
   readonly columns: readonly SampleColumn[];
@@ -93,9 +93,9 @@ export class Samples {
   /** Time of the next sample, µs; Infinity in a run with neither measures nor clients. */
   nextUs: number;
   #taken: AppendList<Sample> = createAppendList();
-  /** `Sample.before` of the next sample, while the events at its time run. */
+  /** The next sample's `before` values, held while the events at that sample's time run. */
   #before: Float64Array | undefined;
-  /** `Sample.offGrid` of the next sample, once its time has passed, and that time, µs. */
+  /** The next sample's `offGrid` measurement, once it has been taken, and the time at which it is due, µs. */
   #offGrid: OffGridSample | undefined;
   #offGridUs: number;
   readonly #offGridReaders: readonly ((nowUs: number) => number)[];
@@ -183,7 +183,7 @@ export class Samples {
     };
   }
 
-  /** Measures all nodes before the events at `nextUs`. Needed only if there are any. */
+  /** Measures all nodes before the events at `nextUs`. Needed only if there are events at exactly that time. */
   takeBefore(nodes: readonly Node[]): void {
     this.levels?.closeInterval(this.nextUs);
     this.#before = this.#measure(nodes);
@@ -382,7 +382,10 @@ export function isRetry(request: ClientRequest): boolean {
   return (attempt > 1 || isResent === true) && !isProbe(request);
 }
 
-/** Counts a request when it is sent, so that the offered load includes what a paused, crashed or unreachable node does not see. */
+/**
+ * Counts a request at its receiver when it is sent, so that the offered load includes requests that a paused, crashed
+ * or unreachable node never sees.
+ */
 export function countOffered(receiver: Node, message: Message): void {
   if (!isLoad(message)) return;
   receiver.offered++;
@@ -405,7 +408,10 @@ export function countDelayed(node: Node, message: Message): void {
   if (isLoad(message)) node.delayed++;
 }
 
-/** Returns a request or response with more time at its receiver recorded in it. Other messages are returned unchanged. */
+/**
+ * Returns a copy of a request or response with `waitUs` added to its `queuedUs` and `workUs` added to its `cpuUs`.
+ * Other messages are returned unchanged.
+ */
 export function addReceiverTime(message: Message, waitUs: number, workUs: number): Message & ReceiverTime {
   if (message.kind !== "Request" && message.kind !== "Response") return message;
   const { queuedUs = 0, cpuUs = 0 } = message as ReceiverTime;
@@ -416,7 +422,7 @@ export function addReceiverTime(message: Message, waitUs: number, workUs: number
 export function holdRequest(node: Node, message: Message, nowUs: number): void {
   if (!isLoad(message)) return;
   node.held = { count: (node.held?.count ?? 0) + 1, waitedUs: heldTimeUs(node, nowUs), sinceUs: nowUs };
-  // A request that waits through several pauses arrives only once.
+  // A request that waits through several pauses counts as only one arrival.
   if (message.pausedUs !== undefined) return;
   const retries = isRetry(message) ? 1 : 0;
   addToTotals(node, ({ whilePaused }) =>
@@ -429,7 +435,10 @@ export function wasHeld(message: Message): boolean {
   return isLoad(message) && message.pausedUs !== undefined;
 }
 
-/** Runs `deliver` for a request that `holdRequest` has counted, and cancels out the program's second count of it. */
+/**
+ * Runs `deliver` for a request that was already counted as an arrival while the node was paused (see `holdRequest`).
+ * The program counts it again, so that second count is subtracted.
+ */
 export function withoutRecounting(node: Node, nowUs: number, deliver: () => void): void {
   const before = measureNode(node, nowUs);
   deliver();

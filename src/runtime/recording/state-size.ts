@@ -2,8 +2,8 @@ import { retainedLength, isAppendList, isDenseMap, isPersistentMap } from "../..
 import type { Cluster } from "../cluster.ts";
 
 /**
- * The target number of calls in which every node is measured again. The limit on nodes per call takes precedence in a
- * large cluster.
+ * The target number of `stateBytes` calls over which every node is measured once. In a large cluster,
+ * `MAX_NODES_PER_CALL` takes precedence.
  */
 const CALLS_PER_PASS = 64;
 const MAX_NODES_PER_CALL = 4;

@@ -17,7 +17,10 @@ export interface Claim {
   readonly description: string;
   readonly expect: string;
   readonly expression: Expression;
-  /** The scenario has been changed from the one that the claim was written for, so a run tests `expect` but not `description`. */
+  /**
+   * Set if the scenario differs from the one that the claim was written for. A run then tests `expect`, but
+   * `description` may no longer apply.
+   */
   readonly isForOtherSettings?: true;
 }
 
@@ -32,8 +35,8 @@ export interface ClaimResult {
   /** For a false claim, the comparisons that make it false (or else the whole expression), with the observed values. */
   readonly failed?: string;
   /**
-   * In a search, whether the verdict is unknown because the run ends in a transient or because it depends on incomplete
-   * requests.
+   * In a search, set if the verdict is unknown because the run ends before the system has settled, or because the
+   * verdict depends on requests still in flight.
    */
   readonly isUnconfirmed?: true;
   /** For a claim that holds in a search, a description of a growing backlog that has not affected its metrics. */

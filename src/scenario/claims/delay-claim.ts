@@ -14,8 +14,9 @@ export function delayClaim(claim: Claim, delayUs: number): Claim {
 }
 
 /**
- * Returns whether a claim can be evaluated over a later time span: `delayClaim` shifts at least one of its metrics, and
- * it has no whole-run total, which would grow with the duration.
+ * Returns whether a claim can be evaluated over a later time span. Both of these must hold:
+ * - `delayClaim` shifts at least one of its metrics.
+ * - It uses no total over the whole run, because such a total would grow with the duration.
  */
 export function isOpenEnded({ expression }: Claim): boolean {
   const calls = callsIn(expression);
@@ -24,7 +25,10 @@ export function isOpenEnded({ expression }: Claim): boolean {
   return calls.some(({ metric }) => metric !== undefined && isDelayed(metric)) && !calls.some(isTotal);
 }
 
-/** Returns whether a claim allows a count to reach a positive limit, which a longer run can exceed at the same rate. */
+/**
+ * Returns whether a claim puts a positive upper limit on a count, such as "at most 5". A longer run can exceed such a
+ * limit without any change in the rate.
+ */
 export function limitsCount(expression: Expression, isNegated = false): boolean {
   if (expression.is === "not") return limitsCount(expression.of, !isNegated);
   if (expression.is !== "binary") return false;
@@ -49,7 +53,9 @@ interface Linear {
   readonly constant: number;
 }
 
-/** Returns undefined if the expression is not linear in counts. */
+/**
+ * Converts an expression to a weighted sum of counts plus a constant. Returns undefined if it does not have that form.
+ */
 function toLinear(expression: Expression): Linear | undefined {
   switch (expression.is) {
     case "literal":

@@ -24,7 +24,8 @@ export function evaluateClaim({ description, expect, expression }: Claim, run: C
         .find((one) => one !== undefined);
       const [cause, advice] = UNCERTAINTIES[discards ?? "in-flight"];
       const text = `${result.found}, but ${cause} at best ${joinDistinct(best)}. ${advice}`;
-      // A longer run would only dilute uncertain discards.
+      // Set `isUnconfirmed` only if requests in flight cause the uncertainty. A longer run would not resolve uncertain
+      // message discards, only dilute them.
       return {
         ...result,
         verdict: "unknown",
@@ -50,7 +51,7 @@ export function evaluateClaim({ description, expect, expression }: Claim, run: C
   return { ...result, failed: failed.length > 0 ? failed.join("; ") : formatFailure(expect, found) };
 }
 
-/** The reasons why an objective value can differ from its best case, each with advice. */
+/** The reasons why a metric's value in a search can differ from its best case, each with advice for the user. */
 const UNCERTAINTIES = {
   "in-flight": ["if the remaining requests complete,", "Use a longer run.until, or a client `deadline`"],
   unconfirmed: [

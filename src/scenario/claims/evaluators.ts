@@ -21,15 +21,24 @@ import type { ClaimFunctionName } from "./functions.ts";
 /** A finished run against which claims are evaluated. */
 export interface ClaimContext {
   /**
-   * Set if the claim is a search condition: the metrics that an enclosing `and` bounds from below. See
-   * `objectiveValue`.
+   * Set only if the claim is the condition of a search. Lists the metrics for which an enclosing `and` requires a lower
+   * bound. See `objectiveValue`.
    */
   readonly bounded?: readonly MetricRequest[];
-  /** In a search, the reason why the run is too short for a metric that extends to its end. */
+  /**
+   * In a search, set if the run is too short for metrics whose time span extends to the end of the run. Holds the
+   * reason.
+   */
   readonly shortRun?: string | undefined;
-  /** In a search, whether a metric is unknown if a transient at the end of the run can still change it. */
+  /**
+   * In a search, set to treat a metric as unknown if the run ends before the system has settled and the metric could
+   * still change.
+   */
   readonly rejectsTransients?: true;
-  /** In a search, whether to assume the best outcome for requests that had not completed when the follow-up ended. */
+  /**
+   * In a search, set to assume the best outcome for requests that were still in flight after the follow-up (the
+   * continuation of the run past its end).
+   */
   readonly assumesBestCase?: true;
   readonly view: RunView;
   readonly checks: readonly CheckResult[];
@@ -71,13 +80,14 @@ export const claimEvaluators: Readonly<
   metric({ metric }, { view, bounded, shortRun, rejectsTransients, assumesBestCase }) {
     if (view.counted !== undefined && requiresHistory(metric!)) return { unknown: NO_HISTORY };
     const objective = bounded && objectiveValue(metric!, bounded, view);
-    // An objective value with a coverage includes the eventual outcomes of in-flight requests. Other values are as
-    // uncertain as they are outside a search.
+    // If the search's value (`objective`) has a `coverage`, it already includes the eventual outcomes of requests in
+    // flight. Any other value is as uncertain as it would be outside a search.
     const isOpen =
       objective?.unknown === undefined && (objective?.coverage === undefined || objective.value === null);
     const unknown = isOpen ? whyUnknown(metric!, view) : undefined;
     if (unknown !== undefined) return { unknown };
-    // An unbounded value stays unbounded in a longer run, and a metric with an explicit end covers only that time span.
+    // A short run makes the metric unknown, unless the value is unbounded (it would stay so in a longer run) or the
+    // metric's time span has an explicit end.
     if (
       shortRun !== undefined &&
       metric!.toUs === undefined &&

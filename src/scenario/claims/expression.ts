@@ -1,8 +1,8 @@
 import type { MetricRequest } from "../metrics/metric-request.ts";
 
 /**
- * The type of an expression's value. Only values of the same kind can be compared. `word` is a literal that can take
- * several kinds.
+ * The type of an expression's value. Only values of the same kind can be compared. `word` is a literal such as `leader`
+ * or `n1`, which takes the kind of the value that it is compared with.
  */
 export type Kind =
   | "boolean"

@@ -341,7 +341,10 @@ export function unwrapMetric(text: string): string {
     .trim();
 }
 
-/** `availability, client=c1` as `availability  of     c1`: every character keeps its place. */
+/**
+ * Rewrites named arguments as clauses, such as `availability, client=c1` to `availability of c1`. Pads with spaces so
+ * that the values keep their offsets for error messages.
+ */
 function withClauses({ inside, insideOffset }: Extract<Token, { is: "call" }>): string {
   return inside.replaceAll(/["']/g, " ").replaceAll(/(,?\s*)(\w+)(\s*=)/g, (all, before, name, _, at) => {
     const clause = Object.hasOwn(CLAUSE_OF, name as string) ? CLAUSE_OF[name as string]! : undefined;

@@ -70,8 +70,8 @@ const MODEL_SECTIONS = [
 ] as const;
 
 /**
- * Returns whether a claim comes from the original scenario and the model or the duration has changed beyond the claim's
- * `with` settings.
+ * Returns whether a claim was written for different settings. That is the case if the claim comes from the original
+ * scenario, and the model or the duration has since changed in a setting that the claim's `with` does not list.
  */
 function isForOtherSettings(
   { description, expect }: Claim,
@@ -115,12 +115,17 @@ export function hasOtherSettings(
 }
 
 /** Validates the settings in order, because one of them can replace the system that a later one refers to. */
-function validateSettingNames(yaml: ScenarioData, settings: Readonly<Record<string, unknown>>, index: number): Diagnostic[] {
+function validateSettingNames(
+  yaml: ScenarioData,
+  settings: Readonly<Record<string, unknown>>,
+  index: number,
+): Diagnostic[] {
   let { data } = yaml;
   return Object.entries(settings).flatMap(([name, value], position, all) => {
     const path = findSetting({ ...yaml, data }, name);
     if ("problem" in path) return validateSettingName(yaml, name, index);
-    if (position < all.length - 1) data = withValueAt(data, path, typeof value === "string" ? parseSettingValue(value) : value);
+    if (position < all.length - 1)
+      data = withValueAt(data, path, typeof value === "string" ? parseSettingValue(value) : value);
     return [];
   });
 }

@@ -122,10 +122,12 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
   });
 }
 
-/** Client groups with rates of at most 10 per second are too small to be distinguished by rate. */
+/**
+ * Client groups with at most this rate (10 per second) count as having the same rate when similar groups are pooled.
+ */
 const MAX_SMALL_RATE_PER_US = 1e-5;
 
-/** Timeouts and deadlines up to this multiple of a lower one do not distinguish client groups. */
+/** Timeouts or deadlines that differ by at most this ratio count as equal when similar client groups are pooled. */
 const MAX_SIMILAR_LIMIT_RATIO = 1.01;
 
 /** Returns a function that rounds the timeout and deadline of a policy down to the lowest similar value among the groups. */

@@ -36,7 +36,7 @@ export function planFaults(
   });
 }
 
-/** The maximum number of faults in a plan. The cluster reserves this number of ranks. */
+/** The maximum number of faults in a plan. The cluster reserves an event sequence number for each. */
 export const MAX_PLANNED_FAULTS = 32_000;
 
 /** Returns the maximum number of times that an entry can be injected. */

@@ -7,7 +7,10 @@ import type { Nemesis, NemesisKind } from "../schema/fault-schema.ts";
 const DEFAULT_QUIET_PERIOD_US = 5_000_000;
 /** The maximum expected number of faults that a nemesis may generate. */
 export const MAX_NEMESIS_FAULTS = 10_000;
-/** A hard limit for distributions without a useful mean. Other valid distributions never approach it. */
+/**
+ * A hard limit on the number of generated faults, for an `every` distribution without a useful mean. Other valid
+ * distributions never approach it.
+ */
 const HARD_FAULT_LIMIT = 2 * MAX_NEMESIS_FAULTS;
 
 /** Returns the expected number of faults that a nemesis generates. */
@@ -51,8 +54,8 @@ export function planNemesis(
 }
 
 /**
- * Returns the faults that start the quiet period. No fault reverts a slow node, clock drift or disk stall, so
- * `planNemesis` limits their durations instead.
+ * Returns the faults that start the quiet period: they heal all faults, and resume and restart all nodes. `heal` does
+ * not end a disk stall, so `planNemesis` also limits each fault's duration.
  */
 function planQuietPeriod(endUs: number, untilUs: number): PlannedFault[] {
   if (endUs >= untilUs) return [];

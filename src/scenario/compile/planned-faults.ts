@@ -11,7 +11,7 @@ export interface TimelineFault {
   readonly text: string;
   /** The zero-based index of the entry in the scenario's `faults`. Undefined if the fault has no entry. */
   readonly entry?: number;
-  /** The entry in one line, without its time and without `disabled`, to be edited. */
+  /** The entry as one line of YAML for editing, without its `at` and `disabled` keys. */
   readonly yaml?: string;
   /** Whether the fault is disabled. A disabled fault stays in the plan but has no effect. */
   readonly disabled: boolean;

@@ -64,18 +64,20 @@ function callsOf({ claims }: Scenario): Call[] {
 }
 
 /**
- * Returns whether this module is loaded, which is always true here. A scenario with `run.record: metrics` must not be
- * parsed until it is.
+ * Returns whether the recording code has been loaded, which is always true in this implementation. A scenario with
+ * `run.record: metrics` must not be parsed before that code is loaded.
  */
 export const hasRecording = (): boolean => true;
 
 /**
- * Loads this module and resolves to false if it was already loaded, which is always the case here. The web app's engine
- * uses `recording.on-demand.ts` instead.
+ * Loads the recording code and resolves to whether it had to be loaded. This implementation is always loaded, so it
+ * resolves to false. The web app's engine uses `recording.on-demand.ts` instead.
  */
 export const loadRecording = (): Promise<boolean> => Promise.resolve(false);
 
-/** Returns a request for each client group, if there are several. */
+/**
+ * Returns a copy of the metric request for each client group. Returns an empty list unless there are several groups.
+ */
 function perGroup(request: MetricRequest, nodes: ClusterSpec["nodes"]): MetricRequest[] {
   const clients = nodes.filter(({ kind }) => kind !== "replica");
   const groups = Array.from(new Set(clients.map(({ group = "" }) => group)));

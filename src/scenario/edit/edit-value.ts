@@ -26,7 +26,8 @@ export function withValues(text: string, settings: readonly Setting[]): YamlText
 }
 
 /**
- * An LRU cache of parsed texts. A sweep edits the same scenario repeatedly, and its first settings are often identical.
+ * An LRU cache of parsed texts. A sweep edits the same scenario repeatedly, and its runs often start by applying the
+ * same settings.
  */
 const parseCache = new Map<string, YamlText | undefined>();
 const MAX_CACHE_SIZE = 16;

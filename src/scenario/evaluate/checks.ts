@@ -21,7 +21,7 @@ export interface CheckResult {
   /** Set for a simulator self-check that the scenario does not list by name. */
   readonly isSelfCheck?: true;
   /**
-   * The systems that the check covers, such as `"a", "b"`. Set only for a default check that passes but excludes some
+   * The systems that the check covers, such as `"a", "b"`. Set only if a default check passes but did not cover all
    * requests.
    */
   readonly scope?: string;
@@ -33,7 +33,10 @@ export interface CheckResult {
   readonly witness?: readonly number[];
 }
 
-/** Returns a check's contribution to the run's verdict. An expected violation is valid, and its absence is invalid. */
+/**
+ * Returns a check's contribution to the run's verdict. If the scenario expects the check to fail, the verdict is
+ * inverted: a violation counts as valid, and no violation counts as invalid.
+ */
 export function outcomeOf({ verdict, expected }: Pick<CheckResult, "verdict" | "expected">): Verdict {
   if (verdict === "unknown") return "unknown";
   const isViolated = verdict === "invalid";

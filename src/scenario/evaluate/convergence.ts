@@ -85,7 +85,7 @@ function isPersistent(
 ): boolean {
   const { cluster } = run;
   const copy = copyOf(run, run.untilUs + SETTLE_US);
-  // The run has lasted at least SETTLE_US, so this limit only stops an event storm.
+  // The original run lasted at least SETTLE_US, so only an event storm can reach this event limit.
   const isFinished = copy.run(copy.spec.untilUs, 3 * cluster.events);
   return isFinished && findDifference(copiesOf(copy, among), isPending) === difference;
 }

@@ -15,11 +15,11 @@ export interface Copy {
 }
 
 /**
- * Returns the current copy of each running replica that stores data. Keys are qualified to be unique across systems
- * (see `keyNames`).
+ * Returns the current data of each running replica that stores any. Keys are prefixed to be unique across systems (see
+ * `keyNames`).
  *
- * @param among - A set of replicas of the same data, whose keys are qualified like those of the first. Default: all
- *   replicas that are visible to clients.
+ * @param among - The replicas to read, which must replicate the same data. All of them use the key prefix of the first
+ *   replica. Default: all replicas that are visible to clients.
  */
 export function copiesOf(cluster: Cluster, among?: ReadonlySet<NodeId>): Copy[] {
   const nameOf = keyNames(cluster);
@@ -37,7 +37,10 @@ export function copiesOf(cluster: Cluster, among?: ReadonlySet<NodeId>): Copy[] 
     });
 }
 
-/** Returns the sets of copies that must converge in a run with a history. */
+/**
+ * Groups the replicas' copies of the data so that the copies in each group must converge. Requires a run with a
+ * history.
+ */
 export function convergingCopies(cluster: Cluster): Copy[][] {
   const writers = valuesOf(cluster.history)
     .filter(({ f }) => f !== "read")

@@ -18,8 +18,8 @@ export type Anomaly = (typeof ANOMALIES)[number];
 export interface Delivery {
   readonly system: string;
   /**
-   * Whether the store must receive updates. False if every client's updates can bypass it by design (`only: reads` or
-   * `probability`), in which case none counts as lost.
+   * Whether the store must receive updates. False if every client's updates can bypass the store by design
+   * (`only: reads` or `probability`). In that case no update counts as lost.
    */
   readonly isRequired: boolean;
   /** Whether any update for this store was acknowledged or reached a store. If not, there is nothing to check. */
@@ -28,7 +28,10 @@ export interface Delivery {
   readonly lost: readonly Operation[];
   /** Updates that were applied more than once. */
   readonly doubled: readonly Operation[];
-  /** Updates that were applied after an update of the same key that was invoked after their acknowledgment. */
+  /**
+   * Updates that were applied out of order: update A is listed if it was acknowledged before an update B of the same
+   * key was invoked, but was applied after B.
+   */
   readonly reordered: readonly Operation[];
   /**
    * Updates that are not applied yet but are in flight, queued (including dead letters) or on the disk of a crashed
@@ -36,20 +39,20 @@ export interface Delivery {
    */
   readonly open: readonly Operation[];
   /**
-   * The anomalies that follow only from the uncommitted tail of a log. The tail may still be discarded, or may have
-   * been committed before a crash.
+   * The kinds of anomaly that appear only if the uncommitted tail of a log is included. They are uncertain: the tail
+   * may still be discarded, or may have been committed before a crash.
    */
   readonly uncommitted: readonly Anomaly[];
   /**
-   * Whether the store may have applied its missing updates any number of times and then lost them in a crash or
-   * failover.
+   * Whether a crash or failover may have rolled back updates that the store now lacks. If so, the store may have
+   * applied them any number of times before the rollback.
    */
   readonly mayHaveRolledBack: boolean;
 }
 
 /**
- * Returns one result for each store with a log that the clients' updates can reach. Omits stores without a running
- * node.
+ * Returns one result for each store that keeps a log and that the clients' updates can reach. Omits stores without a
+ * running node.
  *
  * @param operations - All operations, with keys qualified by `withKeyNames`.
  */
@@ -137,8 +140,8 @@ export function whyUninspected(
 export const MAX_TRANSIT_US = 1_000_000;
 
 /**
- * Returns the largest number of updates that any one store has yet to apply at `endUs`. Ignores a store if all of its
- * acknowledged pending updates are recent.
+ * Returns the largest number of updates that any one store has yet to apply at `endUs`. A store counts only if one of
+ * its pending updates was acknowledged more than `MAX_TRANSIT_US` earlier.
  */
 export function countUndelivered(deliveries: readonly Delivery[], endUs: number): number {
   const isStuck = ({ type, completeUs }: Operation): boolean =>
@@ -147,8 +150,8 @@ export function countUndelivered(deliveries: readonly Delivery[], endUs: number)
 }
 
 /**
- * Given updates in the order of their first effect, returns those that follow an update that started after their
- * acknowledgment.
+ * Returns the updates that were applied out of order. Update A is out of order if it was acknowledged before an update
+ * B of the same key was invoked, but was applied after B. `updates` must be sorted by when they first took effect.
  *
  * @param replaced - The coalesced writes that take effect together with each update, by operation ID.
  */

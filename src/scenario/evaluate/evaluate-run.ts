@@ -77,19 +77,22 @@ export interface RunReport {
   readonly metrics: readonly (readonly [name: string, value: number | null])[];
   /** The requests that each latency or availability metric is computed from. */
   readonly coverage: Readonly<Record<string, Coverage>>;
-  /** Set for a finished run that has a fault and clients with a rate or a think time. */
+  /**
+   * The recovery verdict. Set for a finished run that has both a fault and clients that send at a rate or with a think
+   * time.
+   */
   readonly recovery?: Recovery;
   /**
-   * The worst verdict among the checks and claims. At best `unknown` if the run is not done or none of its checks
-   * applies.
+   * The worst verdict among the checks and claims. It cannot be better than `unknown` if the run is not done or none of
+   * its checks applies.
    */
   readonly verdict: Verdict;
   /**
-   * The reason why a value is null, by metric, if known. For an unfinished run or a search, reports only times that
-   * were not reached.
+   * The reason why a metric's value is null, by metric, if known. For an unfinished run or a search, the only reason
+   * reported is that the run did not reach a time that the metric needs.
    */
   readonly whyUnknown?: Readonly<Record<string, string>>;
-  /** A qualification of a value, such as an assumption, by metric. Not set in a search. */
+  /** A caveat about a metric's value, such as an assumption, by metric. Not set in a search. */
   readonly metricNotes?: Readonly<Record<string, string>>;
   /** The reason why a value is infinite, by metric. Set only with `EvaluateOptions.isObjective`. */
   readonly whyUnbounded?: Readonly<Record<string, string>>;
@@ -107,8 +110,8 @@ export interface RunReport {
 
 export interface EvaluateOptions {
   /**
-   * Whether to evaluate claims and metrics as the condition and cost of a search, so that leaving requests unserved
-   * cannot improve them. See `objectiveValue`.
+   * Whether to evaluate claims as the condition of a search and metrics as its cost. In this mode, leaving requests
+   * unserved cannot improve the result. See `objectiveValue`.
    */
   readonly isObjective?: boolean;
   /**
@@ -128,7 +131,7 @@ export interface EvaluateOptions {
   readonly shouldStop?: () => boolean;
   /** See `ExtraRunOptions.limitName`. */
   readonly limitName?: string;
-  /** Reports the progress of the additional runs that check a recovery verdict. */
+  /** Reports the progress of the additional simulations that confirm a recovery verdict. */
   readonly onProgress?: ExtraRunOptions["onProgress"];
 }
 
@@ -142,8 +145,8 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
   const claimChecks = done ? checksReferencedBy(scenario.claims) : [];
   const untilUs = done ? cluster.spec.untilUs : cluster.nowUs;
   const run = { cluster, counted, stores, operations: named, untilUs, ...options };
-  // A default check covers only the stores for whose clients it is a default. A check that a claim names covers all
-  // stores.
+  // Each store has its own default checks, depending on its clients, and a default check covers only the stores that
+  // have it. A check that a claim names covers all stores.
   const storesFor = (name: string) =>
     scenario.document.checks !== undefined || name.includes("/")
       ? stores
@@ -199,7 +202,7 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
   const hasSubject = claims.length > 0 || checks.some(({ name }) => name.includes("/"));
   const isIdle =
     done && requests.started === 0 && (!hasSubject || cluster.nodes.some(({ isReplica }) => !isReplica));
-  // The default check of an idle store is irrelevant if other systems have traffic.
+  // Ignore a default check whose stores received no requests, as long as other systems have traffic.
   const relevant = checks.filter(
     ({ name }) =>
       complete.includes(name) ||
@@ -246,7 +249,8 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
       ? deliveriesOf(cluster, view.notes, view.operations)
       : [];
   const inFlight = requests.started - requests.succeeded - requests.failed;
-  // Counting requires a pass over the history, so experiment runs do it only if they did not recover.
+  // Counting overdue requests takes a pass over the history, so a run in an experiment counts them only if it did not
+  // recover.
   const countsOverdue = done && (options.countsDiscarded === true || recovery?.kind === "not-recovered");
   const hasAcknowledged = countsLoss && view.operations.some((one) => isUpdate(one) && one.type === "ok");
   const growth =
@@ -274,7 +278,8 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
     lostUpdates: countsLoss ? (lost ?? lostUpdates.compute(view) ?? undefined) : undefined,
     lossKind: lost !== null ? "discarded" : countsLoss && hasSizedUpdates(view) ? "amount" : "updates",
     whyLossIsUnknown: hasAcknowledged && lost === null ? discardedWritesMetric.whyUnknown!(view) : undefined,
-    // A recovery verdict already reports backlogs. Count them anyway if a delivery check would lead the summary.
+    // A recovery verdict already reports backlogs. Count undelivered updates anyway if there is a delivery check,
+    // because that check could become the headline of the summary.
     undelivered: recovery === undefined || hasDeliveryCheck ? countUndelivered(deliveries, view.untilUs) : 0,
     skippedChecks,
     discards: done ? withMissingDeliveries(discards, cluster) : discards,
@@ -291,7 +296,7 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
   });
   const metricBounds = scenario.metrics.flatMap((metric, index) => {
     const value = metrics[index]![1];
-    // A coverage already reports the requests that a latency excludes.
+    // A latency metric needs no bounds, because its coverage already reports the requests that it excludes.
     const needsBounds =
       done && !costs && unreached[index] === undefined && !coverage.some(([text]) => text === metric.text);
     const bounds = needsBounds ? computeBounds(metric, value, view) : costs?.[index]?.bounds;
@@ -339,9 +344,11 @@ function countMismatches({ counted, operations }: RunView): number {
 }
 
 /**
- * Returns whether a run has checks but none of them applies. Invariants count only if there are no other checks,
- * because they also hold in a total outage and in an idle system. Checks that were skipped for lack of a history do not
- * make this true, because such a run is not meant to be checked.
+ * Returns whether a run has checks but none of them applies.
+ *
+ * - Invariants are considered only if there are no other checks, because they also hold in a total outage and in an
+ *   idle system.
+ * - The result is false if a check was skipped for lack of a history, because such a run is not meant to be checked.
  */
 function hasOnlyInapplicableChecks(all: readonly CheckResult[]): boolean {
   const historyChecks = all.filter(({ name }) => !name.includes("/"));
@@ -352,8 +359,8 @@ function hasOnlyInapplicableChecks(all: readonly CheckResult[]): boolean {
 }
 
 /**
- * Marks a check as expected to fail, unless it was skipped for lack of a history and so shows neither a violation nor
- * its absence.
+ * Marks a check as expected to fail. A check that was skipped for lack of a history is left unmarked, because it shows
+ * neither a violation nor its absence.
  */
 function withExpectation(check: CheckResult): CheckResult {
   return check.why === NO_HISTORY ? check : { ...check, expected: "invalid" };
@@ -386,8 +393,8 @@ function countEntries({ history, observer }: Cluster): Record<EntryType, number>
 }
 
 /**
- * Returns whether a run has a recovery verdict and only reads. Consistency checks then pass trivially, so the recovery
- * verdict is more informative.
+ * Returns whether a run has a recovery verdict and all of its operations are reads. Consistency checks then pass
+ * trivially, so the recovery verdict is more informative.
  */
 function isReadOnlyRecovery(view: RunView, recovery: Recovery | undefined): boolean {
   const { operations } = view;

@@ -1,6 +1,6 @@
 /**
- * An outbox forwards updates from one store to another. If clients call both stores, the histories are separate, but
- * the clients of the second store also observe the updates of the first.
+ * An outbox forwards updates from one store to another. If clients call both stores, each store has its own history,
+ * but clients of the second store also observe updates that were sent to the first.
  */
 import { groupBy } from "../../base/index.ts";
 import type { Cluster, NodeId } from "../../runtime/index.ts";
@@ -17,8 +17,8 @@ export interface ForwardedUpdate {
   /** A replica of the receiving store. */
   readonly to: NodeId;
   /**
-   * The update. If the client's outcome does not apply to the receiving store, it is indeterminate and has its own
-   * process.
+   * The update. If the outcome that the client saw says nothing about the receiving store, the update is marked as
+   * indeterminate (`info`) and gets its own process.
    */
   readonly update: Operation;
   /** The reason why the outcome was made indeterminate, if it was. */
@@ -26,8 +26,8 @@ export interface ForwardedUpdate {
 }
 
 /**
- * Returns the updates that are visible to the clients of another store, in order of invocation and with unqualified
- * keys.
+ * Returns the updates that were sent to one store but are also visible to the clients of another. They are in order of
+ * invocation, and their keys have no system prefix.
  *
  * @param operations - All operations, with keys qualified by `withKeyNames`.
  */
@@ -122,7 +122,10 @@ interface Route {
   readonly targets: readonly { readonly store: string; readonly to: NodeId; readonly isMandatory: boolean }[];
 }
 
-/** Returns, for each system that clients call, the other called stores that its updates can reach. */
+/**
+ * For each system that clients call, returns the other stores that its updates can reach. Includes only stores that
+ * have clients too.
+ */
 function findRoutes(cluster: Run): ReadonlyMap<string | undefined, Route> {
   const fronts = entrySystemsOf(cluster);
   if (fronts.length < 2) return new Map();

@@ -20,8 +20,11 @@ export interface RunPosition {
 
 /**
  * Returns the position in a run to inspect first. This is the first violation, if there is one. Otherwise it depends on
- * the metric: the completion of the slowest operation for a latency, the last change in value for an event-driven
- * metric, and the first fault (or time 0) for any other.
+ * `metric`:
+ *
+ * - For a latency metric, the completion of the slowest operation.
+ * - For a metric in `EVENT_DRIVEN_METRICS`, the last change of its value.
+ * - For any other metric, the first fault, or time 0 if there is none.
  */
 export function findKeyEvent(scenario: Scenario, seed: string, metric: string): RunPosition {
   const run = runUntil(scenario, seed, Infinity);

@@ -27,7 +27,9 @@ export interface StoreTrace {
   readonly coalesced: ReadonlyMap<number, number>;
   /** The compare-and-sets that a service did not forward to the store, because they had failed in an earlier call. */
   readonly skipped: ReadonlySet<number>;
-  /** The receipts of all stores that share a client with this one, including itself. */
+  /**
+   * The receipts (executions of operations) of every store that shares a client with this store, including this store.
+   */
   readonly related: readonly Receipts[];
 }
 
@@ -92,12 +94,12 @@ export function traceUpdates(
 }
 
 /**
- * Returns the updates that were acknowledged or took effect in a related store, but did not take effect in this store
- * and no longer can. A compare-and-set that failed in this store or in an upstream call is missing only if it succeeded
- * in another store.
+ * Returns the updates that this store should have applied but never will. An update is expected here if it was
+ * acknowledged or took effect in a store that shares a client with this one. A compare-and-set that failed in this
+ * store or in an upstream call is expected only if it succeeded in another store.
  *
- * @param isFinal - Selects the receipts that cannot be rolled back. Any other receipt leaves the outcome of its update
- *   undecided.
+ * @param isFinal - Selects the receipts that cannot be rolled back. An update with any other receipt in this store is
+ *   undecided, not missing.
  */
 export function findMissing(
   { updates, received, pending, coalesced, skipped, related }: StoreTrace,

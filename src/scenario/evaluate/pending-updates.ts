@@ -15,8 +15,8 @@ import { writtenStores } from "../topology/request-paths.ts";
 export type UpdateKeys = ReadonlyMap<number, string>;
 
 /**
- * Returns the updates that may still reach each store, by store name. These are held by a client, a message in flight
- * or an upstream component. They are censored, not lost.
+ * Returns the updates that may still reach each store, by store name. Such an update is held by a client, a message in
+ * flight or an upstream component, so it does not count as lost.
  *
  * @param cluster - The result of `Cluster.withAllRestarted`, so that the disks of crashed nodes are included.
  * @param operations - All operations, with keys qualified by `withKeyNames`.
@@ -70,9 +70,11 @@ export function acknowledgedAt({ type, completeEntry }: Operation): number {
 }
 
 /**
- * Returns the writes that need not be applied, because a write-behind cache replaced them with a later or concurrent
- * write that reached the store or still can. Maps the ID of each to the ID of its replacement. A duplicate of an
- * earlier write is not a valid replacement.
+ * Returns the writes that a write-behind cache coalesced, as a map from the ID of each dropped write to the ID of its
+ * replacement. The store need not apply a dropped write if its replacement:
+ *
+ * - is a later or concurrent write, not a duplicate of an earlier one, and
+ * - has reached the store or still can.
  *
  * @param operations - All operations.
  * @param store - The name of the store. Only caches upstream of it are considered.
@@ -96,7 +98,8 @@ export function coalescedUpdates(
     .filter(([system]) => writtenStores(system, cluster).includes(store))
     .flatMap(([, own]) => findReplacements(own))
     .reverse();
-  // A replacement may itself have been replaced. Of the chains that lead to the store, keep the one whose first acknowledgment is latest.
+  // A replacement may itself have been replaced, which forms a chain. If several chains lead to the store, compare the
+  // earliest acknowledgment in each and keep the chain for which it is latest.
   const chains = new Map<number, { readonly last: number; readonly firstAcknowledged: number }>();
   for (let hasChanged = true; hasChanged;) {
     hasChanged = false;
@@ -114,8 +117,8 @@ export function coalescedUpdates(
 }
 
 /**
- * Returns the writes that a cache replaced, each with its replacement. Ignores replacements that duplicate a write that
- * arrived earlier.
+ * Returns the writes that a cache replaced, each paired with its replacement. Skips a pair if the replacement is a
+ * duplicate of a write that arrived before the dropped write.
  */
 function findReplacements(notes: readonly Note[]): (readonly [dropped: number, kept: number])[] {
   const firstArrival = new Map<number, number>();

@@ -161,7 +161,10 @@ function toCheckOutcome({ verdict, why, witness }: LevelResult, cluster: Cluster
   };
 }
 
-/** Returns the operation that completes a witness: the last to complete among the targets of its relations. */
+/**
+ * Returns the operation at which a witness (the evidence of a violation) becomes complete. Among the operations that
+ * the witness's relations point to, this is the last to complete.
+ */
 function lastWitnessOperation({ operations, relations }: LevelWitness): Operation {
   const targets = relations.map(({ to }) => operations[to]!);
   const candidates = targets.length > 0 ? targets : operations;

@@ -23,7 +23,7 @@ export interface SkippedFault {
   readonly isPartial?: true;
 }
 
-/** The first entry of `faults` that never had an effect in a run. */
+/** The first entry of `faults` that had no effect at any of its occurrences in a run. */
 export interface SkippedFaultEntry extends Pick<SkippedFault, "text" | "why"> {
   /**
    * Whether no other fault had an effect either. A repair, such as `resume`, counts as part of the fault that it ends.
@@ -51,7 +51,7 @@ export function findSkippedFaults(scenario: Scenario, seed: string, cluster: Clu
     const first = skipped.get(entry) ?? { line: lineOf(scenario, entry), timeUs, text, why, count: 0 };
     skipped.set(entry, { ...first, count: first.count + 1 });
   };
-  // In a run with spares, the first fault is the crash that keeps them down.
+  // Skip the initial fault of a run with spare nodes, which is the crash that keeps the spares down.
   for (const note of valuesOf(cluster.notes)
     .filter(({ fault }) => fault !== undefined)
     .slice(initial.length)) {

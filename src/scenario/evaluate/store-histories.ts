@@ -14,7 +14,7 @@ export interface Store {
   readonly name: string | undefined;
   /** The names of the systems that its clients call. */
   readonly fronts: readonly (string | undefined)[];
-  /** The consistency checks that apply to it if the scenario lists no `checks`. */
+  /** The consistency checks that apply to this store if the scenario lists no `checks`. */
   readonly defaultChecks: readonly string[];
   /** The kind of its clients' workload. */
   readonly kind: string;
@@ -31,7 +31,9 @@ interface VisibleData<S> {
   readonly data: ReadonlySet<Node>;
 }
 
-/** Merges the entries that have a node in common. The results are ordered by their last entry. */
+/**
+ * Merges the entries whose `data` sets have a node in common. Each merged entry takes the position of its last member.
+ */
 export function mergeOverlapping<S>(all: readonly VisibleData<S>[]): readonly VisibleData<S>[] {
   const joined: (VisibleData<S> | undefined)[] = [];
   const indexes = new Map<Node, number>();

@@ -85,10 +85,12 @@ export function executedEntries(
 }
 
 /**
- * Returns the log of the latest leader. If that node no longer leads, returns the log that shares the longest prefix
- * with that node's log, with ties broken by length. Considers paused nodes and the disks of crashed nodes.
+ * Returns the log that is expected to prevail in a store. This is the log of the latest leader. If that node no longer
+ * leads, it is the log that shares the longest prefix with that node's log, with ties broken by length. Paused nodes
+ * and the disks of crashed nodes are included.
  *
- * `hasRival` is true if another replica may have committed entries that this log lacks, so that either log may prevail.
+ * `hasRival` is true if another replica may have committed entries that the returned log lacks, so that either log may
+ * prevail.
  */
 function findFinalLog(
   members: readonly Node[],

@@ -43,7 +43,10 @@ interface RunFacts {
   readonly checks: readonly CheckResult[];
   readonly claims: readonly ClaimResult[];
   readonly requests: Outcomes;
-  /** Whether a finished run sent no requests, even though it has clients or has no claims or invariants to test. */
+  /**
+   * Whether a finished run sent no requests. False for a scenario that has no clients and only tests claims or
+   * invariants.
+   */
   readonly isIdle?: boolean;
   /** The number of elections in each system that never had a leader. */
   readonly failedElections?: readonly (readonly [count: number, system: string | undefined])[];
@@ -75,8 +78,11 @@ interface RunFacts {
   /** The number of acknowledged updates that the store no longer has. Undefined if not counted. */
   readonly lostUpdates?: number | undefined;
   /**
-   * What `lostUpdates` counts. `discarded` is the metric `discarded-writes`, which includes overwritten updates. The others are the metric `lost-updates`:
-   * `updates`, or `amount` if it includes counter increments or insertions of a size other than 1.
+   * What `lostUpdates` counts:
+   *
+   * - `discarded`: the metric `discarded-writes`, which includes updates that a later write would have overwritten.
+   * - `updates`: the metric `lost-updates`.
+   * - `amount`: also `lost-updates`, when the value includes counter increments or insertions of a size other than 1.
    */
   readonly lossKind?: "discarded" | "updates" | "amount";
   /** The reason why lost updates cannot be counted, although some updates were acknowledged. */
@@ -87,9 +93,12 @@ interface RunFacts {
   readonly skippedChecks?: readonly CheckResult[];
   /** The reason why the run stopped early, or undefined if it finished. */
   readonly stoppedEarly: string | undefined;
-  /** Whether the simulation finished, in which case `stoppedEarly` refers to the evaluation. */
+  /** Whether the simulation itself finished. If so, `stoppedEarly` describes why the evaluation of the run stopped. */
   readonly isSimulated?: boolean;
-  /** Whether checks lead the summary when nothing is wrong. Otherwise, recovery or availability leads. */
+  /**
+   * Whether the checks are the headline of the summary when nothing is wrong. Otherwise, the headline is recovery or
+   * availability.
+   */
   readonly isAboutChecks: boolean;
 }
 
@@ -139,12 +148,14 @@ export function summarizeRun(facts: RunFacts): Summary {
         },
     concludeDiscards(facts),
     concludeUndelivered(facts),
-    // Rank a large backlog above every passing result, but below failed requests. A bad recovery verdict already reports it.
+    // Rank a large backlog above every passing result, but below failed requests. Skip it if the recovery verdict is
+    // not `ok`, because that verdict already reports the backlog.
     isHealthy && (recovery?.status ?? "ok") === "ok" ? backlog : undefined,
     isHealthy ? unconfirmed : undefined,
     concludeSessions(facts),
     checksLead ? checks : undefined,
-    // No recovery signal covers duplicates, and a persistent fault can keep causing them.
+    // The recovery verdict does not consider duplicate updates, and a permanent fault can keep causing them, so rank
+    // them above it.
     recovery?.status === "ok" && facts.recovery?.kind === "recovered" && facts.recovery.hasLastingFault
       ? duplicates
       : undefined,
@@ -163,8 +174,8 @@ export function summarizeRun(facts: RunFacts): Summary {
           title: facts.lostUpdates ? "More updates may be lost" : "Number of lost updates unknown",
           detail: facts.whyLossIsUnknown,
         },
-    // Without a count of lost updates, only a skipped check shows that the data is unverified. A passed check of
-    // another store could also suggest that it is verified.
+    // Report a skipped check in two cases. If lost updates were not counted, nothing else shows that the data is
+    // unverified. If the same check ran for another store, its result could be mistaken to cover this store too.
     concludeChecks(
       (facts.skippedChecks ?? []).filter(
         ({ name }) => facts.lostUpdates === undefined || facts.checks.some((check) => check.name === name),
@@ -266,7 +277,10 @@ function concludeChecks(all: readonly CheckResult[]): Conclusion | undefined {
   return { status: STATUSES[verdict], title, detail: verdict === "invalid" ? "" : check.why };
 }
 
-/** If `name` is a consistency model, returns a passed model of its family that no other passed model implies. */
+/**
+ * If `name` is a consistency model, returns the strongest model of the same family that passed, meaning one that no
+ * other passed model implies.
+ */
 function strongestPassed(name: string, passed: readonly CheckResult[]): string {
   let strongest = name;
   // Each family lists a model before those that it implies. `causal` belongs to both families.
@@ -378,8 +392,8 @@ function concludeUnflushed({ discards = [] }: RunFacts): Conclusion | undefined 
 }
 
 /**
- * Reports unconfirmed deliveries. Skips senders with a downstream store if lost updates were counted, since that count
- * covers these deliveries.
+ * Reports deliveries that never got a successful response. If lost updates were counted, skips senders with a
+ * downstream store, because that count already covers their deliveries.
  */
 function concludeUnconfirmed({ discards = [], lostUpdates }: RunFacts): Conclusion | undefined {
   const senders = discards.filter(
@@ -473,7 +487,7 @@ function concludeCounts(
   if (counts.length === 0) return undefined;
   const maxCount = counts.reduce((max, [count]) => Math.max(max, count), 0);
   const title = `${isLowerBound || counts.length > 1 ? "At least " : ""}${pluralize(maxCount, noun)} ${outcome}`;
-  // A truncated list must include the count in the title.
+  // Sort a list that will be truncated, so that it still shows the largest count, which is the one in the title.
   if (counts.length > MAX_LISTED) counts.sort(([a], [b]) => b - a);
   const detail = formatList(
     counts.map(([count, where]) => (counts.length === 1 ? where : `${count} ${where}`)),

@@ -20,7 +20,7 @@ export function computeCoverage(request: MetricRequest, run: RunView): Coverage 
   return findMetric(request.name)!.coverage?.(viewOf(request, run), tallyOf(request, run));
 }
 
-/** Returns the `Metric.note` of a request, or undefined if the metric does not define one. */
+/** Returns the caveat about a metric's value (see `Metric.note`), or undefined if the metric does not define one. */
 export function computeNote(request: MetricRequest, run: RunView): string | undefined {
   return findMetric(request.name)!.note?.(viewOf(request, run));
 }
@@ -44,7 +44,7 @@ export function computeBounds(
   return findMetric(request.name)!.bounds?.(value, viewOf(request, run), tallyOf(request, run));
 }
 
-/** Returns whether a run without a history needs a separate tally for the request. */
+/** Returns whether a run without a history must keep a separate set of counters (a `Tally`) for the metric request. */
 export function usesTally({ name }: MetricRequest): boolean {
   const metric = findMetric(name)!;
   return metric.fromCounts !== undefined || metric.coverage !== undefined;
@@ -82,8 +82,8 @@ function idsOf(names: readonly string[], nodes: NamedNodes): ReadonlySet<NodeId>
 }
 
 /**
- * Returns the reason why a metric has no value, whether it is unknown or `none`. Returns undefined if the metric gives
- * no reason.
+ * Returns the reason why a metric has no value. This covers both an unknown value and a definite `none`, such as when
+ * no leader was elected. Returns undefined if the metric gives no reason.
  */
 export function whyMissing(request: MetricRequest, run: RunView): string | undefined {
   return whyUnknown(request, run) ?? findMetric(request.name)!.whyNone?.(viewOf(request, run));

@@ -70,12 +70,15 @@ function resultOf(view: RunView, measure: string): number | null {
   return result;
 }
 
-/** An age is still rising if it ends near its maximum and well above its maximum in the first half of the run. */
+/**
+ * A message age counts as still rising if, at the end of the run, it is both near its overall maximum and well above
+ * its maximum in the first half of the run.
+ */
 const RISING_AGE = { minOfMax: 0.9, minOfFirstHalf: 1.5 };
 
 /**
- * Returns bounds for the maximum message age, which is unbounded if it is still rising when the run ends. A metric with
- * an explicit end covers only its span, so it is exact.
+ * Returns bounds for the maximum message age if the age is still rising when the run ends. The upper bound is then
+ * infinite. A metric with an explicit end time (`to`) covers only its span, so it is exact and has no bounds.
  */
 function risingAgeBounds(valueMs: number | null, view: RunView, measure: string): Bounds | undefined {
   if (valueMs === null || view.part?.toUs !== undefined) return undefined;

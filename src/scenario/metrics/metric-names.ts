@@ -38,7 +38,10 @@ export function knownMetric(name: string): KnownMetric | undefined {
   return byName.get(name);
 }
 
-/** The measure behind each metric that is a maximum or a first-crossing time. A run tracks it only if such a metric is requested. */
+/**
+ * The gauge behind each metric that reports a maximum or the time until a threshold is reached. A run tracks a gauge
+ * only if such a metric is requested.
+ */
 export const TRACKED_MEASURES: Readonly<Record<string, string>> = {
   "dead-letters": "dead-letters",
   "queue-length max": "queued",
@@ -50,7 +53,7 @@ export const TRACKED_MEASURES: Readonly<Record<string, string>> = {
   "time-until consumer-lag": "consumer-lag",
 };
 
-/** Returns the range of values that a first-crossing metric waits for, or undefined for any other metric. */
+/** Returns the range of values that a `time-until` metric waits for, or undefined for any other metric. */
 export function rangeOf({
   name,
   atLeast,

@@ -17,7 +17,7 @@ export interface MetricRequest {
   readonly toUs?: number;
   /** The single operation to select among the matching ones, numbered from 1 in order of invocation. */
   readonly number?: number;
-  /** For a first-crossing metric, the lower end of the target range. `atMost` is the upper end. */
+  /** For a `time-until` metric, the lower end of the range that it waits for. `atMost` is the upper end. */
   readonly atLeast?: number;
   readonly atMost?: number;
 }
@@ -31,13 +31,16 @@ export function requiresHistory({ name, number }: MetricRequest): boolean {
 export interface MetricNames extends Readonly<Record<Scope, readonly string[]>> {
   /** The nodes of each system or client group, by name. */
   readonly members?: ReadonlyMap<string, readonly string[]>;
-  /** The nodes of each region, by name. A metric counts only those in its scope. */
+  /**
+   * The nodes of each region, by name. A metric uses only the region's clients or only its replicas, depending on the
+   * metric's scope.
+   */
   readonly regions?: ReadonlyMap<string, readonly string[]>;
   /** The end of the run. */
   readonly untilUs: number;
 }
 
-/** The description of metric clauses for the reference. */
+/** The text that describes metric clauses (`of`, `from`, `to` and so on) in the reference documentation. */
 export const METRIC_CLAUSES =
   "A metric limited to some clients or replicas, a time span or one operation: latency p99 of c1 c2 from 2s to 6s, latency mean number 100. A time-until metric takes a threshold: time-until queue-length >= 100";
 
@@ -78,7 +81,8 @@ export function parseMetric(text: string, names: MetricNames): Result<MetricRequ
   }
   const problem = checkRequest(request, names.untilUs);
   if (problem !== undefined) return err({ problem, offset: 0 });
-  // Events also occur at the last instant of a run. A span that ends there includes them, so that adjacent spans cover the run.
+  // Spans exclude their end, but events also occur at the last instant of a run. Extend a span that ends there to
+  // include those events, so that adjacent spans cover the whole run.
   if (request.toUs === names.untilUs) request.toUs++;
   return ok(request);
 }
@@ -178,7 +182,7 @@ function checkLevel(name: string, { text, offset }: Word): TextDiagnostic | unde
   return /^\d+(\.\d+)?$/.test(text) ? undefined : { problem: `"${text}" is not a number`, offset };
 }
 
-/** Client metrics, each with the closest service metric. */
+/** Maps client metrics to the closest service metric, which an error message suggests instead. */
 const COUNTERPARTS = [
   [/^(goodput|throughput|availability|operations-ok)$/, "requests-served"],
   [/^(operations|request-rate|offered-load)$/, "requests"],

@@ -11,8 +11,8 @@ import type { ExtraRunOptions } from "./recovery/extra-run.ts";
 export type Unit = "ms" | "per s" | "" | "1 or 0";
 
 /**
- * The nodes that a metric can be restricted to: clients for metrics of operations, or replicas for metrics such as
- * those of roles.
+ * The kind of node that a metric can be restricted to: clients for metrics about operations, or replicas for metrics
+ * about, for example, leader roles.
  */
 export type Scope = "clients" | "replicas";
 
@@ -33,27 +33,27 @@ export interface Metric {
   readonly scope?: Scope;
   compute(view: RunView): number | null;
   /**
-   * Computes the metric from the tally of a run without a history. If this method is absent, `compute` is called at
-   * every recording level and must use only notes and counters.
+   * Computes the metric from the counters of a run without a history. If this method is absent, `compute` is also
+   * called for such runs, so it must then use only notes and counters.
    */
   fromCounts?(tally: Tally, spanUs: number): number | null;
   /** Counts the requests that the metric covers. Defined only if it can exclude some. `tally` is passed for runs without a history. */
   coverage?(view: RunView, tally?: Tally): Coverage;
   /**
-   * For a latency metric, returns any quantile of the same requests, in milliseconds. At least one of them must have
-   * succeeded.
+   * For a latency metric, returns the given quantile of the latencies of the requests that the metric covers, in
+   * milliseconds. At least one of those requests must have succeeded.
    */
   quantile?(fraction: number, view: RunView, tally?: Tally): number;
   /**
-   * Returns a qualification of the value for the run's result and for the evidence of a claim or search condition.
-   * Empty if there is none.
+   * Returns a caveat about the value, or an empty string if there is none. It is shown in the run's result and in the
+   * evidence of a claim or search condition.
    */
   note?(view: RunView): string;
   /** Returns the reason why the run does not determine the metric, if any. A claim about the metric is then unknown. */
   whyUnknown?(view: RunView, tally?: Tally): string | undefined;
   /**
-   * Explains a missing value that is itself a definite result, so that claims can still be decided. Used only if
-   * `whyUnknown` gives no reason.
+   * Explains a null value that is a definite result, such as an event that did not happen. Claims about such a value
+   * can still be decided. Used only if `whyUnknown` gives no reason.
    */
   whyNone?(view: RunView): string | undefined;
   /**
@@ -117,7 +117,7 @@ export interface RunView {
   readonly cluster: Cluster;
   readonly fromUs: number;
   readonly untilUs: number;
-  /** The limits for the additional runs that check a verdict. Default: no limits. */
+  /** The limits for the additional simulations that confirm a verdict. Default: no limits. */
   readonly extraRuns?: ExtraRunOptions;
   /** The operation counts of a run without a history. If set, `operations` is empty. */
   readonly counted?: RunMetrics;
@@ -131,7 +131,7 @@ export interface RunView {
   readonly replicas?: ReadonlySet<NodeId>;
   /** The selected clients. Default: all. `operations` contains only their operations. */
   readonly clients?: ReadonlySet<NodeId>;
-  /** The target range of a first-crossing time. Set for a metric with `hasLevel`. */
+  /** The range of values that a `time-until` metric waits for. Set for a metric with `hasLevel`. */
   readonly level?: GaugeRange | undefined;
   /** The view of the whole run. Undefined if this view is the whole run. */
   readonly whole?: RunView;

@@ -38,21 +38,24 @@ interface ObjectiveValue {
   /** The value in the metric's unit. */
   readonly value: number | null;
   /**
-   * The best value that the requests with an unknown outcome allow. In contrast, `value` assumes that they never
-   * complete and that each discarded message belongs to a different request.
+   * The value if every request with an unknown outcome turns out as well as it can. In contrast, `value` assumes that
+   * such requests never complete and that each discarded message belongs to a different request.
    */
   readonly bestCase?: number | null;
   /** The requests that the value is computed from, if it includes their outcomes after the end of the run. */
   readonly coverage?: Coverage;
   /** The reason why the value is worse than the completed requests suggest. */
   readonly note?: string;
-  /** Text to show instead of `value` when that is a placeholder for a missed objective, not a measurement. */
+  /** Text to show instead of `value` if `value` is not a measurement, but only a placeholder for a missed objective. */
   readonly text?: string;
   /** The reason why the run does not determine the value, which is then null. */
   readonly unknown?: string;
 }
 
-/** The latencies of asynchronous work. They are maxima, so a single discarded message exceeds any limit. */
+/**
+ * The metrics for the latency of asynchronous work. They are maxima, and a discarded message counts as infinitely late,
+ * so a single discard exceeds any limit.
+ */
 const BACKLOG_METRICS: ReadonlySet<string> = new Set(["queue-age max", "message-age max"]);
 const ERROR_BUDGET = "error-budget";
 /** The metrics other than latencies that are unbounded while a backlog grows. */
@@ -62,7 +65,10 @@ const UNBOUNDED_METRICS: ReadonlySet<string> = new Set([
   "consumer-lag max",
   "in-flight mean",
 ]);
-/** Matches the metrics that describe only client requests. A backlog affects them only through those requests. */
+/**
+ * Matches the metrics that describe only client requests. A backlog changes these metrics only if it affects client
+ * requests.
+ */
 const CLIENT_METRIC =
   /^(availability|error-rate|error-budget|goodput|throughput|request-rate|offered-load|operations(-.+)?)$/;
 
@@ -75,14 +81,17 @@ function isClientMetric(name: string): boolean {
 }
 
 /**
- * Returns the value of a metric in the condition or cost of a search. Latency and availability normally exclude some
- * requests, so a configuration could improve them by serving fewer. Here, requests in flight at the end count with
- * their eventual outcome (see `followUp`). Those that fail or never complete are infinitely slow, as in a latency SLO.
- * Trends do not affect the value (see `findTransient`).
+ * Returns the value of a metric for use in the condition or cost of a search. Latency and availability metrics normally
+ * exclude some requests, so a configuration could improve them by serving fewer requests. To prevent that:
  *
- * @param bounded - Metrics with a lower bound that must hold together with this part of the condition. If they include
- *   the availability of the same requests, that bound limits failures, so failed requests are excluded from the
- *   latency. Likewise, a bound on the availability of all clients excludes discarded messages from message ages.
+ * - A request in flight at the end of the run counts with its eventual outcome (see `followUp`).
+ * - A request that fails or never completes counts as infinitely slow, as in a latency SLO.
+ *
+ * Trends at the end of the run do not affect the value (see `findTransient`).
+ *
+ * @param bounded - The metrics on which the same condition also sets a lower bound. If it bounds the availability of
+ *   the same requests, failures are already limited, so a latency metric excludes failed requests. Likewise, if it
+ *   bounds the availability of all clients, message ages exclude discarded messages.
  */
 export function objectiveValue(
   request: MetricRequest,
@@ -150,7 +159,10 @@ function worstErrorBudget(bounded: readonly MetricRequest[], run: RunView): Obje
   return { ...all, value, ...((bestCase < value || all.bestCase !== undefined) && { bestCase }) };
 }
 
-/** Returns a latency statistic or an availability, given the number of successful requests whose message was discarded. */
+/**
+ * Returns the value of a latency or availability metric, assuming that `discards` of the successful requests later had
+ * their message discarded.
+ */
 function valueOfRequests(
   request: MetricRequest,
   bounded: readonly MetricRequest[],
@@ -162,8 +174,8 @@ function valueOfRequests(
   const isLatency = isLatencyMetric(request.name);
   const { view, endUs } = followUp(run, request);
 
-  // A history continues past the end of the run, so exclude later requests. The tallies of a follow-up already exclude
-  // them.
+  // The follow-up continues past the end of the run, so its history includes later requests, which must be excluded.
+  // Without a history, the counters already exclude them.
   const started = run.counted === undefined ? { toUs: run.untilUs + 1, ...request } : request;
   const tail = { ...started, name: `${family} p99` };
   const coverage = computeCoverage(tail, view)!;
@@ -171,8 +183,8 @@ function valueOfRequests(
   const failed = requests - covered - inFlight;
   const unsent = countUnsent(request, isLatency, run);
   if (requests + unsent === 0) return { value: null, unknown: "no request started in its time span" };
-  // These messages were acknowledged but never processed. A rejected message is either retried or counted as a failed
-  // request.
+  // These messages were acknowledged but never processed. Rejected messages are not included, because they are either
+  // retried or counted as failed requests.
   const discarded = Math.min(covered, discards);
   const notes = [
     ...(unsent === 0 ? [] : [`blocked clients did not send about ${unsent} requests`]),
@@ -218,7 +230,7 @@ function valueOfRequests(
     ),
   };
   if (exceedsUnserved(statistic, covered + censored, lost)) return unbounded;
-  // Each censored request takes at least as long as the youngest one has already waited.
+  // Each unfinished or unsent request takes at least as long as the youngest of them has already waited.
   const ageMs =
     (inFlight > 0 ? endUs - Math.min(run.untilUs, request.toUs ?? Infinity) : run.untilUs / 2) / 1000;
   const bestCase =
@@ -229,9 +241,9 @@ function valueOfRequests(
 }
 
 /**
- * Describes a transient at the end of a run that can still change a metric's objective value: a growing backlog, a
- * draining reserve or a filling cache. Returns undefined if there is none, or if the metric has an explicit end, is a
- * recovery metric or is already infinite.
+ * Describes a trend at the end of a run that can still change a metric's objective value: a growing backlog, a filling
+ * cache, or a reserve that is running out, such as a retry budget. Returns undefined if there is no such trend. Also
+ * returns undefined if the metric has an explicit end time, is a recovery metric or is already infinite.
  */
 export function findTransient(
   request: MetricRequest,
@@ -240,8 +252,8 @@ export function findTransient(
 ): string | undefined {
   if (!canChange(request) || value === Infinity) return undefined;
   const { measured, unmeasured } = findBacklog(request, run);
-  // A growing backlog explains a queue's slow deliveries, and the follow-up has shown that it does not affect the
-  // metric.
+  // If a backlog grows without affecting the metric (`unmeasured`), do not check queues and streams for stuck calls.
+  // The backlog already explains their slow deliveries.
   const suspects = run.cluster.nodes.filter(
     ({ program }) => unmeasured === undefined || program.isAsync !== true,
   );
@@ -249,14 +261,14 @@ export function findTransient(
     measured ??
     followUp(run, request).trend ??
     spentReserve(run.cluster, 0, new Set(suspects.map(({ spec }) => spec.group ?? ""))) ??
-    // The contents of a cache affect clients only if they look up entries.
+    // A filling cache affects a client metric only if some read has missed a cache.
     (isClientMetric(request.name) && !hasCacheMisses(run) ? undefined : fillingCache(run.cluster))
   );
 }
 
 /**
- * Describes a backlog that keeps growing: in `measured` if the metric may depend on it, and in `unmeasured` if it has
- * had no effect on the metric.
+ * Describes a backlog that keeps growing. The description is returned as `measured` if the backlog may affect the
+ * metric, and as `unmeasured` if it has had no effect on the metric.
  */
 export function findBacklog(
   request: MetricRequest,
@@ -274,9 +286,9 @@ function canChange({ name, toUs }: MetricRequest): boolean {
 }
 
 /**
- * Returns the objective value of a metric that is the cost of a search. The value is null if a transient can still
- * change it. A latency or queue length that grows with a backlog is infinite, so that an overloaded configuration ranks
- * last.
+ * Returns the objective value of a metric that is the cost of a search. The value is null if a trend at the end of the
+ * run can still change it (see `findTransient`). But if the metric is a latency or queue length and its backlog keeps
+ * growing, the value is infinite, so that an overloaded configuration ranks last.
  */
 export function costValue(
   request: MetricRequest,
@@ -284,7 +296,8 @@ export function costValue(
 ): ObjectiveValue & { readonly bounds?: Bounds | undefined } {
   const objective = objectiveValue(request, [], run);
   if (findTransient(request, objective, run) === undefined) {
-    // A value with a coverage includes the eventual outcomes of the requests in flight.
+    // A value that has a `coverage` already includes the eventual outcomes of the requests in flight, so it needs no
+    // bounds.
     if (objective.coverage !== undefined || objective.value === Infinity) return objective;
     return whyUnknown(request, run) === undefined
       ? { ...objective, bounds: computeBounds(request, objective.value, run) }
@@ -296,8 +309,8 @@ export function costValue(
 }
 
 /**
- * Returns whether a condition bounds the availability of all clients, which accounts for discarded messages, over the
- * metric's time span.
+ * Returns whether the condition bounds the availability of all clients over the metric's time span. That availability
+ * counts discarded messages, so the bound already limits them.
  */
 function allowsDiscards(request: MetricRequest, bounded: readonly MetricRequest[]): boolean {
   return bounded.some(
@@ -329,10 +342,13 @@ function describeDiscards(
 }
 
 /**
- * Returns bounds on the number of requests in the metric's time span whose message a queue or stream discarded.
- * Discards are not attributed to client groups. The bounds differ if a delivery is unconfirmed, if messages were queued
- * or discarded near either end of the span, or if one request can reach several of the systems or consumer groups that
- * discarded messages.
+ * Returns lower and upper bounds on the number of requests in the metric's time span whose message a queue or stream
+ * discarded. Discards are not attributed to client groups, so both bounds are 0 for a metric with `of`. The bounds
+ * differ if:
+ *
+ * - a delivery is unconfirmed,
+ * - messages were queued or discarded near either end of the span, or
+ * - one request can reach several of the systems or consumer groups that discarded messages.
  */
 function countDiscarded(
   { of, fromUs = 0, toUs = Infinity }: MetricRequest,
@@ -344,7 +360,8 @@ function countDiscarded(
     const [beforeStart, afterStart] = samplesAround(fromUs, view).map(countAt);
     const [beforeEnd, afterEnd] = samplesAround(toUs, view).map(countAt);
     const final = countAt(Infinity);
-    // A message can be discarded long after its request.
+    // A message can be discarded long after its request, so account for the messages that are pending at each end of
+    // the span.
     const pending = ({ unconfirmed, queued }: MessageCounts): number => unconfirmed + queued;
     const min = Math.max(0, beforeEnd!.distinct - afterStart!.distinct - pending(afterStart!));
     const upTo = Math.min(final.total + final.unconfirmed, afterEnd!.total + pending(afterEnd!));
@@ -394,15 +411,15 @@ interface MessageCounts {
   distinct: number;
   unconfirmed: number;
   /**
-   * The messages and requests that the system may still discard: those it holds, those upstream and those in flight
-   * from a client.
+   * The number of messages that the system may still discard. Counts the messages that it holds, the work in upstream
+   * systems and the client requests in flight.
    */
   queued: number;
 }
 
 /**
- * Returns the nearest sample times at or before and at or after `timeUs`. The start and end of the run count as
- * samples.
+ * Returns the two sample times that enclose `timeUs`. They are equal if `timeUs` is itself a sample time. The start and
+ * end of the run count as sample times.
  */
 function samplesAround(timeUs: number, { untilUs }: RunView): [number, number] {
   if (timeUs >= untilUs) return [Infinity, Infinity];
@@ -411,7 +428,8 @@ function samplesAround(timeUs: number, { untilUs }: RunView): [number, number] {
 }
 
 /**
- * Returns the counts of a queue or stream at a sample time, before the events at that time, or at the end of the run.
+ * Returns the message counts of a queue or stream at `timeUs`, which must be a sample time or the end of the run. At a
+ * sample time, the counts exclude the events at that instant.
  */
 function countMessages(system: string, timeUs: number, { cluster, untilUs }: RunView): MessageCounts {
   const { columns, taken } = cluster.samples;
@@ -448,8 +466,9 @@ function countMessages(system: string, timeUs: number, { cluster, untilUs }: Run
 }
 
 /**
- * Estimates the requests that blocked closed-loop clients would have sent in the metric's time span (coordinated omission). A client is
- * blocked if its request never completes or, for a latency, if it has been waiting for more than half of the run at the end.
+ * Estimates how many requests blocked closed-loop clients would have sent in the metric's time span (coordinated
+ * omission). A client counts as blocked if its request never completes. For a latency metric, a client also counts as
+ * blocked if its request started in the first half of the run and was still in flight at the end.
  */
 function countUnsent(request: MetricRequest, isLatency: boolean, run: RunView): number {
   const { of, fromUs = 0, toUs = Infinity } = request;

@@ -151,7 +151,10 @@ export function outcomesOfRun(view: RunView): Outcomes {
   return view.counted === undefined ? outcomesOf(view) : outcomesOfTally(view.counted.tallies[0]!);
 }
 
-/** Counts all requests or, if `f` is set, the operations of that type, including those within updates. */
+/**
+ * Counts the outcomes of all requests. If `f` is set, counts the operations of that type instead, including the reads
+ * and compare-and-sets that make up an `update`.
+ */
 function outcomesOf(view: RunView, f?: string): Outcomes {
   const isCompleted =
     f === undefined
@@ -248,7 +251,7 @@ function latencyMetric(f: string | undefined, statistic: string): Metric {
   };
 }
 
-/** Returns the coverage of a latency over all requests or, if `f` is set, over the operations of that type. */
+/** Returns how many requests a latency metric covers. If `f` is set, counts the operations of that type instead. */
 export function latencyCoverage(view: RunView, tally?: Tally, f?: string): Coverage {
   const { started, succeeded, failed } =
     tally === undefined ? outcomesOf(view, f) : outcomesOfTally(tally, f);

@@ -15,7 +15,10 @@ import type { RunView } from "./metric.ts";
 import { clientGroups } from "./recovery/recovery-evidence.ts";
 import { STATISTICS } from "./summary-statistics.ts";
 
-/** The fraction of requests that a statistic other than a percentile, such as a mean, may exclude. */
+/**
+ * The largest fraction of requests that can go unserved before a statistic such as the mean counts as infinite. Does
+ * not apply to percentiles.
+ */
 const MAX_UNSERVED = 0.01;
 
 /**
@@ -35,8 +38,8 @@ const MIN_OUTAGE_US = 5_000_000;
 const MIN_OUTAGE_FAILURES = 20;
 
 /**
- * Returns the time since which no request has succeeded, at bin resolution. Returns undefined unless the run ends in an
- * outage.
+ * Returns the time since which no request has succeeded, at the resolution of `REQUEST_BIN_US`. Returns undefined
+ * unless the run ends in an outage.
  */
 export function findFinalOutage(view: RunView): number | undefined {
   const bins = seriesOf(view, undefined).map(({ byEnd }) => byEnd);
@@ -50,8 +53,8 @@ export function findFinalOutage(view: RunView): number | undefined {
 }
 
 /**
- * Returns the ages of the in-flight requests of the view's client groups, oldest first. Each is an underestimate by up
- * to one bin.
+ * Returns the ages of the in-flight requests of the view's client groups, oldest first. Each age may be too low by up
+ * to `REQUEST_BIN_US`.
  */
 export function minInFlightAgesUs(view: RunView, f?: string): number[] {
   const { fromUs, untilUs, whole = view } = view;
@@ -61,7 +64,9 @@ export function minInFlightAgesUs(view: RunView, f?: string): number[] {
     .sort((a, b) => b - a);
 }
 
-/** Returns the start time, at bin resolution, of each in-flight request that started in a time span. */
+/**
+ * Returns the start time, at the resolution of `REQUEST_BIN_US`, of each in-flight request that started in a time span.
+ */
 export function inFlightStarts(byStart: RequestSeries["byStart"], fromUs: number, toUs: number): number[] {
   const { timesUs, requests, succeeded, failed } = byStart;
   return timesUs.flatMap((timeUs, row) =>
@@ -86,8 +91,8 @@ function seriesOf({ cluster, clients }: RunView, f: string | undefined): Request
 }
 
 /**
- * Explains that requests in flight leave a metric undetermined. Returns undefined unless they could more than double
- * the failures.
+ * Returns a message that a metric is undetermined because requests are still in flight. Returns undefined unless these
+ * requests could more than double the number of failures.
  */
 export function describeUndecided(undecided: number, failed: number): string | undefined {
   return undecided > failed

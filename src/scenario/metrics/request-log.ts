@@ -4,8 +4,8 @@ import type { Cluster } from "../../runtime/index.ts";
 import { RunMetrics, type RequestLog } from "../../metrics/index.ts";
 
 /**
- * Cached logs of runs with a history, because each subgraph reads the log several times. The event count detects stale
- * entries.
+ * Cached request logs of runs with a history, because the recovery analysis reads the log many times. A cache entry is
+ * stale if the run's event count has changed.
  */
 const logs = new WeakMap<Cluster, { events: number; log: RequestLog }>();
 

@@ -237,8 +237,8 @@ function globalCounterMetric(name: string, measure: string, says: string): Metri
 }
 
 /**
- * Groups the nodes by system, with all clients in one group. A fraction over all tiers would be diluted by hops that do
- * not time out.
+ * Groups the nodes into tiers: one for each system, and one for all clients. `wasted-work` is computed per tier,
+ * because hops that do not time out would dilute an overall fraction.
  */
 function callingTiers({ cluster }: RunView): ReadonlySet<NodeId>[] {
   const tiers = new Map<unknown, Set<NodeId>>();

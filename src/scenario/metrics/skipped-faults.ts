@@ -18,7 +18,8 @@ export function skippedFaultReasons(cluster: Cluster): Map<number, string> {
     );
     return { id, clients, isSame };
   });
-  // A `load` fault can also end or override another one.
+  // A `load` fault that sets the configured rate can still have an effect, by ending or overriding another `load`
+  // fault.
   const changed = new Set(loads.flatMap(({ clients, isSame }) => (isSame ? [] : clients)));
   const same = new Set(
     loads.filter(({ clients }) => !clients.some((one) => changed.has(one))).map(({ id }) => id),

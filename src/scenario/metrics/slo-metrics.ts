@@ -111,8 +111,8 @@ interface Detection {
 const detections = new WeakMap<RunView, Map<string, Detection | Stop | undefined>>();
 
 /**
- * Returns the detection for an alert, undefined if the alert does not fire, or a `Stop` if a control run does not
- * finish.
+ * Returns when a burn-rate alert fires and which fault triggers it. Returns undefined if the alert does not fire, and a
+ * `Stop` if a control run does not finish.
  */
 function detectionOf(alertName: string, view: RunView): Detection | Stop | undefined {
   const known = detections.get(view) ?? new Map<string, Detection | Stop | undefined>();
@@ -141,10 +141,11 @@ function findDetection(alertName: string, view: RunView): Detection | Stop | und
   while (low < high) {
     const middle = (low + high) >> 1;
     const startUs = startsUs[Math.max(0, middle)]!;
-    // The margin prevents a later fault that only slightly advances the alert from counting as its trigger.
+    // Give the control run twice the observed delay to fire the alert. Otherwise, a later fault that makes the alert
+    // fire only slightly earlier would count as its trigger.
     const untilUs = startUs + 2 * (atUs - startUs);
-    // Also remove faults that are redundant in the run or that start after its end, since they could substitute for the
-    // removed ones.
+    // Also remove faults that had no effect in the run or that start after its end. In the control run, they could take
+    // the place of the removed faults.
     const later = disturbancesOf(cluster, view.untilUs).filter(
       ({ fromUs }) => middle < 0 || fromUs > startUs,
     );
@@ -203,7 +204,8 @@ function whyBudgetIsUnknown(view: RunView): string | undefined {
     .map((group) => {
       const clients = new Set(group.nodes.map(({ id }) => id));
       const undecided = isCensored(group) ? group.inFlight : countOverdue({ ...view, clients });
-      // With this many failures, the group would be as bad as the worst one.
+      // Compare the undecided requests with the number of failures at which this group would match the highest burn
+      // rate of any group.
       return describeUndecided(undecided, Math.round(burnRate * (1 - group.slo) * group.covered));
     })
     .find((why) => why !== undefined);

@@ -71,7 +71,7 @@ function messagesLost(): Metric {
   };
 }
 
-/** Counts the deliveries whose message is gone and whose outcome is unknown at the end of the run. */
+/** Counts the deliveries whose outcome is unknown at the end of the run and whose message is no longer queued. */
 function countUnconfirmed(view: RunView): number {
   const { cluster, replicas, whole = view } = view;
   return cluster.nodes

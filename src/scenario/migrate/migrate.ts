@@ -131,7 +131,10 @@ function visit(node: unknown, rule: Rule, outer: Pass): void {
   pushAll(outer.edits, pass.edits);
 }
 
-/** Expands an alias if it needs other edits than its anchor, as when a service and a queue share a map with `room`. */
+/**
+ * Replaces an alias with its expanded value if it needs different edits than its anchor. For example, a service and a
+ * queue can share a map with `room`, which is renamed differently for each.
+ */
 function visitAlias(alias: Node, rule: Rule, pass: Pass): void {
   const { yaml } = pass;
   const target = resolve(alias, yaml) as Node;
@@ -196,7 +199,10 @@ function migrateValueText(
   return applyEdits(text, pass.edits);
 }
 
-/** Returns the new path (a parameter keeps its name) and the rule for the value. */
+/**
+ * Converts the path of a setting to version 2, and returns it with the rule for converting its value. The name of a
+ * parameter is returned unchanged.
+ */
 function resolveSetting(name: string, value: unknown, data: unknown): { path: string; rule: Rule } {
   const param = paramPaths(data).get(name);
   const old = parsePath(param ?? name) ?? [];
@@ -225,7 +231,7 @@ function visitParam(param: unknown, pass: Pass): void {
   const values = lists.flatMap((list) => (isSeq(list) ? list.items : []));
   const old = String(path.value);
   const sample = valueAtPath(data, parsePath(old) ?? []) ?? plainValue(values[0], pass.yaml) ?? "50%";
-  // Without `params`, a path is not mistaken for the parameter of the same name.
+  // Clear `params`, so that a path is not mistaken for a parameter of the same name.
   const setting = resolveSetting(old, sample, withValueAt(data, ["params"], {}));
   replaceScalar(path, setting.path, pass);
   for (const value of values) visitSettingValue(value, setting.rule, pass);
@@ -251,7 +257,7 @@ function visitSettings(map: unknown, pass: Pass): void {
   }
 }
 
-/** The value of a setting may be a string that contains YAML, such as `"{ attempts: 1 }"`. */
+/** Converts the value of a setting, which may be a string that contains YAML, such as `"{ attempts: 1 }"`. */
 function visitSettingValue(node: unknown, rule: Rule, pass: Pass): void {
   if (isScalar(node) && typeof node.value === "string")
     replaceScalar(node, migrateValueText(node.value, rule, pass), pass);
@@ -282,7 +288,10 @@ function replaceNode(node: Node, text: string, yaml: YamlText): Edit {
   return { from, to: from + yaml.text.slice(from, to).trimEnd().length, text };
 }
 
-/** Moves entries of `{ a: 1, b: 2 }` into a nested map at the position of the first one. Comments stay where they are. */
+/**
+ * Moves `pairs` of a flow-style map, such as `{ a: 1, b: 2 }`, into a nested map named `parent`. The nested map takes
+ * the position of the first pair. Comments stay where they are.
+ */
 function nestInFlowMap(parent: string, pairs: readonly Pair[], map: YAMLMap, pass: Pass): void {
   const { text } = pass.yaml;
   const ranges = pairs.map(rangeOf);
@@ -299,7 +308,10 @@ function nestInFlowMap(parent: string, pairs: readonly Pair[], map: YAMLMap, pas
   });
 }
 
-/** Moves the lines of entries, with the comments above and next to them, into a nested map at the position of the first one. */
+/**
+ * Moves `pairs` of a block-style map into a nested map named `parent`, together with the comments above and next to
+ * them. The nested map takes the position of the first pair.
+ */
 function nestInBlockMap(parent: string, pairs: readonly Pair[], map: YAMLMap, pass: Pass): void {
   const { text } = pass.yaml;
   const newline = text.includes("\r\n") ? "\r\n" : "\n";

@@ -83,7 +83,10 @@ const CHECKS: ReadonlyMap<string, string> = new Map(
 const WORD = /[^\s"',=]+(?:\s*=)?|[,=]/g;
 const ENDS_METRIC_NAME = /^(?:of|from|to|number|,|.*=)$/s;
 
-/** A string literal, which is skipped, or a call to a function that has a version 1 name or takes one. */
+/**
+ * Matches a call to a claim function whose name or argument may need converting. Also matches string literals, so that
+ * their contents are skipped.
+ */
 const LITERAL_OR_CALL =
   /"[^"]*"|'[^']*'|\b(metric|check|violated|answer)(\s*\()((?:"[^"]*"|'[^']*'|[^"')])*)\)/g;
 

@@ -16,7 +16,10 @@ export interface Rule {
   readonly check?: (text: string) => string;
   /** Rewrites a metric or an expression. Must not run twice, because `throughput` has another meaning in version 2. */
   readonly text?: (text: string) => string;
-  /** Marks a parameter or a map of settings, whose paths select the rules for their values. */
+  /**
+   * Marks an entry of `params` or a map of settings. The rule for each of their values depends on the path that the
+   * value is for.
+   */
   readonly kind?: "param" | "settings";
   /** Chooses the rule for a map by its contents. `get` returns the value of one of its keys. */
   readonly select?: (get: (key: string) => unknown) => Rule;

@@ -32,7 +32,7 @@ export interface TextDiagnostic {
   readonly offset: number;
   readonly found?: string;
   readonly accepted?: readonly string[];
-  /** See `Problem.nearest`. */
+  /** See `Diagnostic.nearest`. */
   readonly nearest?: string | undefined;
 }
 

@@ -38,7 +38,7 @@ function parse(text: string, lines: LineCounter): Document | undefined {
     return parseDocument(text, {
       lineCounter: lines,
       prettyErrors: false,
-      uniqueKeys: false, // The library's check is quadratic. See `toRecord`.
+      uniqueKeys: false, // The library's check is quadratic, so `toRecord` finds duplicate keys.
       logLevel: "error",
     });
   } catch (error) {

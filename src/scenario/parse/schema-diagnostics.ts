@@ -30,7 +30,7 @@ const STREAM_HINTS: ReadonlyMap<string, string> = new Map([
   ],
 ]);
 
-/** Keys that users often write instead of `to`, mapped to the fault kind in which they do so. */
+/** Keys that users often write instead of `to`, each mapped to the kind of fault in which that mistake occurs. */
 const GUESSES_FOR_TO: ReadonlyMap<string, string> = new Map([
   ["rate", "load"],
   ["set", "reconfigure"],
@@ -144,8 +144,8 @@ export function unknownKey(path: Path, data: unknown): Diagnostic {
 }
 
 /**
- * Returns the targeted entries of `section` if `map` is the `to` of a `reconfigure` fault that names only those entries
- * or their nodes.
+ * If `map` is the path of the `to` of a `reconfigure` fault, returns the entries of `section` that the fault targets.
+ * Returns undefined for any other path, or if the fault also targets something outside `section`.
  */
 function reconfigureTargets(section: "services" | "clients", map: Path, data: unknown): string[] | undefined {
   if (map.length !== 3 || map[0] !== "faults" || map[2] !== "to") return undefined;

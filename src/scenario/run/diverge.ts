@@ -31,8 +31,8 @@ export function divergeUs(before: SeededScenario, after: SeededScenario): number
 }
 
 /**
- * Hashes every input of a run except the seed and the fault plan. Checks and measurements are included because
- * checkpoints contain their records.
+ * Hashes every input of a run except the seed and the fault plan. The checks and measurements are included because
+ * their recorded data is part of a checkpoint.
  */
 function hashInputs({ scenario }: SeededScenario): string {
   const { document, checks } = scenario;

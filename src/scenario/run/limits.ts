@@ -6,7 +6,10 @@ export type RunLimits = Scenario["limits"];
 /** Number of events between limit checks and progress reports. The event limit is enforced exactly. */
 export const LIMIT_CHECK_INTERVAL = 2_000;
 
-/** Number of pending events that any run may have. Large clusters and long latencies need this allowance. */
+/**
+ * Number of pending events that any run may have, in addition to its allowance per operation. Large clusters and long
+ * latencies need this many.
+ */
 const BASE_PENDING_EVENTS = 100_000;
 
 /**

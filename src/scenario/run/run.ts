@@ -23,11 +23,14 @@ import type { Summary } from "../evaluate/summary.ts";
 export interface RunOptions {
   /** Default: the scenario's seed. */
   readonly seed?: string;
-  /** Default: `off`. Raised to `summary` if a claim counts notes. Affects neither the run nor its result. */
+  /**
+   * The trace level. Default: `off`. It is raised to `summary` if a claim counts notes. It affects neither the run nor
+   * its result.
+   */
   readonly trace?: TraceLevel;
   /**
-   * `full` records everything. `least` is for callers that need only the result, and records a history only if the
-   * result depends on it. Default: the scenario's `run.record`.
+   * How much to record. `full` records everything. `least` records a history only if the result depends on it, and is
+   * for callers that need only the result. Default: the scenario's `run.record`.
    */
   readonly record?: "full" | "least";
   /**
@@ -62,7 +65,11 @@ export interface AdvanceLimits {
 }
 
 /**
- * `running`: a limit of this call was reached. `budget`: a limit of the run was exceeded, and the run cannot continue.
+ * The outcome of `advance`:
+ *
+ * - `running`: a limit passed to this call was reached, and the run can continue.
+ * - `done`: the run has finished.
+ * - `budget`: a resource limit of the run was exceeded, and the run cannot continue.
  */
 export type Advance = "running" | "done" | "budget";
 
@@ -81,7 +88,7 @@ export interface RunResult {
   readonly claims: readonly ClaimResult[];
   /** Metric values, each in its own unit. Null if the run has no value. */
   readonly metrics: Readonly<Record<string, number | null>>;
-  /** For each latency and availability among `metrics`, the requests that it is computed from. */
+  /** For each latency or availability metric in `metrics`, the requests that it is computed from. */
   readonly coverage: Readonly<Record<string, Coverage>>;
   /**
    * Whether the system recovers after its last fault. Present for a finished run with a fault and with clients that
@@ -94,7 +101,8 @@ export interface RunResult {
   /** Default checks that were skipped, if any, with the reason. They do not affect the verdict. */
   readonly skippedChecks?: readonly CheckResult[];
   /**
-   * The reason for each null metric, if known. An unfinished run and a search report only times that were not reached.
+   * The reason for each null metric, if known. For an unfinished run or a search, the only reason reported is that the
+   * run did not reach a time that the metric needs.
    */
   readonly whyUnknown?: Readonly<Record<string, string>>;
   /** Caveats by metric, such as an assumption behind the value. */
@@ -102,8 +110,9 @@ export interface RunResult {
   /** The reason for each infinite metric. Present only in a search. */
   readonly whyUnbounded?: Readonly<Record<string, string>>;
   /**
-   * Bounds for each metric whose exact value the run does not determine. `high` may be Infinity. The metric itself is
-   * null if its event did not occur. Metrics that have a `coverage` get bounds only in a search.
+   * Bounds for each metric whose exact value the run does not determine. `high` may be Infinity. A time-to-event metric
+   * whose event did not occur is null in `metrics`, but can still have bounds. Metrics that have a `coverage` get
+   * bounds only in a search.
    */
   readonly metricBounds?: Readonly<Record<string, readonly [low: number, high: number]>>;
   /** Request outcomes across all clients. Present only in a search. */
@@ -112,7 +121,7 @@ export interface RunResult {
   readonly discards?: readonly Discards[];
   /** Number of acknowledged updates that the store discarded, if any. See `EvaluateOptions.countsDiscarded`. */
   readonly discarded?: number;
-  /** The worst verdict among checks and claims. At best `unknown` for a run that exceeded a limit. */
+  /** The worst verdict among checks and claims. It cannot be better than `unknown` if the run exceeded a limit. */
   readonly verdict: Verdict;
   /** The limit that stopped the run, such as `20000000 events`. */
   readonly budget?: string;

@@ -1,7 +1,7 @@
 /**
- * Maps terms from other tools and textbooks to keys, values and metrics of the scenario format. Terms are lowercase,
- * without hyphens or underscores. The first candidate that is valid at the term's location wins. A dotted candidate
- * such as `retry.maxAttempts` is a nested key.
+ * Maps terms from other tools and textbooks to candidate keys, values and metrics of the scenario format, for
+ * suggestions in error messages. Terms are lowercase, without hyphens or underscores. The first candidate that is valid
+ * where the user wrote the term is suggested. A dotted candidate such as `retry.maxAttempts` is a nested key.
  */
 export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   // Call policies

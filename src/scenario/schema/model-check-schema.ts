@@ -47,7 +47,7 @@ const condition = z
 
 const conditions = z.array(condition).default([]);
 
-/** A model checker state stores each of these counters in seven bits. */
+/** A count that is small enough for the model checker, which stores it in seven bits of each state. */
 const smallCount = wholeNumber(0, 100);
 
 /** Bounds and properties of `lightcone model-check`. */

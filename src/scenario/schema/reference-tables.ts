@@ -129,7 +129,7 @@ const NOUNS: Readonly<Record<string, string>> = {
   object: "a map",
 };
 
-/** Appends up to three examples. That is enough for distributions too, because they have their own table. */
+/** Appends up to three examples. Distributions have more forms, but a separate table lists those. */
 function withExamples(title: string, examples: readonly unknown[]): string {
   if (title === "a name" || examples.length === 0) return title;
   return `${title}: ${examples

@@ -16,7 +16,7 @@ import { modelCheckSchemaFor } from "./model-check-schema.ts";
 import { drift, faultEntryFor, nemesisSchema } from "./fault-schema.ts";
 import { programs } from "../programs.ts";
 
-/** Links are stored per pair of nodes, so more nodes would exhaust memory. */
+/** The maximum number of nodes. Link state is stored for every pair of nodes, so more nodes would exhaust memory. */
 const MAX_NODES = 2_000;
 
 const names = z.array(name).min(1).max(MAX_NODES);
@@ -63,7 +63,10 @@ const link = {
 };
 const linkOverrides = z.strictObject(link).partial().shape;
 
-/** Connections are bidirectional, so a directed link cannot configure them. */
+/**
+ * The `connections` setting. It is separate from `link` because connections are bidirectional, so a directed link
+ * cannot configure them.
+ */
 const connections = {
   connections: z
     .strictObject({

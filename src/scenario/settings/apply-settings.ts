@@ -21,9 +21,9 @@ import { readYaml, type YamlText } from "../parse/yaml-text.ts";
  * Applies settings to a scenario in order. This happens before validation, so their values are validated like any
  * other.
  *
- * A path must name a parameter, exist in the scenario, or be defined by the format. An error in the scenario can be the
- * reason that a path is not found, so such errors take precedence: rejected settings are then skipped, and validation
- * reports the errors.
+ * A setting's path must name a parameter, exist in the scenario, or be defined by the format. A path may be rejected
+ * only because the scenario itself has errors. If it has any, the rejected settings are skipped so that validation
+ * reports those errors instead.
  */
 export function applySettings(
   yaml: YamlText,

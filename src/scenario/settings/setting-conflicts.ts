@@ -26,8 +26,10 @@ interface NamedPath {
 }
 
 /**
- * Finds settings that would not reach the run, because another one replaces them or the command sets the same path. Two varied
- * settings must not overlap at all. A `--set` map or list may be refined by a later setting, as long as part of it survives.
+ * Finds settings that would have no effect, because another setting overwrites them or the command sets the same path.
+ *
+ * - Two `--vary` settings must not overlap at all.
+ * - A later setting may change part of a `--set` map or list, as long as some of it remains.
  *
  * @returns One error per conflicting setting. Unknown paths and invalid YAML are left to `parseScenario`.
  */
@@ -59,8 +61,9 @@ export function findSettingConflicts(
 }
 
 /**
- * Returns a warning for each reserved path inside a `--set` map. This is not an error, because the map may be invalid without
- * that key: a `workload` requires a rate even if the command replaces it.
+ * Returns a warning for each key in a `--set` map that the command overwrites (see `LaterSettings.reserved`). This is
+ * not an error, because the map may be invalid without that key. For example, a `workload` requires a rate even if the
+ * command replaces it.
  */
 export function findIgnoredParts({ text, file, set }: Source, { reserved = {} }: LaterSettings): string[] {
   const params = set.length === 0 ? [] : (paramsOf(text, file) ?? []);
@@ -72,7 +75,10 @@ export function findIgnoredParts({ text, file, set }: Source, { reserved = {} }:
   });
 }
 
-/** Returns the settings that neither a later one nor one of `laterNames` replaces, so that a printed command has no conflicts. */
+/**
+ * Removes each setting that is overwritten by a later setting or by a path in `laterNames`, so that a printed command
+ * has no conflicts.
+ */
 export function withoutOverridden(
   set: readonly SettingText[],
   params: readonly NamedPath[],

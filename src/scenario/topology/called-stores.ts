@@ -1,4 +1,4 @@
-// Only the checks need this. Keeping it apart from `store-histories.ts` lets the web app load it on demand.
+// Only the checks need this module. It is separate from `store-histories.ts` so that the web app can load it on demand.
 import type { Cluster } from "../../runtime/index.ts";
 import type { Operation } from "../../history/index.ts";
 import { workloadChecksOf } from "../evaluate/checks.ts";

@@ -48,11 +48,14 @@ interface Source {
 /** Number of periods of a cycle that an observation must span to average over it. */
 const MIN_CYCLES = 10;
 /**
- * Maximum number of events of the slower source in a joint pattern. A longer pattern samples the phases of the faster
- * source almost evenly.
+ * The longest repeating pattern of two periodic sources to consider, in events of the slower source. In a longer
+ * pattern, those events are spread almost evenly over the phases of the faster source.
  */
 const MAX_PATTERN_EVENTS = 10;
-/** Two rates are nearly commensurate if their joint pattern repeats at least this often in one beat. */
+/**
+ * Two rates produce a beat (a slow drift in and out of phase) only if their joint pattern repeats at least this many
+ * times per beat.
+ */
 const MIN_PATTERNS_PER_BEAT = 100;
 /** A smaller relative difference between two rates is floating-point error. */
 const RATE_EPSILON = 1e-14;
@@ -77,7 +80,10 @@ export function cyclesOf(systems: readonly System[]): DeclaredCycle[] {
   return cycles.sort((a, b) => b.periodUs - a.periodUs);
 }
 
-/** Returns the slowest cycle that requests can encounter if it does not average out within `windowUs`. */
+/**
+ * Returns the slowest cycle that requests can encounter, such as periodic pauses or a TTL. Returns undefined if
+ * `windowUs` is long enough to average over it.
+ */
 export function findSlowCycle(scenario: Scenario, windowUs: number): Cycle | undefined {
   return [...cyclesOf(systemsInUse(scenario.document)), ...beatsOf(scenario)]
     .sort((a, b) => b.periodUs - a.periodUs)
@@ -97,8 +103,8 @@ export function describeShortRun(scenario: Scenario, untilUs: number): string | 
 }
 
 /**
- * Returns the beats between constant-rate arrivals and periodic pauses. Their relative phase, and therefore the
- * queueing, varies with the beat period.
+ * Returns the beats among constant-rate arrivals and periodic pauses. A beat is the slow cycle in which two periodic
+ * sources drift in and out of phase, which changes the amount of queueing.
  */
 function beatsOf({ document }: Scenario): Cycle[] {
   const sources = periodicSources(document);
@@ -176,12 +182,15 @@ function overlap(document: Scenario["document"], a: Source, b: Source): boolean 
   return b.systems.some((name) => connected.has(name));
 }
 
-/** Returns 1 / |q × fast − p × slow| if the ratio of two rates per microsecond is close, but not equal, to a simple fraction p / q. */
+/**
+ * Returns the beat period of two rates, given per microsecond. If their ratio is close but not equal to a simple
+ * fraction p / q, the period is 1 / |q × fast − p × slow|. Otherwise, returns undefined.
+ */
 function beatPeriodUs(slow: number, fast: number): number | undefined {
   for (let q = 1; q <= MAX_PATTERN_EVENTS; q++) {
     const drift = Math.abs(q * fast - Math.round((q * fast) / slow) * slow);
     if (drift <= RATE_EPSILON * q * fast) return undefined;
-    // The difference has few significant digits.
+    // Round to three digits, because the difference of two nearly equal rates has few significant digits.
     if (drift * MIN_PATTERNS_PER_BEAT <= slow / q) return Math.round(Number((1 / drift).toPrecision(3)));
   }
   return undefined;

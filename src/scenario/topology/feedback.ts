@@ -67,7 +67,10 @@ function describeFeedback(systems: readonly System[], edges: readonly Edge[]): s
   return Array.from(new Set([...ofSystems, ...ofCalls].filter((text) => typeof text === "string")));
 }
 
-/** With `maxStalledCount`, expired leases have a limit of their own. */
+/**
+ * Returns whether a queue can deliver a message more than once. `maxStalledCount` sets a separate limit for
+ * redeliveries after a lease expires.
+ */
 function canRedeliver({
   maxDeliveries = Infinity,
   maxStalledCount = maxDeliveries,

@@ -7,7 +7,9 @@ import { reachableStores } from "./stores.ts";
 type Nodes = Pick<Cluster, "nodes">;
 type ReplicaSet = Pick<Store, "name" | "replicas" | "operations">;
 
-/** Returns the nodes of each store that `stores` publish their changes to, directly or through other systems. */
+/**
+ * Returns the nodes of each store that receives the changes published by `stores`, directly or through other systems.
+ */
 export function publishedTo(stores: readonly Node[], cluster: Nodes): (readonly Node[])[] {
   const groups = new Set(stores.map(({ spec }) => spec.group));
   const behind = Array.from(groups).flatMap((group) => reachableStores(group, cluster).slice(1));
@@ -46,7 +48,10 @@ export function replicaSetsOf(
   return Array.from(sets.values());
 }
 
-/** Returns a function that groups replicas, and those of the stores that they publish to, by the writes that they must receive. */
+/**
+ * Returns a function that groups replicas by the writes that they must receive. The groups also include the replicas of
+ * the stores that the given replicas publish to.
+ */
 export function replicaSplitter(
   writers: readonly (string | undefined)[],
   cluster: Nodes,

@@ -33,7 +33,7 @@ export function reachableStores(group: string | undefined, { nodes }: Nodes): re
   return [membersOf(group, nodes), ...downstreamSystems(group, nodes, () => false)].filter(storesData);
 }
 
-/** Returns the systems that clients call; undefined stands for the only system of a run. */
+/** Returns the systems that clients call. In a single-system run, that system's name is undefined. */
 export function entrySystemsOf({ nodes }: Nodes): (string | undefined)[] {
   return Array.from(new Set(nodes.flatMap(({ isReplica, spec }) => (isReplica ? [] : [spec.calls]))));
 }

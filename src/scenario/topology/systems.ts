@@ -73,7 +73,10 @@ export function clientGroupsOf({ workload, clients = {} }: TopologySections): re
   return [...short, ...groups];
 }
 
-/** Index of each list of client groups by the system that they call. Callers query the same list once per system. */
+/**
+ * Caches, for each list of client groups, an index by the system that they call. The same list is queried once for
+ * every system.
+ */
 const groupsByTarget = new WeakMap<
   readonly ClientGroup[],
   ReadonlyMap<string | undefined, readonly ClientGroup[]>

@@ -150,7 +150,10 @@ function checkTimes({ run, nemesis, predict, view }: Sections): Diagnostic[] {
   return problems;
 }
 
-/** Requires `predict` with `view.opening`, because the opening ends when the question is answered. */
+/**
+ * Checks that a scenario with `view.opening` also has `predict`, because the opening text is shown until that question
+ * is answered.
+ */
 function checkOpening({ view }: Sections, yaml: ScenarioData): Diagnostic[] {
   if (view?.opening === undefined || hasPath(yaml.data, ["predict"])) return [];
   return [{ path: ["view", "opening"], problem: "`view.opening` requires a `predict` question" }];

@@ -89,7 +89,10 @@ function checkOptionsOf(
   return { replicaOptions, problems };
 }
 
-/** The call graph is a property of systems, so one node cannot call a system that the others do not call. */
+/**
+ * Checks that a node's `nodeOptions` do not call a system that the other nodes of its system do not call. The call
+ * graph is defined between systems, not nodes.
+ */
 function checkSameCallees({ calls }: ProgramEntry, common: unknown, own: unknown, path: Path): Diagnostic[] {
   const callees = calls(common).map(({ system }) => system);
   return calls(own)
@@ -102,7 +105,10 @@ function checkSameCallees({ calls }: ProgramEntry, common: unknown, own: unknown
     }));
 }
 
-/** Returns a program's options as written. A service's options are extracted from among its other keys. */
+/**
+ * Returns a program's options as written. For a service, whose options are written next to keys such as `replicas`,
+ * returns only the options.
+ */
 export function optionsIn(written: unknown, { isFlat, options }: ProgramEntry): Record<string, unknown> {
   const all = (written ?? {}) as Record<string, unknown>;
   if (isFlat !== true) return all;

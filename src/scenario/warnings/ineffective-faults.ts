@@ -8,8 +8,8 @@ import { describeReason } from "./ineffective-settings.ts";
 import { isSystem, settingsOf, type Owner, type Topology } from "./topology.ts";
 
 /**
- * Warns about faults that cannot affect any run. Faults that happen to affect nothing in one run are found while it executes: see
- * `missedFaults`.
+ * Warns about faults that cannot affect any run. A fault that merely has no effect in one particular run is reported by
+ * that run instead (see `missedFaults`).
  */
 export function ineffectiveFaults(topology: Topology): string[] {
   const planned = topology.scenario.document.faults.flatMap((fault, index) => {
@@ -22,7 +22,8 @@ export function ineffectiveFaults(topology: Topology): string[] {
 function whyNeutral(fault: FaultEntry): string | false {
   if ("probability" in fault && fault.probability === 0) return "its `probability` is 0";
   if ("clock-step" in fault && fault.by === 0) return "it steps the clock by 0";
-  // A `load` fault still shifts the random draws of arrivals.
+  // A `load` fault of zero duration still shifts the random draws of arrivals, so its warning does not say "has no
+  // effect".
   const reason = `${"load" in fault ? NEVER_APPLIES : ""}its duration is 0`;
   return "for" in fault && fault.for === 0 && !("crash" in fault) && reason;
 }
@@ -39,8 +40,8 @@ function whyInapplicable(fault: FaultEntry, topology: Topology): string | false 
   if ("disk-lose-writes" in fault) return all(fault["disk-lose-writes"], noDisk);
   if ("disk-slow" in fault) return all(fault["disk-slow"], noDisk);
   if ("clock-step" in fault) {
-    // The run reports a clock step that no program reads as a skipped fault, which a scenario may demonstrate on
-    // purpose.
+    // Do not warn about a clock step that no program reads if a claim uses `skipped-faults`. The run reports such a
+    // step as skipped, and the scenario may demonstrate that on purpose.
     const isClaimed = topology.scenario.claims.some(({ expect }) => expect.includes("skipped-faults"));
     return all(fault["clock-step"], (owner) => (isClaimed ? whyNoClock(owner) : whyNoStep(owner, topology)));
   }
@@ -78,7 +79,10 @@ function whyNoClock(owner: Owner): string | false {
   );
 }
 
-/** Timers follow the rate of a clock but not its steps, so a step matters only to a program that reads the clock. */
+/**
+ * Explains why a clock step cannot affect these nodes, or returns false if it can. Timers follow the rate of a clock
+ * but not its steps, so a step matters only to a program that reads the clock.
+ */
 function whyNoStep(owner: Owner, topology: Topology): string | false {
   if (!isSystem(owner) || owner.program.ignoresWallClock === true) return whyNoClock(owner);
   const { program } = owner;

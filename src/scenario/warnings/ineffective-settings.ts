@@ -72,7 +72,10 @@ export function optionPath(parent: Path, option: string): Path {
   return [...parent, ...option.split(".").map((key) => (/^\d+$/.test(key) ? Number(key) : key))];
 }
 
-/** Resolves the shorthand `retries: 5` for `retries: { most: 5 }`. */
+/**
+ * Returns the path as the user wrote it, which is shorter if they used a shorthand such as `retries: 5` for
+ * `retries: { most: 5 }`.
+ */
 function writtenPath(path: Path, written: unknown): Path {
   const parent = path.slice(0, -1);
   return (path.at(-1) === "most" || path.at(-1) === "max") && typeof valueAtPath(written, parent) === "number"
@@ -87,7 +90,7 @@ export function describeReason(reason: string): string {
 
 /** Returns whether a value is absent or disables its feature, so that no effect is expected. */
 export function isNeutral(option: string, value: unknown): boolean {
-  // These options default to true.
+  // `false` is not neutral for these options, because they default to true.
   if (value === false)
     return !/^(blocking|dependencies|fencing|commitWait|durable|retry|(.*\.)?onFailure)$/.test(option);
   if (value === "all") return option.endsWith("retryMethods");
@@ -107,7 +110,8 @@ function systemFindings(
   // An option is ineffective only if it is ineffective on every replica and no `reconfigure` fault can make it
   // effective.
   const isFixed = !topology.isChanged(system, "concurrency", "maxInFlight", "queueDiscipline", "rateLimit");
-  // On a node without peers, timers do nothing but still consume CPU time.
+  // On a node without peers, timers do nothing but still consume CPU time, so an unused option can still change the
+  // run.
   const chargesTimers =
     !isService(system) && system.replicas.length === 1 && mayDelayTimers(system, topology);
   // Unused capacity does not change the run, but it lowers the reported utilization.
@@ -184,9 +188,11 @@ function overriddenOnAllNodes({ replicas, settings: { nodeOptions } }: System): 
 }
 
 /**
- * Reports ineffective `nodeOptions`. Overriding an effective value is itself an effect, so a node's option is reported
- * only if the system's value would also be ineffective on that node. The nodes of a protocol depend on each other, so
- * their options must be ineffective on all of them.
+ * Reports ineffective `nodeOptions`. A node's option is reported only if:
+ *
+ * - the system's value would also be ineffective on that node, since overriding an effective value is itself an effect,
+ *   and
+ * - in a protocol, the option is ineffective on all nodes, since they depend on each other.
  *
  * @param commonTo - Returns the options that are ineffective in each of the given sets of options.
  */
@@ -256,7 +262,10 @@ function reconfigureFindings(
   });
 }
 
-/** Returns a function that finds the ineffective options in one of `all`, the reconfigurations of this system. */
+/**
+ * Returns a function that finds the ineffective options in one reconfiguration of a system. `all` lists all
+ * reconfigurations of that system.
+ */
 function createChangeCheck(
   { program }: System,
   initial: Change,
@@ -281,7 +290,8 @@ function createChangeCheck(
     const values = states
       .map((state) => state[key])
       .filter((value, index) => index === 0 || value !== undefined);
-    // Replacing an effective value is itself an effect. Only a FIFO queue can switch to adaptive LIFO.
+    // Replacing an effective value is itself an effect. `fifo` counts as effective with `loadShedding`, because only a
+    // FIFO queue can switch to adaptive LIFO.
     const replacesEffect = values.some((value) =>
       value === "fifo"
         ? "loadShedding" in initial && initial.loadShedding !== undefined
@@ -294,7 +304,8 @@ function createChangeCheck(
   return (to) => {
     const whole = keysOf(to).map((key): [string, string | false] => {
       const { isConstant, replacesEffect } = summaries.get(key)!;
-      // Setting these again still resets the limiter, the adaptive limit or the queue timeouts.
+      // Setting these options to the same value still resets the rate limiter, the adaptive limit or the queue
+      // timeouts.
       const resets =
         key === "rateLimit" ||
         key === "queueTimeout" ||
@@ -395,7 +406,8 @@ function adaptiveLifoWarnings(system: System, topology: Topology): string[] {
 }
 
 /**
- * Warns about each `concurrency` that exceeds the limit set by an option of the system's only caller.
+ * Warns about each `concurrency` that can never be reached, because the system's only caller limits its requests in
+ * flight to fewer.
  *
  * @param warnings - Existing warnings. Settings that they already name are skipped.
  */
@@ -539,8 +551,8 @@ function firstRetryFindings(policy: CallPolicy): Ineffective {
 }
 
 /**
- * Marks the `retry` settings as effective for updates, which retry after a conflict regardless of `retry.retryOn` and
- * `deadline`.
+ * Marks the `retry` settings as effective for clients that send `update` operations. An update is retried after a
+ * conflict regardless of `retry.retryOn` and `deadline`.
  */
 function conflictRetryFindings(from: Owner, { retry }: CallPolicy, topology: Topology): Ineffective {
   if (
@@ -566,7 +578,8 @@ function conflictRetryFindings(from: Owner, { retry }: CallPolicy, topology: Top
 }
 
 /**
- * Returns whether a pause or a busy CPU can delay the owner's timers, so that a timeout is handled after the deadline.
+ * Returns whether a pause or a busy CPU can delay the timers of a system or client group, so that a timeout is handled
+ * after the deadline.
  */
 function mayDelayTimers(owner: Owner, topology: Topology): boolean {
   const usesCpu = isSystem(owner)

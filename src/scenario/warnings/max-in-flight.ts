@@ -60,7 +60,10 @@ function concurrencyOf({ from, concurrency, policy }: Edge): InFlightBound {
   };
 }
 
-/** Returns a time that the serviceTime on one request practically never exceeds; Infinity if there is none. */
+/**
+ * Returns a duration that the service time of one request practically never exceeds, or Infinity if there is no such
+ * bound.
+ */
 function safeTimeoutUs(options: unknown): number {
   const { serviceTime, pauses, coldStart, contention } = options as {
     readonly serviceTime?: Distribution;

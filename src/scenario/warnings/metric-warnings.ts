@@ -11,7 +11,7 @@ export function metricWarningsOf(scenario: Scenario): string[] {
 
 /**
  * Warns if `utilization` is reported for a service whose cores can saturate before its `concurrency` is reached. Claims
- * use `Metric.note` instead.
+ * about `utilization` get this caveat from `Metric.note` instead.
  */
 function ignoredCores(system: System, topology: Topology): string[] {
   const isReported = topology.scenario.metrics.some(

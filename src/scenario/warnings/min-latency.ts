@@ -15,8 +15,9 @@ interface Call {
 }
 
 /**
- * Returns a function that gives a lower bound, in µs, on the latency of a successful request to a system: the round trip on the
- * fastest link, the service time, and the calls that every request of that kind makes. A store's own serviceTime counts as 0.
+ * Returns a function that gives a lower bound on the latency of a successful request to a system, in microseconds. The
+ * bound is the sum of the round trip on the fastest link, the service time, and the calls that every request of that
+ * kind makes. A store's own processing time counts as 0.
  */
 export function minLatencies(topology: Topology): (system: System, kind: RequestKind) => number {
   const { faults, scenario } = topology;

@@ -61,7 +61,10 @@ function intersect(one: Pairs, other: Pairs): Pairs[] {
   return from.length > 0 && to.length > 0 ? [{ from, to }] : [];
 }
 
-/** Returns whether every pair is also in one of `others`. A node sends to itself only if it has no other receiver. */
+/**
+ * Returns whether every sender-receiver pair is also in one of `others`. Ignores the pair of a node with itself, unless
+ * the node has no other receiver.
+ */
 function isCovered({ from, to }: Pairs, others: readonly Pairs[]): boolean {
   const senders = others.map((other) => new Set(other.from));
   // Senders that match the same overrides share one list of uncovered receivers.

@@ -15,8 +15,9 @@ interface CallTo {
 }
 
 /**
- * The systems that a request for the operation `f` comes to: the one that is asked, and those that it needs for its answer. A call that
- * only a probability of requests makes is left out. A cache is taken to have no answer of its own.
+ * Returns the systems that a request for operation `f` reaches before it gets a response: the system that is called,
+ * and those that it depends on. Leaves out calls with a `probability` below 1. Assumes that every read misses the
+ * cache.
  */
 export function reachedSystems(
   entrySystem: System,
@@ -42,8 +43,8 @@ function forwardsTo({ program, settings }: System, isRead: boolean): readonly st
 }
 
 /**
- * Returns the systems that operation `f` can reach, even after it is acknowledged. The search stops at a system that
- * does not support it.
+ * Returns the systems that operation `f` can reach, including those that it reaches after it is acknowledged. The
+ * search stops at a system that does not support the operation.
  */
 export function eventuallyReached(entrySystem: System, f: string, systems: readonly System[]): System[] {
   const kind = f === "read" ? "reads" : "writes";

@@ -4,7 +4,10 @@ import type { ContextField } from "../../runtime/index.ts";
 import type { ClientGroup, System } from "../topology/systems.ts";
 import { isSystem, settingsOf, type Edge, type RequestKind, type Topology } from "./topology.ts";
 
-/** Requests of one kind that arrive at a system, and the context that they still carry there. */
+/**
+ * Requests of one kind that arrive at a system, and the context fields that they still carry there, such as the tenant
+ * or the deadline.
+ */
 export interface Flow {
   readonly group: ClientGroup;
   readonly kind: RequestKind;
@@ -57,7 +60,10 @@ function contextOn(
   ];
 }
 
-/** Explains why no system acts on a context field of the requests sent to `first`. Returns false if one does. */
+/**
+ * Explains why no system acts on a context field, such as the tenant or the deadline, of the requests sent to `first`.
+ * Returns false if some system does.
+ */
 export function whyIgnored(first: System, field: ContextField, topology: Topology): string | false {
   const reached = new Set([first]);
   let barrier: System | undefined;

@@ -61,13 +61,13 @@ export class Topology {
   readonly systems: readonly System[];
   readonly groups: readonly ClientGroup[];
   readonly edges: readonly Edge[];
-  /** The pairs of owners whose nodes can exchange messages in both directions. */
+  /** The pairs of systems or client groups whose nodes can exchange messages in both directions. */
   readonly channels: readonly (readonly [Owner, Owner])[];
   /** The entries of `faults` that are not disabled. */
   readonly faults: readonly FaultEntry[];
   readonly #owners = new Map<string, Owner>();
   readonly #options = new Map<System, readonly unknown[]>();
-  /** The settings that `reconfigure` faults change, by owner. */
+  /** The settings that `reconfigure` faults change, by system or client group. */
   readonly #changed = new Map<Owner, Set<string>>();
   readonly #operations = new Map<ClientGroup, ReadonlySet<string>>();
 
@@ -164,12 +164,12 @@ export class Topology {
     return this.channels.some(([a, b]) => (left.has(a) && right.has(b)) || (left.has(b) && right.has(a)));
   }
 
-  /** Returns whether a `reconfigure` fault changes one of the owner's settings. */
+  /** Returns whether a `reconfigure` fault changes any of the given settings of a system or client group. */
   isChanged(owner: Owner, ...settings: readonly string[]): boolean {
     return settings.some((key) => this.#changed.get(owner)?.has(key));
   }
 
-  /** Returns whether a scenario parameter sets one of the owner's options. */
+  /** Returns whether a scenario parameter sets any of the given options of a system or client group. */
   hasParameter(owner: Owner, ...options: readonly string[]): boolean {
     const paths = options.map(
       (option) => `${formatPath([...(isSystem(owner) ? owner.optionsAt : owner.path), option])}.`,

@@ -7,13 +7,14 @@ import { optionPath } from "./ineffective-settings.ts";
 type Settings = Readonly<Record<string, unknown>>;
 
 /**
- * Adds findings for the `preset` of a node's options and of each of its policies.
+ * Adds a finding for each `preset` that the run never triggered, whether it is in a node's options or in one of its
+ * call policies.
  *
  * @param written - The options as written in the scenario.
  * @param parsed - The node's validated options, in which `preset` is expanded into its settings.
  */
 export function withPresets(findings: Ineffective, written: unknown, parsed: unknown): Ineffective {
-  // Every policy has a finding for `retry`.
+  // Locate the policies by their `retry` finding, which every policy has.
   const policies = Object.keys(findings).flatMap((option) => /^(.*policy\.)retry$/.exec(option)?.[1] ?? []);
   const presets = ["", ...policies].flatMap((prefix) => {
     const option = `${prefix}preset`;

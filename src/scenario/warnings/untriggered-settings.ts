@@ -129,8 +129,8 @@ function saturatedLimits(topology: Topology, { nodes }: Cluster): (readonly [cal
 }
 
 /**
- * Reports untriggered connection timers. The network does not record on which link a timer expired, so one expiration
- * counts for all links.
+ * Reports connection timeouts that never expired. The network does not record on which link a timer expired, so one
+ * expiration counts for all links.
  */
 function untriggeredConnectionSettings(topology: Topology, { network }: Cluster): UntriggeredSetting[] {
   const findings = Object.entries({
@@ -168,7 +168,10 @@ function callersOfExpiredDeadlines(
   return Array.from(callers);
 }
 
-/** Removes the findings for `propagateDeadline` and for the time limits that a policy has propagated. */
+/**
+ * Removes the findings for `propagateDeadline`, and for each `timeout` or `deadline` that a policy has sent downstream,
+ * because a callee may have acted on them.
+ */
 function withoutPropagated(findings: Ineffective): Ineffective {
   const mayHaveActed = (option: string): boolean =>
     /policy\.(propagateDeadline|timeout|deadline)$/.test(option) &&
@@ -188,7 +191,8 @@ function whyTokensUnused(callee: System, topology: Topology): string | false {
 /** Returns the untriggered options of a node, or undefined if it never ran. */
 function findingsOf(node: Node, { nowUs }: Cluster): Ineffective | undefined {
   const findings = untriggeredOptions(node, nowUs);
-  // The messages on the disk of a stopped node can still expire.
+  // Report nothing for a node whose options may have acted unobserved. For example, the messages on the disk of a
+  // stopped node can still expire.
   const isUnobserved = node.state === undefined ? node.accounting !== undefined : findings === undefined;
   return isUnobserved ? {} : findings;
 }

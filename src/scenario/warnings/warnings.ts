@@ -115,7 +115,10 @@ function balancedStore({ name, program, settings }: System, topology: Topology):
   ];
 }
 
-/** Warns about callers whose static member list includes spares. Queues, streams and health checks discover the running replicas. */
+/**
+ * Warns about callers whose static member list includes spare (`initiallyDown`) replicas. Queues, streams and callers
+ * with health checks are exempt, because they discover which replicas are running.
+ */
 function listedSpares(system: System, topology: Topology): string[] {
   const spares = sparesOf(system);
   // The members of a store are part of its configuration, and a system without a running replica is simply down.
@@ -211,8 +214,8 @@ function idlePartitions(group: ClientGroup, topology: Topology): string[] {
 }
 
 /**
- * Warns about closed-loop clients that start in lockstep, if their burst is larger than a limit that rejects requests. A queue spreads
- * a burst out, but the clients that a limit rejects together return together.
+ * Warns about closed-loop clients that start in lockstep, if their burst exceeds a limit that rejects requests. A queue
+ * spreads a burst out over time, but clients that are rejected together send their next requests together.
  */
 function synchronizedClients(group: ClientGroup, topology: Topology, minLatency: MinLatency): string[] {
   const think = settingsOf(group).thinkTime as Distribution | undefined;
@@ -276,7 +279,8 @@ function shortTimeouts(group: ClientGroup, topology: Topology, minLatency: MinLa
   );
   if (hasOwnLimits || topology.isChanged(group, "policy")) return [];
   const callee = topology.systemNamed(group.calls);
-  // A late response to an earlier attempt completes a retried request, unless a policy can match responses to attempts.
+  // With retries, a late response to an earlier attempt can still complete the request. The exception is a client with
+  // a policy that calls a service, which matches responses to attempts.
   const acceptsLate =
     policy === undefined ? retry : !isService(callee) && (policy.retry ?? policy.hedging) !== undefined;
   const attemptUs =

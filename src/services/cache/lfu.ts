@@ -10,8 +10,9 @@ import {
 import { findSlot, keyAt, NONE, allocateSlot, type CacheKey, type Slots } from "./slots.ts";
 
 /**
- * Keys ordered by access count, then by recency. Keys with the same count form a group that tracks its newest slot, so
- * an access moves a key in constant time. A slot's entry in `notes` is its group.
+ * Keys ordered by access count, then by recency. Each key occupies a slot in the queue. Keys with the same count form a
+ * group that tracks its newest slot, so an access moves a key in constant time. `slots.notes` holds the group of each
+ * slot.
  */
 interface Groups {
   readonly queue: SlotQueue;
@@ -65,8 +66,8 @@ function createLfu(retainsCounts: boolean): EvictionPolicy<Groups> {
 }
 
 /**
- * Returns the newest slot with a lower access count, or `NONE`. A returning key had a low count when it was evicted, so
- * the scan is short.
+ * Returns the newest slot whose access count is below `requests`, or `NONE`. The scan is short, because a key that
+ * returns to the cache had a low count when it was evicted.
  */
 function lastBelow(own: Groups, slots: Slots<CacheKey>, requests: number): number {
   let older = NONE;

@@ -5,8 +5,8 @@ import { findSlot, NONE, allocateSlot, type CacheKey } from "./slots.ts";
 type Segments = readonly [hot: SlotQueue, warm: SlotQueue, cold: SlotQueue];
 type Cache = Replacement<CacheKey, Segments>;
 
-// A slot's entry in `notes` packs its segment, a flag for one hit, a flag for a repeated hit, and a timestamp in
-// seconds.
+// For each cached key, `notes` packs the key's segment, a flag for one hit, a flag for a repeated hit, and a timestamp
+// in seconds.
 const HOT = 0;
 const WARM = 1;
 const COLD = 2;
@@ -16,7 +16,7 @@ const ACTIVE = 8;
 const AGE_SHIFT = 4;
 
 const SECOND_US = 1_000_000;
-/** Without segments, a key is bumped at most once in this interval. */
+/** In `memcachedFlat`, a key moves to the front of the queue at most once in this interval. */
 const UPDATE_SECONDS = 60;
 const HOT_FRACTION = 0.2;
 const WARM_FRACTION = 0.4;
@@ -27,9 +27,12 @@ const WARM_AGE = 2;
 const MAX_SCAN = 5;
 
 /**
- * The segmented LRU of Memcached 1.6 (items.c). New keys enter the hot segment, and evictions come from the cold one. A
- * key with two hits moves to the warm segment, from the tail of the hot segment or from anywhere in the cold one. Other
- * keys, and those that leave the warm segment, become cold.
+ * The segmented LRU of Memcached 1.6 (items.c), which has a hot, a warm and a cold segment.
+ *
+ * - New keys enter the hot segment, and evictions come from the cold segment.
+ * - A key with two hits moves to the warm segment, either from the tail of the hot segment or from anywhere in the cold
+ *   segment.
+ * - Any other key that leaves the hot or warm segment moves to the cold segment.
  *
  * Memcached moves keys in a background thread. This model assumes that the thread keeps up with requests.
  */
@@ -103,7 +106,10 @@ function balance(cache: Cache, now: number): void {
   while (pullHot(cache, now, maxHot, hotAge) || pullWarm(cache, now, maxWarm, age * WARM_AGE));
 }
 
-/** Returns whether it moved the key at the tail of the hot segment. */
+/**
+ * Moves the key at the tail of the hot segment to the warm segment if it is active, or to the cold segment if a size or
+ * age limit is exceeded. Returns whether the key moved.
+ */
 function pullHot(cache: Cache, now: number, maxSize: number, maxAge: number): boolean {
   const hot = cache.own[HOT];
   const slot = hot.oldest;
@@ -115,7 +121,10 @@ function pullHot(cache: Cache, now: number, maxSize: number, maxAge: number): bo
   return true;
 }
 
-/** Returns whether it demoted a key at the tail of the warm segment or bumped an active one to the head. */
+/**
+ * Scans the tail of the warm segment. Moves active keys back to the head, and demotes an inactive key to the cold
+ * segment if a size or age limit is exceeded. Returns whether any key moved.
+ */
 function pullWarm(cache: Cache, now: number, maxSize: number, maxAge: number): boolean {
   const { own, slots } = cache;
   const warm = own[WARM];

@@ -125,7 +125,7 @@ function validateKey({ start, end }: Span, bytes: Uint8Array): string | undefine
   return undefined;
 }
 
-/** Whether a line break starts at `at`. It can occur inside a quoted field. */
+/** Returns whether a line break starts at `at`. A quoted field can contain line breaks. */
 function isLineEnd(bytes: Uint8Array, at: number): boolean {
   return bytes[bytes[at] === RETURN ? at + 1 : at] === LINE_END;
 }

@@ -102,7 +102,10 @@ export function onFetched(
   });
 }
 
-/** Whether a fresh entry was stored while this fetch was in flight. That entry is equally recent and keeps its TTL. */
+/**
+ * Returns whether the cache has a fresh entry that was stored while this fetch was in flight. Such an entry is as
+ * recent as the fetched value, so it is not overwritten and keeps its TTL.
+ */
 function hasNewer({ entries }: CacheState, key: string, sinceUs: number, nowUs: number): boolean {
   const entry = entries.get(key);
   return entry !== undefined && entry.storedUs >= sinceUs && entry.freshUntilUs > nowUs;

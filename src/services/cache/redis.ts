@@ -1,7 +1,7 @@
 import { evict, isFull, type EvictionPolicy, type Replacement, type EvictionContext } from "./policy.ts";
 import { findSlot, keyAt, NONE, allocateSlot, type CacheKey } from "./slots.ts";
 
-/** Eviction candidates, best last. Some keys may no longer be in the cache. */
+/** Redis's pool of eviction candidates, with the next key to evict last. Some keys may no longer be in the cache. */
 interface Pool {
   readonly keys: CacheKey[];
   readonly scores: number[];
@@ -23,8 +23,9 @@ const SECOND_US = 1_000_000;
 const MINUTE_US = 60 * SECOND_US;
 
 /**
- * Redis 7.0 with `allkeys-lru` (src/evict.c). Evicts the least recently used of five sampled keys and the best
- * candidates from earlier samples. Its clock has a resolution of one second, so keys accessed in the same second tie.
+ * Redis 7.0 with `allkeys-lru` (src/evict.c). Each eviction samples five keys, adds them to a pool of candidates from
+ * earlier samples, and evicts the least recently used key in the pool. The clock has a resolution of one second, so
+ * keys accessed in the same second tie.
  */
 export const redis = createSampled({
   first: secondsOf,

@@ -11,9 +11,14 @@ export interface Slots<K extends CacheKey> {
   /** The maximum number of keys. */
   readonly most: number;
   /**
-   * Four numbers per slot, stored together for locality because a lookup usually also moves the slot: the key or its
-   * string hash, the next slot in the hash chain, and the older and newer slots in its queue. In a free slot, the
-   * second number links the free list.
+   * Four numbers per slot:
+   *
+   * - the key, or its hash if it is a string
+   * - the next slot in the hash chain or, for a free slot, in the free list
+   * - the older neighbor in the slot's queue
+   * - the newer neighbor in the slot's queue
+   *
+   * They are stored together for locality, because a lookup usually also moves the slot in its queue.
    */
   records: Int32Array;
   /** Policy metadata for each slot, initially 0. */

@@ -22,7 +22,10 @@ export interface CacheState {
   readonly tasks: Slab<Task>;
   /** The fetches in flight that no write has invalidated, by key. Misses can coalesce with the last one. */
   readonly fetches: Map<string, number[]>;
-  /** With `leases`: whether a write has invalidated a reusable fetch, or an update has overlapped another write. */
+  /**
+   * Whether `leases` has changed the cache's behavior: a write has invalidated a fetch that could have been reused, or
+   * a write-through update has overlapped another write.
+   */
   hasLeaseConflict: boolean;
   /** With `slidingTtl`: whether a read was served from an entry that would otherwise have expired or been refreshed. */
   hasRenewedHit: boolean;
@@ -67,7 +70,7 @@ export interface Entry {
   /** Undefined if the response did not come from a stateful system. See `ClientResponse.isStateless`. */
   readonly value: Value | undefined;
   readonly storedUs: number;
-  /** The TTL from the last store or hit. Set only with `slidingTtl`. */
+  /** The TTL that each hit restarts. Set only with `slidingTtl`. */
   readonly ttlUs?: number;
   readonly freshUntilUs: number;
   readonly refreshFromUs: number;

@@ -55,8 +55,8 @@ function beginWriting({ writing }: CacheState, key: string): void {
 function endWriting(state: CacheState, key: string): boolean {
   const { writing } = state;
   const inFlight = writing.get(key)!;
-  // These options would have reused the fetch. A fetch whose value is only discarded is counted in `voided` when it
-  // succeeds.
+  // Without leases, these options would have reused the fetch, so invalidating it changes the run. Otherwise, the only
+  // effect is that its value is discarded, which `voided` counts when the fetch succeeds.
   const { singleFlight, staleWhileRevalidate, refreshAhead } = state.options;
   state.hasLeaseConflict ||=
     state.fetches.has(key) && (singleFlight || staleWhileRevalidate > 0 || refreshAhead !== undefined);

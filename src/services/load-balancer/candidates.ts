@@ -25,8 +25,8 @@ export function chooseBackend(state: BalancerState, pending: Pending, ctx: Conte
 }
 
 /**
- * Returns the backends eligible for a request: those in its tenant's shard, excluding, with `retries.to: another`, any
- * where it has failed.
+ * Returns the backends eligible for a request: those in rotation that are in its tenant's shard. With
+ * `retries.to: another`, excludes the backends at which the request has failed.
  */
 export function candidatesFor(state: BalancerState, pending: Pending, ctx: Context): number[] {
   const shardBackends = shardFor(state, pending, ctx)?.places;

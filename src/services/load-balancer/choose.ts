@@ -91,7 +91,7 @@ function roundRobin(servers: Servers, alive: readonly number[]): number {
  * is none.
  */
 function lowerBound(backends: readonly number[], first: number): number {
-  // Fast path: this holds as long as no earlier backend is excluded.
+  // Fast path: if no earlier backend is excluded from the array, a backend's position equals its index.
   if (backends[first] === first) return first;
   return countLeading(backends.length, (index) => backends[index]! < first);
 }

@@ -132,8 +132,8 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     shuffleShardSize !== undefined || rateLimit?.per === "tenant" ? ["tenant"] : [],
   forwards: ["tenant", "priority", "deadline", "cancellation"],
   untriggeredOptions: ({ options, throttled, hadFailure, triggered }) => ({
-    // Apart from `withReplacement`, presets differ from the defaults only in how they handle failures and connection
-    // waits.
+    // A preset can have an effect only through `withReplacement`, or through how it handles failures and waits for a
+    // connection. In everything else, presets match the defaults.
     preset:
       !hadFailure &&
       !triggered.connections &&

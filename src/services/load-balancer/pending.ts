@@ -3,13 +3,16 @@ import { isLoad, type ClientRequest, type Context, type NodeId } from "../../run
 import { attemptKey } from "../attempt-key.ts";
 import type { BalancerState } from "./state.ts";
 
-/** An accepted request or a health check in flight. Its handle is its index in `BalancerState.pending`. */
+/**
+ * An accepted request or a health check in flight. It is identified by a handle, which is its index in
+ * `BalancerState.pending`.
+ */
 export interface Pending {
   /** Undefined for a health check. */
   readonly client: NodeId | undefined;
   readonly request: ClientRequest;
   readonly arrivedUs: number;
-  /** The id of the current attempt or wait. Each new one gets a new id. */
+  /** The id of the current attempt or wait. It changes whenever the request is sent again or starts to wait. */
   id: number;
   /** The index of the backend that the request was sent to or will be retried at, or -1 if there is none. */
   server: number;
@@ -17,7 +20,7 @@ export interface Pending {
   redirects: number;
   /** The indices of the backends at which the request has failed. */
   failedAt: readonly number[];
-  /** Whether one of those backends may have executed the request. */
+  /** Whether a backend in `failedAt` may have executed the request. */
   isUncertain: boolean;
   /** The reason for which the request is waiting, if any. */
   waits: "connection" | "retry" | undefined;
@@ -54,7 +57,7 @@ export function addPending(
   return handle;
 }
 
-/** Attributes the time since the previous call to one `LATENCY_COMPONENT` component. */
+/** Adds the time since the last call of this function to one `LATENCY_COMPONENT` of the request's latency breakdown. */
 export function recordLatency(pending: Pending, part: number, ctx: Context): void {
   const nowUs = ctx.monotonicTime();
   pending.time[part]! += nowUs - pending.toldUs;

@@ -36,7 +36,7 @@ export const BALANCER_PRESETS: Readonly<Record<string, BalancerPreset>> = {
         on: ["unreachable", "disconnected", "timeout"],
         onlyIdempotent: true,
       },
-      // nginx counts whole seconds and requires more than 10 to elapse.
+      // The ejection lasts 11s, because nginx counts whole seconds and requires more than 10 to elapse.
       passiveHealthCheck: {
         maxFailures: 1,
         window: "10s",

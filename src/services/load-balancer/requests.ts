@@ -29,7 +29,10 @@ import type { Failure } from "./options.ts";
 import { addPending, changeWaiting, removePending, recordLatency } from "./pending.ts";
 import type { BalancerState } from "./state.ts";
 
-/** Probes have their own sessions, so that a late response still shows whether it belongs to a probe or to a request. */
+/**
+ * Probes (health checks and heartbeats) use different session numbers than client requests, so that even a late
+ * response shows which of the two it belongs to.
+ */
 const SESSIONS = { request: 0, probe: 1 };
 
 export function onRequest(state: BalancerState, client: NodeId, request: ClientRequest, ctx: Context): void {
@@ -78,7 +81,8 @@ function forward(state: BalancerState, handle: number, ctx: Context): void {
   if (server === "none") {
     failRequest(state, handle, "rejected", ctx);
   } else if (server === "full" || isFull(state, server)) {
-    // A retry that excludes a backend must not block the requests that can use it.
+    // A retry that must avoid a backend waits in that backend's queue. In the shared queue, it would block requests
+    // that can use the backend.
     const excluded = state.options.retries.to === "another" ? pending.failedAt.at(-1) : undefined;
     queueForConnection(
       state,
@@ -92,8 +96,8 @@ function forward(state: BalancerState, handle: number, ctx: Context): void {
 }
 
 /**
- * Whether the connection limit removes a backend from the algorithm's choice. Hash algorithms wait for their backend
- * instead.
+ * Returns whether the connection limit currently keeps the algorithm from choosing some backend. False for hash
+ * algorithms, which wait for their backend instead.
  */
 function avoidsFullBackend(state: BalancerState): boolean {
   const {
@@ -229,7 +233,10 @@ function followRedirect(
   return true;
 }
 
-/** Classifies a response as a backend failure. Returns undefined if the result reflects only the request itself. */
+/**
+ * Classifies a response as a backend failure. Returns undefined for a success, or for a failure that is not the
+ * backend's fault, such as an exceeded deadline.
+ */
 function failureOf({ outcome, error }: ClientReply): Failure | undefined {
   if (outcome === "ok" || error === undefined || error === "deadline-exceeded") return undefined;
   return error === "rejected" || error === "throttled" ? error : "error";
@@ -252,7 +259,8 @@ export function onDisconnect(
 /** Handles a request's timer: a response timeout, a connection queue timeout or the end of a retry delay. */
 export function onTimeout(state: BalancerState, handle: number, ctx: Context): void {
   const pending = state.pending[handle]!;
-  // `timeout` is also the default of `connections.queueTimeout`.
+  // A wait for a connection that times out also counts as triggering `timeout`, because that is the default of
+  // `connections.queueTimeout`.
   if (pending.waits !== "retry")
     state.triggered[pending.client === undefined ? "healthCheck.timeout" : "timeout"] = true;
   if (pending.waits === undefined) {
@@ -291,7 +299,8 @@ function retry(state: BalancerState, handle: number, failure: Failure, ctx: Cont
   const { most, to, wait, on, onlyIdempotent } = state.options.retries;
   const { f } = pending.request;
   if (!on.includes(failure)) return false;
-  // With `same-then-algorithm`, `most` also determines where the first retry goes.
+  // With `same-then-algorithm`, `most` has an effect from the first retry on, because it determines where that retry
+  // goes.
   if (pending.retries > 0 || most === 1 || to === "same-then-algorithm")
     state.triggered["retries.most"] = true;
   if (pending.retries >= most) return false;

@@ -108,7 +108,8 @@ export function balancerCalls(config: BalancerConfig): readonly SystemCall[] {
     ...validateWeights(weights, nodes),
     ...validateShardSize(shuffleShardSize, calls, nodes),
   ];
-  // There is no hard bound, because health checks and canceled requests hold no connection.
+  // `connections` is not a hard bound on the requests at a backend, because health checks and canceled requests hold no
+  // connection.
   const concurrency = connections && { option: "connections" };
   return [{ at: ["calls"], system: calls, weights, membership, concurrency, problems }];
 }
@@ -194,14 +195,15 @@ export function ineffectiveBalancerOptions(config: BalancerConfig, usage: Usage)
     !usage.hasConnections &&
     on.length > 0 &&
     on.every((failure) => failure === "unreachable" || failure === "disconnected") &&
-    // The setting may override a preset value that does have an effect.
+    // With a preset, do not say "has no effect", because the setting may override a preset value that does have an
+    // effect.
     `${config.preset === undefined ? "" : NEVER_APPLIES}\`unreachable\` and \`disconnected\` require \`network.connections\``;
   const ignoredWeights = Object.keys(weights).filter(
     (name) => weightValues.includes(0) && weights[name] !== 1,
   );
   return {
     ...Object.fromEntries(ignoredWeights.map((name) => [`weights.${name}`, hasNoChoice || isHashed])),
-    // Some algorithms consume a random number even when there is no choice.
+    // Do not say "has no effect", because some algorithms consume a random number even when there is no choice.
     algorithm: hasNoChoice && NEVER_APPLIES + hasNoChoice,
     choiceCount: samplingUnused,
     withReplacement: samplingUnused,
@@ -221,7 +223,7 @@ export function ineffectiveBalancerOptions(config: BalancerConfig, usage: Usage)
     shuffleShardSize:
       shuffleShardSize !== undefined &&
       shuffleShardSize >= eligible &&
-      // Each tenant still has its own round-robin position.
+      // Do not say "has no effect", because each tenant still has its own round-robin position.
       `${NEVER_APPLIES}every tenant gets all nodes${weightValues.includes(0) ? " with a weight above 0" : ""}`,
     retries: !retriesDisabled && ((retries.to === "another" && hasNoChoice) || neverOccur(retries.on)),
     "retries.most":

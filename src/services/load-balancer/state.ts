@@ -8,7 +8,7 @@ import { resolveBalancerOptions, type BalancerConfig } from "./schema.ts";
 import type { Shards } from "./shards.ts";
 import { createServers, type Servers } from "./servers.ts";
 
-/** The observation to report for each setting, by path, if the setting is missing from `BalancerState.triggered`. */
+/** For each setting, by path, the text to report if the run never triggered it (see `BalancerState.triggered`). */
 export const EVIDENCE = {
   retries: "no retry",
   timeout: "never expired",
@@ -34,13 +34,17 @@ export interface BalancerState {
   /** Handles by the caller's attempt key, for cancellation. Undefined if the backends do not support cancellation. */
   readonly places: Map<number, number> | undefined;
   /**
-   * Requests waiting for a connection. Entries are removed lazily, so some may be stale. Each backend has a queue for
-   * requests that are bound to it by their key or a retry, or that must avoid it. The last queue holds requests that
-   * can go to any backend.
+   * The queues of requests waiting for a connection: one per backend, then a shared one.
+   *
+   * - A backend's queue holds the requests that must go to it, because of their key or a retry, and the retries that
+   *   must avoid it.
+   * - The shared queue holds the requests that can go to any backend.
+   *
+   * Entries are removed lazily, so some may be stale.
    */
   readonly queues: readonly Fifo<Waiter>[];
   waiting: number;
-  /** The number of waiting requests, excluding callers' probes. */
+  /** The number of requests waiting for a connection, excluding the health checks and heartbeats of callers. */
   waitingLoad: number;
   /** The saturation of the `connections` limit. */
   readonly saturation: Saturation;
@@ -52,7 +56,7 @@ export interface BalancerState {
   repeated: number;
   throttled: number;
   retried: number;
-  /** The settings that may have affected the run, for those that no counter covers. */
+  /** The settings that may have affected the run. Lists only settings whose effect no counter shows. */
   readonly triggered: Partial<Record<keyof typeof EVIDENCE, true>>;
   /** Whether any attempt has failed at a backend. */
   hadFailure: boolean;
@@ -75,7 +79,8 @@ export function createBalancer(config: BalancerConfig, ctx: Context): BalancerSt
   const options = resolveBalancerOptions(config);
   const nodes = ctx.resolve(options.calls);
   if (options.healthCheck !== undefined) ctx.setTimer("check", options.healthCheck.interval);
-  // Without health checks, nothing would add a spare to the rotation after it starts.
+  // A stopped spare starts out marked as down, but only with health checks. Without them, nothing would add it to the
+  // rotation after it starts.
   const startsDown = (node: NodeId): boolean => options.healthCheck !== undefined && ctx.isStoppedSpare(node);
   return {
     options,

@@ -34,7 +34,8 @@ export function saveAccounting(state: QueueState, durable: Durable): QueueAccoun
   const unacknowledged = new Set([...unsynced, ...syncing].map(({ request }) => request.operationId));
   const held = messages.at.filter((message) => message !== undefined);
   const deadLetters = deadLettersOnDisk(durable);
-  // A crash undoes a redrive that is not on disk yet, so its messages become dead letters again.
+  // A redrive returns dead letters to the queue. A crash undoes a redrive that is not on disk yet, so its messages
+  // become dead letters again.
   const deadOnDisk = new Set(deadLetters.map(({ operationId }) => operationId));
   const gone = held
     .filter((one) => one.where !== "done" && !ids.has(one.id) && !unacknowledged.has(one.operationId))
@@ -44,7 +45,8 @@ export function saveAccounting(state: QueueState, durable: Durable): QueueAccoun
   const pending = new Set(
     held.filter((one) => one.where !== "done" && one.wasRemoved !== true).map(({ id }) => id),
   );
-  // A dead letter that is not on disk yet returns to the queue, so it has no outcome.
+  // If a message's move to the dead-letter queue is not on disk yet, the restart returns it to the queue, so it does
+  // not count as removed.
   const deadLettered = new Set(dead.map(({ operationId }) => operationId));
   const removed = new Set(
     onDisk.filter((one) => !pending.has(one.id) && !deadLettered.has(one.operationId)).map(({ id }) => id),

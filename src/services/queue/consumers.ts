@@ -15,8 +15,8 @@ export function isHeartbeatReply({ id }: ClientReply): boolean {
 }
 
 /**
- * Sends each consumer an initial heartbeat, so that a restart can later be distinguished from slowness. A spare gets no
- * messages until it responds.
+ * Sends each consumer an initial heartbeat, so that a restart can later be distinguished from slowness. A stopped spare
+ * (`initiallyDown`) gets no messages until it responds.
  */
 export function sendInitialHeartbeats(state: QueueState, ctx: Context): void {
   state.consumers.forEach((consumer, index) => {
@@ -26,7 +26,10 @@ export function sendInitialHeartbeats(state: QueueState, ctx: Context): void {
   });
 }
 
-/** Sends a heartbeat to a consumer, or to every node of a store with roles. */
+/**
+ * Sends a heartbeat to a consumer. If the consumer is a store with roles, such as leader and follower, sends it to
+ * every node of the store.
+ */
 function sendHeartbeat({ consumers, options }: QueueState, index: number, ctx: Context): void {
   const request = createRequest(sessionAt(ctx.self, 1, index), HEARTBEAT_ID, undefined, HEARTBEAT);
   for (const node of ctx.hasRoles(options.consumer)
@@ -79,14 +82,20 @@ export function probe(state: QueueState, index: number, ctx: Context): void {
   sendHeartbeat(state, index, ctx);
 }
 
-/** Frees the prefetch slot of a delivery. Its message still waits for a response or the visibility timeout. */
+/**
+ * Marks a delivery as orphaned, because its consumer has probably lost it. This frees its prefetch slot, but the
+ * message still waits for a response or the visibility timeout.
+ */
 export function orphan(state: QueueState, delivery: Delivery, handle: number): void {
   delivery.isOrphaned = true;
   state.consumers[delivery.consumer]!.slowDeliveries.delete(handle);
   releaseSlots(state, delivery.consumer, 1);
 }
 
-/** Orphans the deliveries sent to a consumer before `beforeUs`, which it lost in a restart. */
+/**
+ * Orphans (see `orphan`) the deliveries sent to a consumer before `beforeUs`, because the consumer lost them in a
+ * restart.
+ */
 function orphanDeliveries(state: QueueState, index: number, beforeUs: number, ctx: Context): void {
   let inDoubt: ReadonlySet<number> | undefined;
   state.deliveries.at.forEach((delivery, handle) => {
@@ -131,7 +140,7 @@ export function clearSuspicion(state: QueueState, index: number, ctx: Context): 
   resume(state, index);
 }
 
-/** Resumes deliveries to a consumer and releases its withheld prefetch slots. */
+/** Resumes deliveries to a consumer and releases the prefetch slots that were withheld while it was suspended. */
 export function resume(state: QueueState, index: number): void {
   const consumer = state.consumers[index]!;
   consumer.isSuspended = false;

@@ -10,8 +10,8 @@ import { requeueMessage, remove, removeWaiting, takeReady } from "./messages.ts"
 import type { Delivery, QueueState } from "./state.ts";
 
 /**
- * The number of additional visibility timeouts for which an overdue delivery holds its prefetch slot at a live
- * consumer. After that, the response is assumed to be lost.
+ * How long a delivery keeps its prefetch slot at a live consumer after its visibility timeout has expired, in multiples
+ * of that timeout. After that, the response is assumed to be lost.
  */
 const OVERDUE_TIMEOUTS = 3;
 
@@ -153,7 +153,10 @@ export function atMostOnceDeliveries({ options, deliveries, unanswered }: QueueS
   return deliveries.at.filter((one) => one !== undefined).filter(({ id }) => !unanswered.has(id));
 }
 
-/** Returns a cooldown if overdue deliveries hold most of the consumers' capacity. */
+/**
+ * Returns a cooldown, which tells the recovery analysis to wait, if deliveries past their visibility timeout hold most
+ * of the prefetch slots in use.
+ */
 export function overdueCooldowns({ deliveries, overdue, options }: QueueState): Cooldown[] {
   const isStalled = 2 * overdue > deliveries.at.length - deliveries.free.length;
   return isStalled

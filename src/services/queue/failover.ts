@@ -1,5 +1,5 @@
-// A store with roles counts as one consumer. The queue uses redirects and heartbeats to find the node that accepts
-// writes.
+// A store whose nodes have roles, such as leader and follower, counts as one consumer. The queue uses redirects and
+// heartbeats to find the node that accepts writes.
 import type { Context, HeartbeatReply, NodeId } from "../../runtime/index.ts";
 import { suspect, orphan, clearSuspicion } from "./consumers.ts";
 import type { Consumer, Delivery, QueueState } from "./state.ts";
@@ -28,7 +28,7 @@ export function findLeader(state: QueueState, index: number, hint: NodeId | unde
 /** Suspends deliveries until a node that accepts writes responds to a heartbeat. */
 export function suspectStore(state: QueueState, ctx: Context): void {
   const consumer = state.consumers[0]!;
-  // The current node may respond to heartbeats even though it is partitioned from its peers.
+  // Try the next node, because the current one may respond to heartbeats even though it is partitioned from its peers.
   if (!consumer.isDoubted && isLeaderless(consumer)) consumer.node = nodeAfter(state, consumer.node, ctx);
   suspect(state, 0, ctx);
 }
@@ -52,8 +52,9 @@ export function onStoreHeartbeat(
   } else if (leader === undefined || term > leader.term || from === leader.node || isSilent) {
     // Responses can be lost in a new term even if the leader is unchanged, as when a chain loses its tail.
     if (from !== consumer.node || term !== (leader?.term ?? term)) {
-      // If the leader redirected the queue but has not changed, there was no failover, so the deliveries keep their
-      // prefetch slots. The term alone does not show this, because a replaced Redis primary restarts with its old term.
+      // If the same leader is back after redirecting the queue, there was no failover, so the deliveries keep their
+      // prefetch slots. An unchanged term is not enough to show that, because a replaced Redis primary restarts with
+      // its old term.
       if (from === leader?.node && term === leader.term && !consumer.isLeaderReplaced) consumer.node = from;
       else switchTo(state, from);
     }
@@ -80,7 +81,10 @@ function switchTo(state: QueueState, node: NodeId): void {
   orphanWhere(state, () => true);
 }
 
-/** Orphans the matching deliveries. The store may still apply their messages, so they do not count as lost. */
+/**
+ * Orphans (see `orphan`) the matching deliveries. The store may still apply their messages, so they do not count as
+ * lost.
+ */
 function orphanWhere(state: QueueState, matches: (delivery: Delivery) => boolean): void {
   state.deliveries.at.forEach((delivery, handle) => {
     if (delivery?.isOrphaned === false && matches(delivery)) orphan(state, delivery, handle);

@@ -49,7 +49,10 @@ export function requeueOrDeadLetter(
   requeueMessage(state, handle, requeue[reason], ctx);
 }
 
-/** Whether a message is the oldest one in a queue that no redelivery has reordered. */
+/**
+ * Returns whether a message is certainly at the head of the queue: it is the oldest, and no redelivery has reordered
+ * the queue.
+ */
 function isFirst({ held, messages, triggered }: QueueState, handle: number): boolean {
   const mayBeReordered = triggered["requeue.rejected"] === true || triggered["requeue.expired"] === true;
   return !mayBeReordered && held.keys().next().value === messages.at[handle]!.id;

@@ -7,8 +7,8 @@ import type { QueueState } from "./state.ts";
  */
 export interface FreeSlots {
   /**
-   * The number of initial slots taken. The remaining initial slots are used first, in round-robin order across
-   * consumers.
+   * The number of slots that have been used at least once. Slots that have never been used are taken before released
+   * ones, in round-robin order across consumers.
    */
   taken: number;
   readonly released: Fifo<{ readonly consumer: number; count: number }>;
@@ -23,8 +23,8 @@ export function releaseSlots({ free }: QueueState, consumer: number, count: numb
 }
 
 /**
- * Returns the consumer of the first free slot, or undefined if there is none. Skips and withholds the slots of
- * suspended consumers.
+ * Returns the consumer of the first free slot, or undefined if there is none. The slots of suspended consumers are
+ * skipped, and set aside in `withheld` until the consumer resumes.
  */
 export function nextConsumer({ free, consumers, options, triggered }: QueueState): number | undefined {
   for (; free.taken < options.prefetch * consumers.length; free.taken++) {

@@ -12,7 +12,8 @@ import type { Message, QueueState } from "./state.ts";
 const CELL_PREFIX = "message ";
 const MIN_REDELIVERY_DELAY_US = 1_000;
 /**
- * The maximum time before an acknowledgment is synced, in microseconds. The next message's sync may include it earlier.
+ * The maximum time before a consumer's acknowledgment is synced to disk, in microseconds. It is synced earlier if a new
+ * message causes a sync.
  */
 const FLUSH_INTERVAL_US = 1_000_000;
 
@@ -174,7 +175,7 @@ export function removeWaiting(state: QueueState, handle: number, ctx: Context): 
   if (isDelayed) state.delayed--;
   if (isDelayed || where === "later") ctx.cancelTimer("due", handle);
   if (where === "later") slabRemove(state.messages, handle);
-  // Without consumers, nothing else would remove it from the heap.
+  // Pop the message from the ready heap now. If no consumer is available, nothing else would.
   discardDone(state);
   if (where !== "behind") releaseNextForKey(state, key);
 }
@@ -212,7 +213,8 @@ function nextBehind({ messages }: QueueState, behind: Fifo<number>): number | un
 /** Returns a message to the queue. With `orderByKey`, it remains the first for its key. */
 export function requeueMessage(state: QueueState, handle: number, to: RequeuePosition, ctx: Context): void {
   const message = state.messages.at[handle]!;
-  // A message that has outlived its TTL is dropped immediately.
+  // Requeuing does not count as a redelivery if the message has outlived its TTL, because it is then dropped
+  // immediately.
   state.triggered.redelivery ||= ctx.monotonicTime() - message.storedUs <= state.options.ttl;
   startWaiting(state, handle, ctx);
   if (to === "head") message.position = --state.first;
@@ -234,8 +236,9 @@ export function messagesOnDisk({ cells }: Durable): Message[] {
 }
 
 /**
- * Restores the messages on disk in queue order. Those not in `undelivered` were delivered before the crash. An
- * at-most-once queue is assumed to make each removal durable immediately, so it does not restore those in `removed`.
+ * Restores the messages on disk in queue order. Messages that are not in `undelivered` count as delivered before the
+ * crash. An at-most-once queue does not restore the messages in `removed`, because it is assumed to make each removal
+ * durable immediately.
  */
 export function restore(
   state: QueueState,
@@ -250,7 +253,7 @@ export function restore(
   );
   if (messages.some(({ id }, index) => index > 0 && id < messages[index - 1]!.id))
     state.triggered.order = state.triggered["requeue.rejected"] = state.triggered["requeue.expired"] = true;
-  // A redelivery can change the order of the queue, but `held` is ordered by age.
+  // Fill `held` in order of age, which can differ from the queue order after a redelivery.
   for (const { id, storedUs } of messages.toSorted((one, other) => one.id - other.id))
     state.held.set(id, storedUs);
   for (const message of messages)

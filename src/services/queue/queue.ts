@@ -145,7 +145,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
     const noOverflow =
       refused === 0 && triggered.backpressure !== true && triggered.room !== true && "no overflow";
     const noRedelivery = triggered.redelivery !== true && "no unexpired message requeued";
-    // An overflow may drop a message based on its position.
+    // The requeue position can also matter in an overflow, which may drop a message based on its position.
     const noChoice = triggered.order !== true && triggered.room !== true;
     const noRejected = noChoice || triggered["requeue.rejected"] !== true;
     const noExpired = noChoice || triggered["requeue.expired"] !== true;
@@ -178,7 +178,9 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
         ),
 };
 
-/** The token of the sync for consumer acknowledgments, distinct from the syncs that producers wait for. */
+/**
+ * The token that identifies a disk sync of consumer acknowledgments, as opposed to the syncs that producers wait for.
+ */
 const FLUSH_TOKEN = 2;
 
 function flush(state: QueueState, ctx: Context): void {

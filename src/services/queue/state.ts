@@ -32,8 +32,8 @@ export interface QueueState extends SyncedSteps<Sender> {
   /** The enqueue time of each message, including those in flight, by id. Oldest first. */
   readonly held: Map<number, number>;
   /**
-   * With `delivery: at-most-once`: the send time of each delivery, by id, until it ends or its visibility timeout
-   * expires. Oldest first.
+   * With `delivery: at-most-once`: the send time of each delivery, by id, oldest first. An entry is removed when the
+   * delivery ends or its visibility timeout expires.
    */
   readonly awaited: Map<number, number>;
   /** The number of waiting messages whose first delivery is not due yet. */
@@ -46,15 +46,15 @@ export interface QueueState extends SyncedSteps<Sender> {
    * acknowledge the message.
    */
   readonly unanswered: Map<number, number>;
-  /** See `isFinalResponse`. */
+  /** For each delivery that the network duplicated, by id, the copy that has failed so far. See `isFinalResponse`. */
   readonly failedCopies: Map<number, number>;
   readonly consumers: readonly Consumer[];
   readonly free: FreeSlots;
   /** Producers blocked until the queue has capacity. */
   readonly blocked: Fifo<Sender>;
   /**
-   * With `deduplicationWindow`, by `operationId`: the number of copies in `blocked`, and whether one has been stored
-   * since they were blocked.
+   * With `deduplicationWindow`: for each `operationId`, the number of copies of that message in `blocked`, and whether
+   * any of these copies has since been stored.
    */
   readonly blockedCopies: Map<number | undefined, { count: number; isStored: boolean }>;
   /** Undefined without `deduplicationWindow`. */
@@ -70,7 +70,7 @@ export interface QueueState extends SyncedSteps<Sender> {
   readonly counts: QueueCounts;
   /** The saturation of the `prefetch` limit. */
   readonly saturation: Saturation;
-  /** The settings that may have affected the run, for those that no counter covers. */
+  /** The settings that may have affected the run. Lists only settings whose effect no counter shows. */
   readonly triggered: Partial<
     Record<
       | "perKey"
@@ -145,7 +145,10 @@ export interface Delivery {
   readonly consumer: number;
   readonly node: NodeId;
   readonly id: number;
-  /** Whether the message has been released from this delivery. The consumer may still be processing it. */
+  /**
+   * Whether the message is no longer tied to this delivery, for example because it was requeued or removed. The
+   * consumer may still be processing it.
+   */
   hasEnded: boolean;
   /** Whether the first visibility timeout has expired. */
   isOverdue: boolean;
@@ -158,7 +161,10 @@ export interface Delivery {
 }
 
 export interface Consumer {
-  /** The node that receives deliveries. For a store with roles, it changes on failover. */
+  /**
+   * The node that receives deliveries. If the consumer is a store with roles, such as leader and follower, this changes
+   * on failover.
+   */
   node: NodeId;
   /**
    * The start time of the consumer's process, in microseconds. Undefined until it responds to a heartbeat, and for a
@@ -171,15 +177,17 @@ export interface Consumer {
    */
   isSuspended: boolean;
   /**
-   * Whether the queue suspects a failure, because a visibility timeout expired, the connection closed, or the consumer
-   * was a stopped spare when the queue started. A heartbeat response clears it. For a store with roles, the response
-   * must come from `node` and show that it accepts writes. Implies `isSuspended`.
+   * Whether the queue suspects that the consumer has failed. Implies `isSuspended`.
+   *
+   * It is set when a visibility timeout expires, when the connection closes, or if the consumer is a stopped spare when
+   * the queue starts. A heartbeat response clears it. For a store with roles, that response must come from `node` and
+   * show that it accepts writes.
    */
   isDoubted: boolean;
   /**
-   * Whether the consumer has been suspected for a full heartbeat interval (`HEARTBEAT_INTERVAL_US`) or started as a stopped spare.
-   * The queue then switches to any node of a store that accepts writes, even a leader with an older term. Implies
-   * `isDoubted` and is cleared with it.
+   * Whether the consumer has been suspected for a full `HEARTBEAT_INTERVAL_US`, or started as a stopped spare. If the
+   * consumer is a store, the queue then switches to any node that accepts writes, even a leader with an older term.
+   * Implies `isDoubted` and is cleared with it.
    */
   isSilent: boolean;
   /** The handles of the slow deliveries that trigger heartbeats, and whether the heartbeat timer is set. */
@@ -192,13 +200,13 @@ export interface Consumer {
   /** For a store with roles: the leader with the highest term that has responded to a heartbeat. */
   leader: { readonly node: NodeId; readonly term: number } | undefined;
   /**
-   * Whether the queue has followed a hint to another leader since a heartbeat last confirmed `leader`. A successful
-   * delivery to another node does not count, because the nodes of a chain forward writes to the head.
+   * Whether a redirect has named another leader since a heartbeat last confirmed `leader`. A successful delivery to
+   * another node does not set this, because in chain replication any node forwards writes to the head.
    */
   isLeaderReplaced: boolean;
   /** Whether the store has ever redirected a delivery, which shows that not every node accepts writes. */
   hasRedirected: boolean;
-  /** The number of heartbeats for slow deliveries since `node` last responded to one. */
+  /** The number of heartbeats sent because of slow deliveries since `node` last responded to a heartbeat. */
   pendingHeartbeats: number;
 }
 

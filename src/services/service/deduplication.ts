@@ -2,15 +2,18 @@ import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
 import { respond, type ServiceResponse } from "../respond.ts";
 import type { ServiceState } from "./state.ts";
 
-/** The latest request of a session that was addressed to this specific process, and its response. */
+/**
+ * The latest request of a session, and its response. Tracked only for requests that are addressed to this specific
+ * process, as a stream's deliveries are.
+ */
 export interface LastRequest {
   readonly id: number;
   answer: ServiceResponse | undefined;
 }
 
 /**
- * Returns true if a request must not be executed, because it targets an earlier process or is a duplicate. Resends the
- * stored response, if there is one.
+ * Returns true if a request must not be executed, because it is a duplicate or is addressed to the process from before
+ * a restart. For a duplicate, resends the stored response if there is one.
  */
 export function handleDuplicate(
   { taken, occupancy }: ServiceState,

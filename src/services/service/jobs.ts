@@ -27,8 +27,8 @@ export interface Job {
   /** The longest wait that load shedding allows, in microseconds, or Infinity. */
   maxWaitUs: number;
   /**
-   * The end of the service time on the work clock, in microseconds. Set only if the service may later switch to
-   * processor sharing.
+   * The end of the service time, in microseconds on the node's work clock (see `Context.workTime`). Set only if the
+   * service may later switch to processor sharing.
    */
   workEndUs: number;
   /** The results of the request's calls so far. Undefined until the first call ends. */
@@ -43,7 +43,10 @@ export interface CallResults {
   hasSuccess: boolean;
   /** Whether the comparison of a `cas` has failed. */
   hasMismatch: boolean;
-  /** The highest `index` of a call that succeeded at a stateful system, or -1, and that call's value. */
+  /**
+   * The call that supplies the response's value: the call with the highest `index` that succeeded at a stateful system.
+   * `valueIndex` is that index, or -1 if there is none.
+   */
   valueIndex: number;
   value: Value;
 }

@@ -7,7 +7,7 @@ import type { ServiceOptions } from "./options.ts";
  *
  * All requests of the same weight run at the same speed, so one counter per weight tracks the work that each has
  * received. A request completes when that counter has advanced by its service time, and a heap yields the next to
- * complete. Times are on the work clock.
+ * complete. Times are on the node's work clock (see `Context.workTime`).
  */
 export interface ProcessorSharing {
   /** Weight classes, heaviest first. */

@@ -35,7 +35,10 @@ import { beginWork, stopWork } from "./work.ts";
 
 const DONE: ServiceResponse = { outcome: "ok", isStateless: true };
 const REJECTED: ServiceResponse = { outcome: "fail", error: "rejected" };
-/** Deadline exceeded. Sent so that intermediaries can release the request. */
+/**
+ * The response to a request whose deadline has passed. It is sent so that intermediaries, such as load balancers, can
+ * release the request.
+ */
 const DEADLINE_EXCEEDED: ServiceResponse = { outcome: "fail", error: "deadline-exceeded" };
 
 /** The reason for dropping a request before service: its deadline, `queueTimeout` or `loadShedding`. */
@@ -139,8 +142,8 @@ function timeoutReason({ queueTimeoutUs, maxWaitUs }: Job): DropReason {
 }
 
 /**
- * Decides whether to drop a request that could take a slot now, and updates CoDel. The request's queue timeout timer
- * may be overdue.
+ * Returns the reason to drop a request that could take a slot now, if any, and updates CoDel. Also checks the queue
+ * timeout, because its timer may be due but not yet handled.
  */
 function dropReasonAtSlot(state: ServiceState, job: Job, nowUs: number): DropReason | undefined {
   const { codel, options, queue } = state;
@@ -174,7 +177,10 @@ export function onQueueTimeout(state: ServiceState, handle: number, ctx: Context
   drop(state, job, timeoutReason(job), ctx);
 }
 
-/** Drops a canceled request that is queued or in service. One that has started its calls runs to completion. */
+/**
+ * Drops a canceled request that is queued or in service. A request that has started its downstream calls runs to
+ * completion instead.
+ */
 export function onCancel(state: ServiceState, message: Cancel, ctx: Context): void {
   const handle = state.places.get(attemptKey(message));
   if (handle === undefined) return;
@@ -299,7 +305,10 @@ function nextStep(state: ServiceState, handle: number, job: Job, nowUs: number, 
     );
 }
 
-/** Whether a write has a call that succeeded or is still in flight, so that its failure is no longer definite. */
+/**
+ * Returns whether a write may have taken effect, because one of its calls has succeeded or is still in flight. A
+ * failure of the write is then indeterminate.
+ */
 function mayHaveEffect({ request, unanswered, results }: Job): boolean {
   return request.f !== "read" && (unanswered > 0 || results?.hasSuccess === true);
 }

@@ -161,7 +161,8 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
       ? [{ name: "warm-up", durationUs: options.warmUp.duration }]
       : []),
   ],
-  // With shared cores, the number of requests can grow while the remaining work shrinks.
+  // `cores` and `contention` count as adaptive, because the number of requests that share cores can grow while their
+  // remaining work shrinks.
   isAdaptive: ({ options, adaptiveLimit, downstream }) =>
     (adaptiveLimit ?? options.rateLimit ?? options.cores ?? options.contention) !== undefined ||
     downstream.some(({ caller }) => isAdaptiveCaller(caller)),
@@ -233,9 +234,11 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
     contention: noWork,
     warmUp: !state.hadWarmUpWork && "no request had any service time during a warm-up",
     ...Object.fromEntries(policies),
-    // Not an option. It is reported for `concurrency` if a caller's limit is saturated.
+    // `lastSlot` is not an option. This finding is reported for `concurrency` if a caller's own concurrency limit is
+    // saturated.
     lastSlot: !state.hadAllSlotsInUse && state.waited + checks.waited === 0 && "never all in use",
-    // Not an option. It determines whether the callers' `propagateDeadline` had an effect.
+    // `inheritedDeadline` is not an option. This finding determines whether the callers' `propagateDeadline` had an
+    // effect.
     inheritedDeadline:
       expired === 0 &&
       downstream.every(({ caller }) => caller.layers?.triggered.propagateDeadline !== true) &&
@@ -255,8 +258,8 @@ function onProgress(state: ServiceState, ctx: Context): void {
 }
 
 /**
- * Returns each request with the calls that it has yet to make, and each call in flight. Finished calls are not retried,
- * so they are omitted.
+ * Returns the service's unfinished work: each request with the calls that it has yet to make, and each call in flight.
+ * Finished calls are omitted, because they are not retried.
  */
 function pendingCalls({ jobs, downstream, options: { calls } }: ServiceState): PendingUpdate[] {
   const calledFrom = calls.map((_, step) =>

@@ -19,7 +19,7 @@ export interface ServiceState {
   readonly jobs: Jobs;
   /** With `cancellable`: the handle of each request, by attempt key. */
   readonly places: Map<number, number>;
-  /** The latest deduplicated request, by session. */
+  /** For each session whose requests are deduplicated, its latest request. */
   readonly taken: Map<number, LastRequest>;
   queue: WaitingQueue;
   /** The number of slots in use over time, in [0, `capacity`]. */
@@ -30,10 +30,14 @@ export interface ServiceState {
   running: number;
   /** The number of cores in use over time: one per running request, up to `cores`. */
   readonly busyCores: Occupancy;
-  /** Set once requests in service can affect each other's speed. Until then, each has its own `work` timer. */
+  /**
+   * The processor-sharing state. Set once requests in service can affect each other's speed. Until then, each request
+   * has its own `work` timer.
+   */
   progress: ProcessorSharing | undefined;
   /**
-   * The start time of the process on the work clock, in microseconds, or -Infinity if it was warm from the beginning.
+   * The start time of the process, in microseconds on the node's work clock (see `Context.workTime`). -Infinity if the
+   * process was already warm when the run began.
    */
   startedUs: number;
   /** The duration of the latest cold start, in microseconds, or 0 if there was none. */
@@ -48,15 +52,19 @@ export interface ServiceState {
   /** The CPU backlog, which load shedding treats as part of the queue. Updated only with `loadShedding`. */
   readonly cpuBacklog: CpuBacklog;
   adaptiveLimit: AdaptiveLimit | undefined;
-  /** One for each combination of system and policy. */
+  /** The RPC clients for downstream calls, one for each combination of system and policy. */
   readonly downstream: readonly Downstream[];
   /** Maps the `index` of a call to its index in `downstream`. */
   readonly callerOf: readonly number[];
   /**
-   * Health check counters. Checks use slots and count toward `maxInFlight` like other requests, but they are not load.
+   * Separate counters for health checks. Health checks use slots and count toward `maxInFlight` like other requests,
+   * but are left out of the request counts.
    */
   readonly checks: Counts & { inside: number; readonly inUse: Occupancy };
-  /** Counts of all requests that arrived, of the retries among them, and of those rejected at `maxInFlight`. */
+  /**
+   * Counts of all requests that arrived, of the retries among them, and of those rejected because of `maxInFlight` or
+   * `queueSize`.
+   */
   arrived: number;
   repeated: number;
   refused: number;

@@ -97,7 +97,7 @@ export function leaveQueue(queue: WaitingQueue, jobs: Jobs, handle: number): voi
   changeLength(queue, job, -1);
   lane.gone++;
   if (lane.gone < 64 || lane.gone * 2 < lane.places.length - lane.head) return;
-  // Compact the lane, because LIFO might never reach the oldest entries.
+  // Compact the lane, because with LIFO, dequeuing might never reach the removed entries at the old end.
   const left = lane.places.slice(lane.head);
   lane.places = left.filter((one) => !jobs.at[one]!.hasLeft);
   for (const one of left) if (jobs.at[one]!.hasLeft) slabRemove(jobs, one);

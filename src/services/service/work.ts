@@ -1,5 +1,5 @@
-// Models a request's own service time, with a `work` timer while requests are independent and with processor sharing
-// otherwise.
+// Models a request's own service time. Each request has a `work` timer as long as requests do not affect each other's
+// speed. Otherwise, the service uses processor sharing.
 import type { Context } from "../../runtime/index.ts";
 import { tenantOf, weightOf } from "../tenant.ts";
 import type { Job } from "./jobs.ts";

@@ -40,7 +40,7 @@ export function persistPosition(
   queueUntilSynced(state, undefined, ctx, syncToken);
 }
 
-/** Commits the members' offsets, except for members that have not responded to a commit request and may be dead. */
+/** Commits the offsets of all members, except those that have not responded to a commit request and so may be dead. */
 export function commitAll(state: StreamState, group: ConsumerGroup, ctx: Context): void {
   const { members, owner } = group;
   commitWhere(state, group, (partition) => members[owner[partition]!]?.mustCommit === false, ctx);

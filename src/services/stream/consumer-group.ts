@@ -22,8 +22,8 @@ export interface ConsumerGroup {
   /** The next offset to deliver. */
   readonly next: Float64Array;
   /**
-   * The high-water mark of `done`, which rewinds when a member dies. Every earlier message was processed at least once
-   * or lost.
+   * The highest value that `done` has reached. `done` itself moves back when a member dies. Every message before this
+   * offset was processed at least once or lost.
    */
   readonly settled: Float64Array;
   /**
@@ -53,16 +53,17 @@ export interface ConsumerGroup {
   /** Messages that were deleted before the group received them, or committed but not processed. */
   lost: number;
   /**
-   * Deliveries abandoned without a response, by request id. Their messages are settled, but count as neither finished
-   * nor lost until the consumer responds or restarts, or a later delivery succeeds.
+   * Deliveries that were abandoned without a response, by request id. Their messages count as neither finished nor lost
+   * until the consumer responds or restarts, or a later delivery succeeds. They are still marked as having an outcome
+   * (see `settle`).
    *
-   * `member` is -1 if a crash of the stream may have lost the response, in which case a later consumer restart proves
-   * nothing. `offset` is -1 if a crash removed the message from the log.
+   * `member` is -1 if a crash of the stream may have lost the response. A later restart of the consumer then does not
+   * prove that the message was lost. `offset` is -1 if a crash removed the message from the log.
    */
   readonly unconfirmed: Map<number, Pick<Delivery, "partition" | "offset" | "member">>;
   /**
-   * The request id under which a message was added to `unconfirmed`, by `partition:offset`. That entry may have been
-   * removed since.
+   * An index into `unconfirmed`: the request id of each message, by `partition:offset`. It may refer to an entry that
+   * has since been removed.
    */
   readonly unconfirmedIds: Map<string, number>;
   /** See `isFinalResponse`. */
@@ -103,7 +104,10 @@ export interface Delivery {
   readonly partition: number;
   readonly offset: number;
   readonly member: number;
-  /** Whether the member has since left the group, so that its response only signals that it has finished. */
+  /**
+   * Whether the member has left the group since the delivery was sent. Its response then only signals that it has
+   * finished processing.
+   */
   isLate: boolean;
 }
 

@@ -79,9 +79,9 @@ export function send(state: StreamState, group: ConsumerGroup, handle: number, c
 const RETRANSMIT_TIMEOUT_US = 1_000_000;
 
 /**
- * Retransmits a message, because it or its response may have been lost. The consumer processes it only once. Returns
- * false once `maxPollInterval` has elapsed. A consumer that has already left the group is polled until it responds, it
- * restarts or its session expires.
+ * Retransmits a message, because the message or its response may have been lost. The consumer processes it only once.
+ * Returns false instead if `maxPollInterval` has elapsed. That limit does not apply to a consumer that has already left
+ * the group, which is polled until it responds, restarts or loses its session.
  */
 export function retransmit(group: ConsumerGroup, handle: number, ctx: Context): boolean {
   const { request, member, waitUs, isLate } = group.deliveries.at[handle]!;

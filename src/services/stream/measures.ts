@@ -3,7 +3,10 @@ import type { Measure } from "../../runtime/index.ts";
 import { deliveriesInFlight, type ConsumerGroup } from "./consumer-group.ts";
 import { countFrom, countLost, countAbandoned, retainedOffsets, type StreamState } from "./state.ts";
 
-/** `firsts` is the oldest retained offset of each partition, if the caller has already computed it. */
+/**
+ * A measure of a stream. In `of`, `firsts` is the oldest retained offset of each partition, if the caller has already
+ * computed it.
+ */
 type Measured = Omit<Measure, "of"> & {
   of(state: StreamState, nowUs: number, firsts?: readonly number[]): number;
 };

@@ -33,7 +33,8 @@ export function sendHeartbeat({ index, members }: ConsumerGroup, memberIndex: nu
 }
 
 /**
- * Starts a periodic commit. Kafka consumers commit their own offsets, so each member must first respond to a heartbeat.
+ * Starts a periodic commit. Kafka consumers commit their own offsets, so a dead consumer commits nothing. To model
+ * that, a member's offsets are committed only when it responds to the heartbeat sent here.
  */
 export function requestCommits(group: ConsumerGroup, ctx: Context): void {
   const { uncommitted, owner, members } = group;
@@ -82,7 +83,10 @@ export function onHeartbeat(
   if (isFirst) deliverAll(state, group, ctx);
 }
 
-/** Adds a consumer to its group, unless it is already a member or is still processing late deliveries. */
+/**
+ * Adds a consumer to its group. Does nothing if it is already a member, or is still processing messages that it
+ * received before it left.
+ */
 export function rejoin(state: StreamState, group: ConsumerGroup, memberIndex: number, ctx: Context): void {
   const member = group.members[memberIndex]!;
   if (member.isIn || member.late > 0) return;
@@ -119,9 +123,9 @@ function persistMember(state: StreamState, { name }: ConsumerGroup, member: Memb
 /**
  * Revokes a member's partitions and resets them to their committed offsets.
  *
- * @param restartedUs - The start time of its new process. No process has received the messages sent since then, so they
- *   are not lost. Comparing this time across nodes models a real consumer's fetch, which reports to the broker what it
- *   has received.
+ * @param restartedUs - If the member has restarted, the start time of its new process. Messages sent since then were
+ *   addressed to the old process and never received, so they do not count as lost. Comparing times across nodes stands
+ *   in for a real consumer's fetch, which tells the broker what the consumer has received.
  */
 function revokePartitions(
   state: StreamState,

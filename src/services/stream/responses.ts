@@ -32,8 +32,8 @@ export function onReply(state: StreamState, reply: ClientReply, ctx: Context): v
 }
 
 /**
- * Settles an abandoned delivery. With `commit: after`, a failure does not settle it, because the message may be
- * redelivered.
+ * Records the outcome of an abandoned delivery whose response has now arrived. With `commit: after`, ignores a failure,
+ * because the message may be redelivered.
  */
 function onLateReply(group: ConsumerGroup, reply: ClientReply): void {
   const isAtMostOnce = group.options.commit === "before";

@@ -90,8 +90,9 @@ export function createStream(
 }
 
 /**
- * The offsets that prevent a restarted stream from counting a first delivery or a loss twice, and the messages lost in
- * the crash.
+ * The statistics of a consumer group that are carried across a crash of the stream. `lost` counts the messages lost in
+ * the crash. The offsets record what was already counted, so that the restarted stream does not count a first delivery
+ * or a loss twice.
  */
 type GroupAccounting = Pick<
   ConsumerGroup,
@@ -137,8 +138,8 @@ function abandonAll(group: ConsumerGroup): Pick<GroupAccounting, "settledAhead" 
 }
 
 /**
- * Counts the messages at or after `fromOffset` in each partition that were acknowledged to their producer but are not
- * on disk.
+ * Counts the messages that were acknowledged to their producer but are not on disk. In each partition, counts only from
+ * `fromOffset` on.
  */
 function countUnsynced(
   { logs, unsynced, syncing }: StreamState,
@@ -161,7 +162,10 @@ export function retainedOffsets({ logs, options }: StreamState, nowUs: number): 
   return logs.map((log) => firstRetained(log, options.retention, nowUs));
 }
 
-/** Counts the retained messages at or after `offsets`. Both `offsets` and `firsts`, the oldest retained offsets, are by partition. */
+/**
+ * Counts the retained messages at or after `offsets`. `firsts` holds the oldest retained offsets. Both arrays are
+ * indexed by partition.
+ */
 export function countFrom(
   { appended }: StreamState,
   offsets: Float64Array,

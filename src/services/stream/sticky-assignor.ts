@@ -11,8 +11,8 @@ import {
  * Assigns partitions as evenly as possible and, as a secondary goal, keeps as many as possible with their previous
  * owners.
  *
- * An assignment is balanced if any member with at least two more partitions than another has none from a topic that the
- * other subscribes to.
+ * An assignment is balanced if no partition can move from its owner to a subscriber of its topic that has at least two
+ * partitions fewer.
  */
 export function assignSticky<Id extends string | number>(
   topics: Topics,
@@ -70,7 +70,8 @@ function retainPrevious<Id>(
 }
 
 /**
- * Gives each unassigned partition to the least loaded subscriber, starting with those that have the fewest subscribers.
+ * Gives each unassigned partition to its least loaded subscriber. Partitions with the fewest subscribers are assigned
+ * first.
  */
 function assignUnowned<Id>(ownerships: readonly Ownership<Id>[], holders: readonly Holder<Id>[]): void {
   const subscribers = new Map<string, readonly Holder<Id>[]>();

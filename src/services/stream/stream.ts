@@ -178,7 +178,8 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
   }),
   ineffectiveOptions: ({ consumerGroups }, { calleeReplicas, hasWrites }) => {
     const noWrites = !hasWrites && "no writes arrive";
-    // Heartbeats and rebalances also occur without messages. A rebalance moves partitions and commits their offsets.
+    // Without writes, settings that affect rebalances can still change the run, because a rebalance moves partitions
+    // and commits their offsets even if there are no messages.
     const onlyRebalances = noWrites && NEVER_APPLIES + noWrites;
     const ofGroup = {
       assignor: (calleeReplicas === 1 && "the group has only one consumer") || onlyRebalances,
@@ -225,7 +226,8 @@ function unprocessed(state: StreamState, nowUs: number): readonly PendingUpdate[
     );
     return [
       ...retained.map(({ f, key, value, operationId }) => ({ f, key, value, operationId, to })),
-      // A message that is committed, or that expires during its delivery, is still retransmitted.
+      // Also include messages in delivery that are already committed or have expired, because they are still
+      // retransmitted.
       ...deliveries.at.flatMap((one) => {
         if (one === undefined) return [];
         const { f, key, value, operationId } = one.request!;

@@ -1,8 +1,8 @@
 import { savedRunOf, type ExportInput } from "./export-input.ts";
 
 /**
- * The name under which every export format embeds the saved run, in a header comment or field, so that Lightcone can
- * reopen it. Its position near the start of the file distinguishes it from the same text inside a scenario.
+ * The name of the header comment or field in which an export embeds the saved run, so that Lightcone can reopen it. The
+ * name is recognized only near the start of the file, which distinguishes it from the same text inside a scenario.
  */
 export const EMBEDDED_RUN_KEY = "lightcone.run";
 

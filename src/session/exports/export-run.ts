@@ -15,7 +15,7 @@ import { VectorClocks } from "./vector-clocks.ts";
 /** ShiViz's default pattern: the event text on one line, then the host and vector clock on the next. */
 const SHIVIZ_PATTERN = "(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})";
 
-/** The host name of the fault plan. */
+/** The ShiViz host name under which faults are shown. */
 const FAULTS = "faults";
 
 /**

@@ -14,11 +14,14 @@ import type { ExportInput } from "./export-input.ts";
 /**
  * Yields the history in Jepsen's format: one EDN map per line, with `:time` in nanoseconds. Keyed operations have
  * `[key value]` pairs as values, as in `jepsen.independent`. Following Jepsen, each fault is written as two `:nemesis`
- * entries, which our parser skips.
+ * entries, which Lightcone's history parser skips.
  *
- * Multiple systems are merged into one checkable history, in which key `x` of `store` becomes `store/x`. Calls to
- * systems without a store are omitted, because their reads return nothing regardless of what was written. An update
- * that an outbox forwards to another called store appears a second time, under a separate process and that store's key.
+ * Multiple systems are merged into one checkable history:
+ *
+ * - Key `x` of the system `store` becomes `store/x`.
+ * - Calls to systems without a store are omitted, because their reads return nothing regardless of what was written.
+ * - If an outbox forwards an update to another store that clients call, the update appears a second time, with a
+ *   separate process and that store's key.
  */
 export function* jepsenLines(facts: ExportInput): Generator<string> {
   const { cluster, seed, engine, scenario } = facts;

@@ -14,18 +14,20 @@ export interface TracedOperation extends Operation {
 }
 
 /**
- * The assignment of records to distributed traces.
+ * The assignment of the simulator's event records to distributed traces (in the OpenTelemetry sense).
  *
- * A record that starts an operation is the root of a trace, which propagates through messages and disk completions.
- * Timers and disconnects start a new trace instead. Otherwise every heartbeat of a leader would belong to the first
- * request that it handled. The exception is at the client while the operation is open, where such an event is the
- * operation's own timeout or retry.
+ * An event that starts an operation is the root of a trace, which propagates through messages and disk completions. A
+ * timer or disconnect starts a new trace, because otherwise every heartbeat of a leader would belong to the first
+ * request that it handled. The exception is a timer or disconnect at the client while its operation is open, which is
+ * that operation's own timeout or retry.
  */
 export interface OperationTraces {
   readonly operations: readonly TracedOperation[];
   /** For each record, the root record of its trace. */
   readonly root: Uint32Array;
-  /** For each record, the message whose handling it is part of, or else its root. */
+  /**
+   * For each record, the record of the message that was being handled. If there is none, the root record of its trace.
+   */
   readonly parent: Uint32Array;
 }
 

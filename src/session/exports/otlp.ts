@@ -166,7 +166,10 @@ function messageSpan(
   };
 }
 
-/** The span of a pending message ends with the run. Its outcome is unknown, so it has no status. */
+/**
+ * Creates the span for a message that is still pending. The span ends with the run and has no status, because the
+ * outcome is unknown.
+ */
 function pendingSpan(
   facts: ExportInput,
   traces: OperationTraces,
@@ -204,8 +207,8 @@ function sendFields(
 }
 
 /**
- * Marks the trace roots that are not operations and that led to at least one message. Other background roots carry no
- * useful information.
+ * Marks the roots of background traces, such as an election timer, that led to at least one message. A background trace
+ * without messages carries no useful information.
  */
 function findBackgroundRoots(
   { trace, pending }: ExportInput,

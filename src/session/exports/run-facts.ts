@@ -4,9 +4,10 @@ import { faultSpansOf } from "../fault-spans.ts";
 import type { ExportInput } from "./export-input.ts";
 
 /**
- * The facts that an export is made from. A run that a budget or `--until` ended before its document did gets no fingerprint:
- * a program that reopens it goes on to the document's end. The scenario's file is named without its folders, so that the
- * same run gives the same bytes wherever the file lies.
+ * Returns the input for exporting a run.
+ *
+ * A run that a limit or `--until` stopped early gets no fingerprint, because reopening it runs to the scenario's end.
+ * The scenario's file name omits the directory, so that the exported bytes do not depend on where the file is.
  */
 export function exportFactsOf({ cluster, scenario: opened, seed }: Run, outcome: Advance): ExportInput {
   const scenario = { ...opened, file: opened.file.replace(/^.*[\\/]/, "") };

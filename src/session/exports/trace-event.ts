@@ -1,7 +1,8 @@
 import { NO_NODE } from "../../kernel/index.ts";
 
 /**
- * Base thread IDs for a node's lanes. Thread IDs must be unique across processes, because Perfetto names threads by ID.
+ * Base thread IDs for the three tracks of a node in Perfetto. Thread IDs must be unique across processes, because
+ * Perfetto names threads by ID.
  */
 export const LANE = { events: 100_000, role: 200_000, lost: 300_000 } as const;
 

@@ -2,8 +2,8 @@ import { isDrop } from "../../runtime/index.ts";
 import { NO_CAUSE, NO_NODE, type Trace } from "../../kernel/index.ts";
 
 /**
- * Computes vector clocks (Fidge 1988, Mattern 1989) over a trace. Entry h counts the events of process h that happened
- * before or are the current event.
+ * Computes vector clocks (Fidge 1988, Mattern 1989) over a trace. Entry h of an event's clock counts the events of
+ * process h that happened before that event, including the event itself.
  *
  * Happens-before is the order of events on each node plus the edges from causes to their effects (Lamport 1978). The
  * fault plan is an extra process after the nodes, which causes events but receives none. A dropped message is not an

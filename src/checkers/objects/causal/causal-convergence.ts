@@ -8,12 +8,12 @@ import { findThinAir, type Violation } from "../violation.ts";
 
 /**
  * Checks causal convergence (CCv): a single order of all writes, common to all processes, must explain each read by the
- * last write in its causal past. In addition to the CC patterns, the only violation is CyclicCF, a cycle of causal and
- * conflict edges. There is a conflict edge from w1 to w2 if a read observed w2 and has w1, a write to the same key, in
- * its causal past (Bouajjani et al., POPL 2017, §5.2).
+ * last write in its causal past. A history violates CCv if it has one of the bad patterns of causal consistency (see
+ * `findCausalViolation`), or CyclicCF, a cycle of causal and conflict edges. There is a conflict edge from w1 to w2 if
+ * a read observed w2 and has w1, a write to the same key, in its causal past (Bouajjani et al., POPL 2017, §5.2).
  *
- * For appendable values, a write that a read misses is ordered before the value's base, and the appends are ordered as
- * they appear.
+ * A value built by appends consists of a base (the initial value or a put) and the appends after it. A write that the
+ * read misses is ordered before the base, and the appends are ordered as they appear in the value.
  */
 export function findConvergenceViolation(history: ObservedHistory, budget: Budget): Violation | undefined {
   const thinAir = findThinAir(history);

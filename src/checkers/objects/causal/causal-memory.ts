@@ -6,10 +6,12 @@ import { Saturation } from "../saturation.ts";
 import { findThinAir, type Violation } from "../violation.ts";
 
 /**
- * Checks causal memory (CM): for each process, a single order of its causal past must explain all of its reads. In
- * addition to the CC patterns, the only violations are WriteHBInitRead and CyclicHB. They occur when the causal order,
- * extended with the write order that a process's reads imply, has a write before a read of the initial value, or a
- * cycle (Bouajjani et al., POPL 2017, §5.3).
+ * Checks causal memory (CM): for each process, a single order of its causal past must explain all of its reads. The
+ * check extends the causal order with the write order that the process's reads imply. Besides the bad patterns of
+ * causal consistency (see `findCausalViolation`), there are only two violations (Bouajjani et al., POPL 2017, §5.3):
+ *
+ * - WriteHBInitRead: the extended order has a write before a read of the initial value.
+ * - CyclicHB: the extended order has a cycle.
  */
 export function findMemoryViolation(history: ObservedHistory, budget: Budget): Violation | undefined {
   const thinAir = findThinAir(history);

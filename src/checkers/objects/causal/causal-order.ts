@@ -11,9 +11,12 @@ export class CausalOrder {
   readonly processes: number;
   readonly #history: ObservedHistory;
   readonly #clocks: Int32Array;
-  /** For each version with several writes, the join of their clocks. */
+  /** For each version that consists of several writes (appends), the element-wise maximum of their vector clocks. */
   readonly #joined: (Int32Array | undefined)[] = [];
-  /** The first operation of each process that is blocked by a cycle. Empty if the order is acyclic. */
+  /**
+   * For each process, the first operation that has no vector clock because it is on a causal cycle or depends on one.
+   * Empty if the order is acyclic.
+   */
   readonly blocked: readonly number[];
 
   private constructor(history: ObservedHistory, budget: Budget) {
@@ -37,7 +40,7 @@ export class CausalOrder {
     return this.#clocks.subarray(operation * this.processes, (operation + 1) * this.processes);
   }
 
-  /** Returns the join of the clocks of an observed version's writes, or undefined for an initial value. */
+  /** Returns the element-wise maximum of the vector clocks of a version's writes, or undefined for an initial value. */
   clockOfVersion(version: number): Int32Array | undefined {
     const { versions } = this.#history;
     const last = versions.lastOf(version);
@@ -51,7 +54,10 @@ export class CausalOrder {
     return this.#clocks[b * this.processes + process[a]!]! > position[a]!;
   }
 
-  /** Assigns clocks in causal order and returns the operations that remain blocked. */
+  /**
+   * Assigns vector clocks in causal order. Returns, for each process that a cycle stopped, its first operation without
+   * a clock.
+   */
   #assignClocks(budget: Budget): number[] {
     const { byProcess, process, position } = this.#history.layout;
     const done = new Int32Array(this.processes);
@@ -80,8 +86,8 @@ export class CausalOrder {
   }
 
   /**
-   * Returns a write that the operation observed and that has no clock yet. A cas that observed its own write stays
-   * blocked forever.
+   * Returns a write that the operation observed and that has no vector clock yet. A cas that observed its own write
+   * waits for itself, so it never gets a clock.
    */
   #findMissing(operation: number, isDone: (operation: number) => boolean): number | undefined {
     const { reads, versions } = this.#history;

@@ -25,7 +25,7 @@ export function findCausalViolation(history: ObservedHistory, budget: Budget): V
   return order === undefined ? undefined : findCausalViolationInOrder(history, order, budget);
 }
 
-/** Finds a CC violation using a precomputed causal order. */
+/** Finds a violation of causal consistency using a precomputed causal order. */
 export function findCausalViolationInOrder(
   history: ObservedHistory,
   order: CausalOrder,
@@ -69,8 +69,8 @@ export function missingWrites(
 }
 
 /**
- * Returns a write in `version` that causally precedes the missing write, -1 for the initial value, or undefined if
- * there is none.
+ * Returns a write in `version` that causally precedes the write `missing`, which the read should therefore have seen.
+ * Returns -1 if the version derives from the initial value, or undefined if there is no such write.
  */
 function findOverwritten(
   { layout, versions }: ObservedHistory,

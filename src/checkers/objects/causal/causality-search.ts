@@ -14,14 +14,15 @@ type Past = readonly number[];
 
 /**
  * Checks the causal levels for any object by search. It assigns each operation a causal past that explains its result,
- * with the results of other operations hidden (Perrin, Mostéfaoui and Jard, PPoPP 2016). For registers, these levels
- * are CC, CM and CCv of Bouajjani et al., POPL 2017.
+ * ignoring the results of other operations (Perrin, Mostéfaoui and Jard, PPoPP 2016). For registers, these levels are
+ * CC, CM and CCv of Bouajjani et al., POPL 2017.
  *
  * - Causal: some order of the past that respects causality produces the result.
  * - Causal memory: that order also produces all results of the same process.
  * - Causal convergence: that order is part of one global order, the order in which the search schedules operations.
  *
- * Only minimal pasts are tried. A smaller past imposes fewer constraints on later observers, which can still extend it.
+ * Only minimal pasts are tried. A smaller past imposes fewer constraints on later operations, which can still extend
+ * it.
  */
 export class CausalitySearch {
   readonly #level: CausalLevel;
@@ -31,7 +32,10 @@ export class CausalitySearch {
   readonly #processOf: Int32Array;
   readonly #keyOf: Int32Array;
   readonly #isObserver: readonly boolean[];
-  /** Transitions for the operations with their results, followed by the same operations with their results hidden. */
+  /**
+   * The transition function over two copies of the operations. The first copy has the recorded results. The second copy
+   * has unknown results (`info`), so only the operations' effects apply.
+   */
   readonly #transitions: Transitions;
   readonly #initialStates: readonly number[];
   /** The causal past of each scheduled operation, including the operation itself. */
@@ -74,7 +78,8 @@ export class CausalitySearch {
     if (this.#exhausted.has(name)) return false;
     for (const operation of next) {
       const least = this.#leastPast(operation);
-      // Deferring the operation cannot help unless its position in the global order matters.
+      // If the operation's smallest past explains its result, schedule it now. Deferring it can help only if its
+      // position in the global order matters, as for a write under causal convergence.
       const isFree = this.#level !== "causal-convergence" || this.#isObserver[operation] === true;
       if (isFree && this.#explains(operation, least)) return this.#schedule(operation, least);
     }
@@ -134,7 +139,10 @@ export class CausalitySearch {
     return found;
   }
 
-  /** Returns one extension of `past` per process, adding that process's next scheduled mutation. */
+  /**
+   * Returns the next larger candidates for `past`: one per process, adding that process's next scheduled write and the
+   * causal past of that write.
+   */
   #largerThan(past: Past): Past[] {
     const first = new Map<number, number>();
     for (const operation of this.#order) {
@@ -195,7 +203,7 @@ export class CausalitySearch {
         : this.#stepHidden(states[key]!, next);
       if (state < 0) continue;
       const isValid = this.#hasOrder(operation, past, after, states.with(key, state), visited);
-      // It is always safe to schedule an observer as early as possible.
+      // It is always safe to place a read as early as possible, so no alternative needs to be tried.
       if (isValid || this.#isObserver[next] === true) return isValid;
     }
     return false;
@@ -206,7 +214,10 @@ export class CausalitySearch {
     return type === "info" || this.#transitions.step(states[this.#keyOf[operation]!]!, operation) >= 0;
   }
 
-  /** Applies an operation with its result hidden. Observers and inapplicable operations leave the state unchanged. */
+  /**
+   * Applies an operation without checking its recorded result. Reads and inapplicable operations leave the state
+   * unchanged.
+   */
   #stepHidden(state: number, operation: number): number {
     if (this.#isObserver[operation] === true) return state;
     const next = this.#transitions.step(state, this.#operations.length + operation);

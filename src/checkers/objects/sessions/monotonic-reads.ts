@@ -31,7 +31,10 @@ interface SeenOfKey {
   last: number;
   /** The first read of each version. */
   readonly readers: Map<number, number>;
-  /** For each writing process, the highest rank observed and the first read that observed it. */
+  /**
+   * For each writing process, the latest of its writes that was observed and the first read that observed it. `rank` is
+   * the write's position among that process's writes to the key.
+   */
   readonly newest: Map<number, { readonly rank: number; readonly read: number }>;
 }
 

@@ -34,8 +34,8 @@ export function findMonotonicWritesViolation(
 }
 
 /**
- * Returns an earlier write by the same process to the same key that the read saw without also seeing the observed
- * write.
+ * Given that the reader has already observed `write`, returns an earlier write by the same process to the same key that
+ * `read` saw without also seeing `write`.
  */
 function findEarlier(
   history: ObservedHistory,

@@ -37,9 +37,9 @@ function findOlderThanOwn(history: ObservedHistory, read: number): Violation | u
 }
 
 /**
- * Detects a read of a value that the process had already read before its own write. `firstReads` maps each base write
- * to the process's first read of a version with that base. A version with the same base that lacks the process's later
- * write predates that write.
+ * Detects a read that returns a value that the process had already read and has since written over. A value's base is
+ * the overwrite that it starts with. `firstReads` maps each base to the process's first read of a value with that base.
+ * A value with the same base that lacks the process's later write predates that write.
  */
 function findReadBefore(
   history: ObservedHistory,
@@ -66,7 +66,9 @@ function findReadBefore(
   };
 }
 
-/** Returns the rank of the process's last write to the key before the read. */
+/**
+ * Returns the position (`rank`) of the reading process's last write before `read` among its writes to that key, or -1.
+ */
 function newestOwn({ layout }: ObservedHistory, read: number): number {
   return layout.rankWithin(layout.process[read]!, layout.key[read]!, layout.position[read]!);
 }

@@ -87,7 +87,10 @@ class PastReads {
 
 interface ReadOfKey {
   readonly position: number;
-  /** For each writing process, the highest rank observed so far and the read that observed it. */
+  /**
+   * For each writing process, the latest of its writes observed so far and the read that observed it. `rank` is the
+   * write's position among that process's writes to the key.
+   */
   readonly newest: ReadonlyMap<number, { readonly rank: number; readonly read: number }>;
 }
 

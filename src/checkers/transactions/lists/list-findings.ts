@@ -104,7 +104,10 @@ export class ListFindings {
     );
   }
 
-  /** Records that a transaction's append was read without its earlier append before it. */
+  /**
+   * Records a read that contains one of a transaction's appends but does not have the transaction's previous append
+   * before it.
+   */
   #addOwnOrder(key: number, append: number): void {
     const { keys, longest, values } = this.#orders.appends;
     const first = describeValue(values[this.#orders.before(append)]!);
@@ -132,7 +135,7 @@ export class ListFindings {
   }
 }
 
-/** Returns whether an append is missing from the order or appears after the given slot. */
+/** Returns whether an append is missing from the key's version order or comes after position `slot` in it. */
 function isBehind(orders: ListOrders, append: number, slot: number): boolean {
   if (append === NONE) return false;
   const own = orders.slotOf(append);

@@ -6,12 +6,13 @@ import { identity, KeyNumbers } from "../steps.ts";
 export const NONE = -1;
 
 /**
- * Elle's version order (§4 of the paper). A list shows every append before its last element, so the longest read of a
- * key gives the order of its versions. Unread appends come after all observed ones.
+ * The version order of each list, as in Elle (§4 of the paper). A list shows every append before its last element, so
+ * the longest read of a key gives the order of its versions. Unread appends come after all observed ones.
  *
- * Each key has a contiguous range of slots: one for the empty list, one for each element of its longest read, and one
- * for each remaining append. An append belongs to the first slot that shows it. An element that was appended several
- * times is attributed to the last of those appends.
+ * A slot is an index into one array that holds the version orders of all keys. Each key has a contiguous range of
+ * slots: one for the empty list, one for each element of its longest read, and one for each remaining append. An append
+ * is assigned the first slot that holds its element. An element that was appended several times is attributed to the
+ * last of those appends.
  */
 export class ListOrders {
   readonly appends: ListAppends;

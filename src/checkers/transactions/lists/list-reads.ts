@@ -7,7 +7,10 @@ import { identity } from "../steps.ts";
 
 type List = readonly Value[];
 
-/** The slots that transactions read externally. Each operation's entries begin at `starts[operation]`. */
+/**
+ * The list versions that transactions read, excluding their own appends, as slots of `ListOrders`. Each operation's
+ * entries in `places` begin at `starts[operation]`.
+ */
 export interface ExternalReadSlots {
   readonly starts: Int32Array;
   readonly places: Int32Array;
@@ -22,7 +25,10 @@ class Expected {
   base: List | undefined = undefined;
   outer = 0;
   own: Value[] = [];
-  /** The longest `base` so far, and its `outer`. A later read may be shorter. */
+  /**
+   * The longest `base` that the transaction has read so far, and the corresponding `outer`. A later read may be
+   * shorter.
+   */
   longestBase: List = [];
   longestOuter = 0;
 }
@@ -36,7 +42,7 @@ export class ListReads {
   readonly #findings: ListFindings;
   readonly #expected: readonly Expected[];
   readonly #slots = new IntList();
-  /** The last operation recorded as reading each slot. */
+  /** For each list version (a slot of `ListOrders`), the last operation recorded as reading it. */
   readonly #lastReader: Int32Array;
   #operation = 0;
   /** The index of the next append, in step order. */

@@ -18,7 +18,7 @@ export class ListVersions implements Iterable<Version> {
   /** Each operation's index among the committed transactions. */
   readonly #numbers: Int32Array;
   readonly #reads: ExternalReadSlots;
-  /** The offset in `#readers` of the transactions that read each slot. */
+  /** For each list version (a slot of `ListOrders`), the offset in `#readers` at which its readers start. */
   readonly #readersFrom: Int32Array;
   readonly #readers: Int32Array;
   #joined: Joined | undefined;
@@ -50,7 +50,10 @@ export class ListVersions implements Iterable<Version> {
     return this.#joined;
   }
 
-  /** Returns the slots of a key that are versions: the empty list and the appends that were read or committed. */
+  /**
+   * Returns the key's slots in `ListOrders` that represent real versions: the empty list and the appends that were read
+   * or committed.
+   */
   #slotsOf(key: number): readonly number[] {
     const { starts } = this.#orders;
     const end = this.#orders.endOfRead(key);

@@ -1,14 +1,18 @@
 import { Decisions } from "./decisions.ts";
 import type { IncrementalOrder } from "./incremental-order.ts";
 
-/** The two alternative edge sets of a choice, each a flat list of (from, to) node pairs. */
+/**
+ * An either-or constraint: two alternative sets of edges (sides), one of which must be added to the graph. Each is a
+ * flat list of (from, to) node pairs.
+ */
 export type Choice = readonly [readonly number[], readonly number[]];
 
 const RESTART_AFTER = 100;
 
 /**
- * Selects one side of every choice so that the graph stays acyclic. It uses conflict-driven clause learning, with a
- * clause for each cycle that a side would close (as in MonoSAT: Bayless et al., AAAI 2015).
+ * Selects one of the two alternative edge sets of every `Choice` so that the graph stays acyclic. It uses
+ * conflict-driven clause learning, and learns a clause from each cycle that a selection would close (as in MonoSAT:
+ * Bayless et al., AAAI 2015).
  */
 export class ChoiceSolver {
   readonly order: IncrementalOrder;
@@ -64,7 +68,7 @@ export class ChoiceSolver {
     this.#backtrack(this.#decisions.taken.length);
   }
 
-  /** Returns the side whose first edge agrees with the current order. */
+  /** Returns the alternative (0 or 1) whose first edge agrees with the current topological order. */
   #sideByOrder(choice: number): number {
     const [[from, to]] = this.#choices[choice]!;
     return this.order.position[from!]! < this.order.position[to!]! ? 0 : 1;

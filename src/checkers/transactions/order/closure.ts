@@ -22,7 +22,10 @@ export function topologicalSort({ nodes, starts, targets }: Graph): Int32Array |
 export class Closure {
   readonly position: Int32Array;
   readonly #rows: Uint32Array;
-  /** For each position, the offset at which word 0 of its row would be. */
+  /**
+   * For each row, its start in `#rows` minus the number of leading words that the triangular layout omits. Word w of
+   * the row is then at this offset plus w.
+   */
   readonly #offsets: Int32Array;
   /** The work done. Sixteen words count as one step, because they take about as long as a search step. */
   readonly steps: number;

@@ -17,7 +17,10 @@ export function findCore(
   evidence: readonly number[],
   budget: Budget,
 ): Inference {
-  /** Returns an unsatisfiable subset of the transactions, reduced as far as is cheap, or undefined if none is found. */
+  /**
+   * Returns an unsatisfiable subset of the transactions, or undefined if none is found. The subset is reduced only as
+   * far as a cheap search allows.
+   */
   const refute = (some: readonly number[]): readonly number[] | undefined => {
     let refuted: readonly number[] | undefined;
     for (let next = some; refuted === undefined || next.length < refuted.length;) {

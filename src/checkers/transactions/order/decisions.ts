@@ -65,8 +65,8 @@ const FIRST_REDUCTION = 2000;
 const MAX_GLUE_LEVELS = 2;
 
 /**
- * The variable assignment and learned clauses of a CDCL solver (Eén & Sörensson, SAT 2003). A literal is twice its
- * variable, plus 1 for the second side, so `literal ^ 1` is its negation.
+ * The variable assignment and learned clauses of a CDCL solver (Eén & Sörensson, SAT 2003). Variable v has the literals
+ * 2v and 2v + 1, one for each alternative of a `Choice`, so `literal ^ 1` is a literal's negation.
  */
 export class Decisions {
   /** The trail: the true literals, in assignment order. */
@@ -177,8 +177,8 @@ export class Decisions {
   }
 
   /**
-   * Replaces a false watched literal with another. Returns false if it is not replaced, leaving the false literal in
-   * second position.
+   * Tries to replace a watched literal that became false with another literal of the clause. If it does not, it returns
+   * false and leaves the false literal in second position.
    */
   #watchOther(clause: Clause, falseLiteral: number): boolean {
     const { literals } = clause;

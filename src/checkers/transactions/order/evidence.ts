@@ -6,7 +6,10 @@ import type { InferredOrder, Pruning } from "./prune.ts";
 
 /** The maximum number of inferences to trace back. */
 const MAX_TRACED_INFERENCES = 2000;
-/** For blocks with more writers than this, only the first and last are included. */
+/**
+ * For a block (a run of consecutive writers of one key) with more writers than this, the evidence includes only the
+ * first and last.
+ */
 const MAX_BLOCK_WRITERS = 100;
 
 /** Returns the transactions from which pruning inferred that no order exists. */
@@ -61,7 +64,7 @@ class Evidence {
     return [edge, ...(this.#search(start, known.from(edge), known.length) ?? [])];
   }
 
-  /** Returns the path that rules out the opposite of an inference. */
+  /** Returns the path that justifies an inferred order: the opposite order would close a cycle with it. */
   #findPath({ before, after, edges }: InferredOrder): readonly number[] {
     for (const { writers } of [before, after])
       for (const writer of writers.length > MAX_BLOCK_WRITERS ? [writers[0]!, writers.at(-1)!] : writers)

@@ -11,8 +11,11 @@ import { Pruning } from "./prune.ts";
 const SEARCH_STEPS = 50;
 
 /**
- * `found`, `running` if the budget ran out, or, if no order exists, a set of transactions that is usually unsatisfiable
- * on its own.
+ * The result of a search for an order:
+ *
+ * - `found`: an order exists.
+ * - `running`: the budget ran out.
+ * - A list of transactions: no order exists. These transactions usually have no valid order on their own either.
  */
 export type OrderResult = "found" | "running" | readonly number[];
 

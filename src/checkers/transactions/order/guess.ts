@@ -5,9 +5,13 @@ import type { Inference, Version } from "../inference.ts";
 import type { OrderForm } from "./problem.ts";
 
 /**
- * Guesses a topological order that is often valid if the store behaved correctly. A transaction is delayed if it would
- * overwrite a version with pending readers or, under snapshot isolation, write a key that another transaction is
- * writing. If all are delayed, the earliest proceeds. Returns undefined if the graph has a cycle.
+ * Guesses a topological order that is often valid if the store behaved correctly. A transaction is delayed in two
+ * cases:
+ *
+ * - It would overwrite a version whose readers have not all been scheduled.
+ * - Under snapshot isolation, it would write a key that another transaction is writing.
+ *
+ * If all transactions are delayed, the earliest proceeds. Returns undefined if the graph has a cycle.
  */
 export function guessOrder(inference: Inference, form: OrderForm, graph: Graph): Int32Array | undefined {
   return new Guess(inference, form, graph).run();
@@ -43,7 +47,8 @@ class Guess {
   }
 
   /**
-   * Computes priorities: gates first, then nodes by invocation or completion entry. Without timestamps, sessions
+   * Computes each node's scheduling priority. Gates (intermediate nodes that are not transactions) come first.
+   * Transaction nodes follow in the order of their invocation or completion entries. Without timestamps, sessions
    * advance in lockstep.
    */
   #prioritize(): Float64Array {

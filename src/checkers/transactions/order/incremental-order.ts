@@ -38,8 +38,8 @@ export class IncrementalOrder {
   }
 
   /**
-   * Adds an edge. If it would close a cycle, returns false and sets `refused` to the labels of the cycle's other edges,
-   * excluding -1.
+   * Adds an edge. If it would close a cycle, returns false and sets `refused` to the labels of the cycle's other edges.
+   * The label -1 marks an unlabeled edge and is omitted.
    */
   add(from: number, to: number, label: number): boolean {
     if (this.position[from]! >= this.position[to]! && !this.#reorder(from, to)) return false;

@@ -3,12 +3,15 @@ import { ChoiceSolver } from "./choice-solver.ts";
 import { IncrementalOrder } from "./incremental-order.ts";
 import { visitChoice, type Block, type OrderProblem } from "./problem.ts";
 
-/** The maximum number of choices added per block in one scan. */
+/**
+ * The maximum number of ordering choices that one scan adds for each `Block` (a chain of consecutive writes to a key).
+ */
 const MAX_CHOICES_PER_BLOCK = 8;
 
 /**
- * Solves an `OrderProblem` lazily, starting from a guessed order. A choice is created only for two blocks that overlap
- * in the current order, so a correct guess needs no choices.
+ * Solves an `OrderProblem` lazily, starting from a guessed order. The solver gets an ordering choice for two blocks
+ * (chains of consecutive writes to a key) only if they overlap in the current order, so a correct guess needs no
+ * choices.
  */
 export class PolygraphSearch implements Interruptible<"found" | "impossible"> {
   readonly #problem: OrderProblem;

@@ -6,8 +6,8 @@ import { INITIAL, type Inference, type Version } from "../inference.ts";
 export interface OrderForm {
   readonly layout: NodeLayout;
   /**
-   * Whether no other write to a key may commit between the snapshot and commit of a transaction that writes it
-   * (snapshot isolation).
+   * Whether two transactions that write the same key must not overlap, as under snapshot isolation: neither may commit
+   * between the other's snapshot and commit.
    */
   readonly isExclusive: boolean;
   readonly time: TimeOrder;
@@ -27,7 +27,10 @@ export interface Block {
   readonly last: number;
   /** The snapshot nodes of the transactions that read the last version. */
   readonly readers: readonly number[];
-  /** A node that follows the last commit and all of `readers`. */
+  /**
+   * A node that is ordered after the last commit and after all of `readers`, so that one edge from it can replace an
+   * edge from each of them.
+   */
   readonly gate: number;
 }
 
@@ -39,12 +42,15 @@ export interface Block {
  */
 export interface OrderProblem {
   readonly form: OrderForm;
-  /** The number of nodes. The layout's nodes come first, followed by gates. */
+  /**
+   * The number of nodes. Transaction nodes come first, followed by gates: intermediate nodes that each come after all
+   * readers of one version.
+   */
   readonly nodes: number;
   readonly known: EdgeList;
   /** The blocks of each key whose relative order must be chosen. */
   readonly blocks: readonly (readonly Block[])[];
-  /** The writer of each gate's version, indexed from `layout.nodes`. */
+  /** For each gate node, the transaction that wrote the gate's version. Index 0 corresponds to node `layout.nodes`. */
   readonly gateWriters: readonly number[];
 }
 
@@ -142,14 +148,16 @@ class Builder {
   }
 
   /**
-   * Links a version to its readers and the readers to a gate, which it returns. With fewer than two readers, the gate
-   * is the only reader or the writer.
+   * Adds edges from a version's writer to its readers, and returns a node that is ordered after all of them (the gate).
+   * With two or more readers, the gate is a new node. Otherwise, it is the only reader, or the writer if there is no
+   * reader.
    */
   #addReaders(version: Version): number {
     const { begin, end, isSplit, nodes } = this.#form.layout;
     const { writer } = version;
     if (writer >= 0) for (const reader of version.readers) this.#link(end(writer), begin(reader));
-    // A single-node transaction cannot precede its own write.
+    // Exclude the reader that writes the next version. If a transaction is a single node, ordering it before its own
+    // write would create a self-loop.
     const next = isSplit ? undefined : this.#next.get(version)?.writer;
     const readers = version.readers.filter((reader) => reader !== next).map(begin);
     let gate = readers[0] ?? (writer < 0 ? -1 : end(writer));

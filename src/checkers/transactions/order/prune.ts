@@ -5,8 +5,8 @@ import { Closure, topologicalSort } from "./closure.ts";
 import { visitChoice, type Block, type OrderProblem } from "./problem.ts";
 
 /**
- * An inferred order of two blocks. The first `edges` edges of the graph contain a path that rules out the opposite
- * order.
+ * An inferred order of two blocks (chains of consecutive writes to a key). The first `edges` edges of the graph contain
+ * a path that rules out the opposite order.
  */
 export interface InferredOrder {
   readonly before: Block;
@@ -15,16 +15,16 @@ export interface InferredOrder {
 }
 
 /**
- * The pruning step of PolySI (Huang et al., VLDB 2023). If one order of two blocks would close a cycle, the other order
- * is added to the known edges.
+ * The pruning step of PolySI (Huang et al., VLDB 2023). If one order of two blocks (chains of consecutive writes to a
+ * key) would close a cycle, the other order is added to the known edges.
  */
 export class Pruning {
   readonly #problem: OrderProblem;
   /** The inference that produced each added edge. */
   readonly conclusions: InferredOrder[] = [];
   /**
-   * The two orders of a pair of blocks for which neither is possible. Undefined if the inferences of one round only
-   * form a cycle together.
+   * If pruning found two blocks that can go in neither order, both of those orders. Undefined if the contradiction is
+   * instead a cycle formed by several inferences of the same round.
    */
   contradiction: readonly InferredOrder[] | undefined;
 
@@ -57,8 +57,8 @@ export class Pruning {
     const { sorted, begin, end, last, gate } = positions;
     const isBefore = (one: number, other: number): boolean =>
       closure.has(gate[one]!, end[other]!) && (!isExclusive || closure.has(last[one]!, begin[other]!));
-    // An order adds an edge to the other block's commit and, under snapshot isolation, one to its snapshot. Either can
-    // close a cycle.
+    // Placing `one` before `other` adds an edge to the first commit of `other` and, under snapshot isolation, an edge
+    // to its first snapshot. Either edge can close a cycle.
     const isImpossible = (one: number, other: number): boolean =>
       end[other] === gate[one] ||
       closure.has(end[other]!, gate[one]!) ||

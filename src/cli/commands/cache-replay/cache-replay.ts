@@ -32,7 +32,7 @@ interface Row {
 /** Maximum cache capacity. A cache of this size holds all keys of any trace that can be read. */
 const MAX_CAPACITY = 100_000_000;
 const MAX_COLUMNS = 1_000;
-/** Number of capacities to replay by default. Each is half of the next. */
+/** Number of capacities to replay by default. Each capacity is twice the previous one. */
 const DEFAULT_CAPACITY_COUNT = 8;
 /** Maximum number of capacities for which the table shows hit counts in addition to ratios. */
 const MAX_CAPACITIES_WITH_HITS = 3;

@@ -153,7 +153,10 @@ async function checkAll(files: readonly string[], options: CheckOptions, check: 
   return worstExitCode(code, await writeReportFile(options.report, checked, json));
 }
 
-/** Checks each file and prints a tally if there are several. A violation decides the exit code even if another file is unreadable. */
+/**
+ * Checks each file and prints a tally if there are several. If any file has a violation, the exit code is `invalid`,
+ * even if another file is unreadable.
+ */
 async function checkFiles(
   files: readonly string[],
   checkOptions: HistoryCheckOptions,

@@ -44,8 +44,8 @@ function listLevels(results: readonly [string, ReportedLevel][]): string[] {
 }
 
 /**
- * Groups the consistency models that are not valid by reason. Omits those whose verdict follows from another listed
- * model.
+ * Groups the consistency levels whose verdict is not `valid` by their explanation. Omits a level whose verdict was
+ * derived from another level in the report.
  */
 function groupByReason(levels: CheckReport["levels"]): (readonly [names: string[], result: ReportedLevel])[] {
   const groups = new Map<string, readonly [names: string[], result: ReportedLevel]>();

@@ -104,7 +104,7 @@ function describeConvergence({ keys, agreeing, disagreements }: ConvergenceRepor
   ];
 }
 
-/** Formats the faults that overlap the first witness. */
+/** Formats the injected faults that were active during the operations of the first witness. */
 function describeFaults({ levels, faults }: CheckReport, startUs: StartUs): string[] {
   const witness = Object.values(levels).find((level) => level.witness !== undefined)?.witness;
   if (witness === undefined) return [];

@@ -156,7 +156,7 @@ async function exploreStates(
       progress.showStatus(
         `${formatThousands(table.count)} states, ${formatThousands(table.count - expanded)} of them unexplored`,
       );
-      // Yield between slices so that timers and signal listeners can run.
+      // Yield between batches of states so that timers and signal listeners can run.
       await new Promise((resolve) => {
         setImmediate(resolve);
       });

@@ -82,7 +82,7 @@ const SLICE_EVENTS = 4_000;
 /** Wall-clock limit for one slice of events, in milliseconds. */
 const SLICE_MS = 50;
 
-/** The `budget` of a result whose run was stopped by a signal. */
+/** The value of a result's `budget` field (the limit that ended the run) when a signal stopped the run. */
 const INTERRUPTED = "interrupted";
 
 export function defineRun(command: Command, exit: (code: ExitCode) => void): void {
@@ -217,7 +217,10 @@ async function run(name: string, options: RunOptions, cancellation: Cancellation
   );
 }
 
-/** Returns the totals and the violated invariants of an interrupted run whose history is too large to evaluate within a second. */
+/**
+ * Returns a minimal result for an interrupted run whose history is too large to evaluate within a second. The result
+ * has only the totals and the violated invariants.
+ */
 function interruptedResult({ scenario, seed, cluster }: Run, isSimulated: boolean): RunResult {
   const reachedUs = isSimulated ? cluster.spec.untilUs : cluster.nowUs;
   const hint = isSimulated ? "" : `; --until ${formatDuration(reachedUs)} reproduces the run`;
@@ -231,7 +234,7 @@ function interruptedResult({ scenario, seed, cluster }: Run, isSimulated: boolea
     const expected = scenario.violations.includes(check.name) && { expected: "invalid" as const };
     if (found !== undefined)
       return { ...check, ...expected, verdict: "invalid", why: found.message, event: found.event };
-    // Invariants are checked during the run.
+    // A name with a slash is an invariant. Invariants are checked during the run, so they need no evaluation.
     return check.name.includes("/") ? check : { ...check, verdict: "unknown", why };
   });
   const isViolated = checks.some(({ verdict, expected }) => verdict === "invalid" && expected === undefined);
@@ -308,7 +311,7 @@ export async function complete(
     await setImmediate();
   }
   if (outcome === "running" && cluster.events > 0) {
-    // Finish the events of this instant, so that `--until` can reproduce the run.
+    // Finish the remaining events at the current virtual time, so that `--until` can reproduce the run.
     outcome = advanceSlice(
       simulation,
       cluster.events + 5 * SLICE_EVENTS,
@@ -326,8 +329,8 @@ function wallMsSince(startMs: number): number {
 }
 
 /**
- * Computes a run's checks and metrics. After a signal, expensive checks are `unknown`. Returns undefined if even that
- * partial evaluation takes too long.
+ * Computes a run's checks and metrics. After a signal, it falls back to a partial evaluation in which expensive checks
+ * are `unknown`. Returns undefined if even the partial evaluation takes too long.
  */
 export async function evaluate(
   simulation: Run,
@@ -444,7 +447,8 @@ export function formatStopCause(budget: string): string {
 }
 
 /**
- * Suggests marking a violation as expected if all claims hold. This turns a reproduced outage into a regression test.
+ * Returns a hint to mark a violation as expected, if the run has an unexpected violation and all of its claims hold.
+ * Marking it turns a reproduced outage into a regression test.
  */
 function expectedViolationHint({ checks, claims }: RunResult): string[] {
   const violated = checks.find(({ verdict, expected }) => verdict === "invalid" && expected === undefined);
@@ -455,7 +459,7 @@ function expectedViolationHint({ checks, claims }: RunResult): string[] {
 
 export function formatRunMetric(name: string, value: number): string {
   const rounded = Math.round(value * 1000) / 1000;
-  // The summary rounds an availability down, and both must show the same digits.
+  // Round an availability down, as the run summary does, so that both show the same digits.
   const short = /^availability\b/.test(name)
     ? Math.round(10 * toPercent(value, 1, Math.floor)) / 1000
     : rounded;

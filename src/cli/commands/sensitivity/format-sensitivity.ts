@@ -53,7 +53,8 @@ function describeMetric(
   const ranked = rankFactors(factors, result, metric, format);
   const effects = ranked.map(({ name, size, finding }) => {
     if (size === undefined) return [name, "–", "", finding];
-    // Do not print extra digits for a width that is only floating-point error.
+    // Treat a confidence interval whose width is only floating-point error as zero, so that no extra digits are
+    // printed.
     const half = halfWidth(size) > 1e-9 * size.value ? halfWidth(size) : 0;
     return [
       name,

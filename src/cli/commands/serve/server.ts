@@ -66,8 +66,9 @@ export async function startServer({ root, port, file }: ServerOptions): Promise<
 }
 
 /**
- * Sends the scenario and its lesson now and after each change, until the client disconnects. The web app reports errors in
- * the scenario. Polling follows the path rather than the inode, so it survives an editor that saves by rename.
+ * Sends the scenario and its lesson as server-sent events, now and after each change, until the client disconnects. The
+ * scenario is not validated here, because the web app reports its errors. `watchFile` polls the path rather than the
+ * inode, so it survives an editor that saves by renaming.
  */
 function streamScenario(file: string, response: ServerResponse): void {
   const watched = new Set<string>();

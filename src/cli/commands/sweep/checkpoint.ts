@@ -59,7 +59,10 @@ export class SweepCheckpoint {
     this.#try(() => this.#open().write(rows));
   }
 
-  /** Completes the checkpoint and renames it to the output file, which is the result format for a shard. */
+  /**
+   * Completes the checkpoint and renames it to the output file. Used for a shard, whose output has the same format as a
+   * checkpoint.
+   */
   finish(): void {
     this.#try(() => {
       this.#open().close(true);
@@ -76,10 +79,11 @@ export class SweepCheckpoint {
   }
 
   /**
-   * Writes all recorded rows as a table. After a signal, a table with several batches is abandoned when the grace period ends.
+   * Writes all recorded rows as a table. After a signal, a table large enough to need several batches of rows is
+   * abandoned when the grace period ends.
    *
    * @returns A message if the table was abandoned; undefined if it was written.
-   * @throws DamagedRowsError if the file has lost rows, which leaves the table unchanged.
+   * @throws DamagedRowsError if the checkpoint has lost rows. An existing table is then left unchanged.
    */
   async tabulate(sweep: ReadySweep): Promise<string | undefined> {
     const file = checkpointPath(this.#out);
@@ -107,8 +111,8 @@ export class SweepCheckpoint {
   }
 
   /**
-   * Deletes the checkpoint, unless this sweep has neither written nor resumed it. In that case it belongs to another
-   * sweep.
+   * Deletes the checkpoint file if this sweep has written or resumed it. Any other checkpoint at that path belongs to
+   * another sweep and is left alone.
    */
   remove(): void {
     if (this.#writer === undefined && this.#before === undefined) return;

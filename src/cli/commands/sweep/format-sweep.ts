@@ -106,7 +106,8 @@ function constantValue(name: string, cells: readonly CellResult[]): number | und
   const first = cells[0]!.metrics[name]!.value;
   const isSame = cells.every(({ metrics, runs }) => {
     const mean = metrics[name]!;
-    // Coverage and bounds can only be shown with one row per combination.
+    // A metric with request coverage or censored values does not count as constant, because those details need one row
+    // per combination.
     return (
       mean.coverage === undefined &&
       mean.bounded === undefined &&

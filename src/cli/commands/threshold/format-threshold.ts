@@ -106,7 +106,8 @@ function backlogWarning(
 }
 
 function contradictions({ vary: [parameter, range] }: ThresholdFlags, result: ThresholdResult): string[] {
-  // Of several rejected safe values, the one nearest to the safe side is the most informative.
+  // If longer runs contradicted several candidate safe values, show the candidate nearest to the safe end of the range,
+  // which is the most informative.
   const fromSafeSide = result.holds === "up-to" ? result.contradictions : result.contradictions.toReversed();
   const shown = ["fails-later", "fails-early"].flatMap(
     (kind) => fromSafeSide.find(({ contradiction }) => contradiction === kind) ?? [],

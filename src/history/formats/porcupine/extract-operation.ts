@@ -62,7 +62,8 @@ export function extractOperation(record: ReadonlyMap<string, { readonly value: V
     given === undefined
       ? whole
       : { ...whole, ...(inputFields ? Object.fromEntries(inputFields) : { value: given }) };
-  // Treat a word such as "ok" as the value read only if no other field could hold that value.
+  // A response such as "ok" is the operation's outcome if another field holds its value. Otherwise, the word itself is
+  // the value that was read.
   const isOutcome = entryTypeOf(response) !== undefined && (rest.has("value") || given !== undefined);
   if (isOutcome) return { client, input, output: { ...whole, outcome: response! } };
   const hasInputOrOutput = response !== undefined || given !== undefined;

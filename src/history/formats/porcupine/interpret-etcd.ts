@@ -18,12 +18,13 @@ export interface EtcdInterpretation {
 }
 
 /**
- * Converts the requests of etcd's robustness tests to single-key operations. A condition on a key's revision becomes a
- * condition on its value, using write responses and reads to map revisions to values. Revoking a lease may have deleted
- * any value written under it.
+ * Converts the requests of etcd's robustness tests to single-key operations.
  *
- * A multi-key request becomes one operation per key. This is sound because linearizability is local: if the whole
- * history is linearizable, so is each key's. The atomicity of such requests is not checked.
+ * - A condition on a key's revision becomes a condition on its value. Write responses and reads map revisions to
+ *   values.
+ * - A lease revocation becomes an indeterminate deletion of each value written under that lease.
+ * - A multi-key request becomes one operation per key. This is sound because linearizability is local: if the whole
+ *   history is linearizable, so is each key's. The atomicity of such requests is not checked.
  */
 export function interpretEtcdCalls(calls: readonly RecordedCall[]): EtcdInterpretation {
   const history = readEtcdHistory(calls);
@@ -48,7 +49,10 @@ function openCall(call: RecordedCall): RecordedCall {
   return { ...call, client: null, returnedAt: undefined };
 }
 
-/** Assigns each part of a call after the first to its own client, because the parts are concurrent. */
+/**
+ * Returns the call for one of the single-key operations that a request was split into. Each operation after the first
+ * gets its own client, because they are concurrent.
+ */
 function partOfCall(call: RecordedCall, part: number): RecordedCall {
   return part === 0 ? call : { ...call, client: `${toKeyString(call.client)}.${part + 1}` };
 }

@@ -78,7 +78,8 @@ export function interpretPlainCall(
   if (value === undefined) return undefined;
   if (output === undefined) return { ...named, input: value, type: "info", output: null };
   const response = interpretOutput(f, value, output, { omitted, missing: isCourseInput(input) ? "" : null });
-  // Reject a single-object read that has no result field, which would otherwise appear to have read null.
+  // If the request and the response are one object, reject a read that has no result field, which would otherwise
+  // appear to have read null.
   const hasResultField =
     input !== output ||
     !isRead(f) ||
@@ -160,7 +161,7 @@ function interpretOutput(
   if (!NO_ERROR.test(text)) return { type: isRead(f) ? "fail" : "info", output: null, error: text };
   const isDone = flagOf(FIELD_ALIASES.isDone);
   if (f === "cas" && isDone !== undefined) return interpretBareOutput(f, input, isDone);
-  // Go also omits empty strings.
+  // Go's `omitempty` also omits empty strings, so a read that found the key but has no value returned "".
   const value = firstOf(fields, FIELD_ALIASES.output) ?? (isRead(f) && isThere === true ? "" : null);
   return interpretBareOutput(f, input, value);
 }

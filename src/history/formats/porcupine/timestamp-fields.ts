@@ -42,7 +42,8 @@ export function findTimestampFields(fields: ReadonlyMap<string, OtherField>): {
   call?: TimestampField;
   end?: TimestampField;
 } {
-  // Entries in other formats may also have such fields.
+  // An entry of a Jepsen-style history (one with `type` and `f`, or with a known entry type) is not a Porcupine
+  // operation, even if it has such time fields.
   if (fields.has("type") && (fields.has("f") || entryTypeOf(fields.get("type")!.value) !== undefined))
     return {};
   const call = findTimestampField(fields, "call", CALL);
@@ -79,7 +80,7 @@ function fromHybrid(field: OtherField): TimestampField {
   return { ...field, value: String((BigInt(physical!) << LOGICAL_BITS) + BigInt(logical!)), isHybrid: true };
 }
 
-/** The width of the logical part, which is more than any database uses. */
+/** The number of bits for the logical part of a hybrid timestamp, which is more than any database uses. */
 const LOGICAL_BITS = 32n;
 
 /** Returns whether a field holds a number, a quoted integer, a date, or null for an operation that never ended. */

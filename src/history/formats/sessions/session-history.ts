@@ -42,8 +42,9 @@ export function withoutClock(completions: readonly LocatedEntry[]): LocatedEntry
 }
 
 /**
- * Normalizes reads of the initial value in formats that denote it by both 0 and null. Every key starts at 0, unless the
- * file distinguishes the two by reading null from a key to which it also writes 0. In that case every key starts empty.
+ * Normalizes reads of the initial value in formats that denote it by both 0 and null. Normally every key starts at 0.
+ * If the file reads null from a key to which it also writes 0, it evidently distinguishes the two values, and every key
+ * starts empty instead.
  */
 export function withInitialZero({ transactions, notes }: SessionHistory): SessionHistory {
   const written = new Set<string>();
@@ -72,7 +73,10 @@ export function withInitialZero({ transactions, notes }: SessionHistory): Sessio
 /** The session number of the initial transaction, which some tools write into the file. */
 const INITIAL_SESSION = -1;
 
-/** Removes the initial transaction. A write of the initial value by any other session is an ordinary write. */
+/**
+ * Removes the transactions of `INITIAL_SESSION` if they only write the initial value. A write of the initial value by
+ * any other session is an ordinary write.
+ */
 export function withoutInitialSession(history: SessionHistory): SessionHistory {
   const { transactions, initial, notes } = history;
   const initialTransactions = transactions.filter(({ session }) => session === INITIAL_SESSION);

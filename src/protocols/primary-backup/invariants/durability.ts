@@ -20,7 +20,7 @@ interface Ghost {
    */
   readonly epoch: number[];
   readonly compared: number[];
-  /** For each node, the last index recorded of those that it acknowledged itself. */
+  /** For each node, the last index that it acknowledged as primary and that has been recorded in `acknowledged`. */
   readonly own: number[];
 }
 

@@ -17,7 +17,10 @@ export const invariants: readonly Invariant[] = [
   voteDurability,
 ];
 
-/** See `Program.checkAll`. */
+/**
+ * Checks all invariants in the order of `invariants`. Returns one result for each, or undefined if all of them hold.
+ * See `Program.checkAll`.
+ */
 export function checkAll(
   watches: readonly { readonly ghost: unknown }[],
   state: RaftState,

@@ -21,8 +21,8 @@ interface Ghost {
 }
 
 /**
- * Checks a new leader's log against the last entry committed in an earlier term. Log Matching covers the entries before
- * that one. Also checks it against any entries that earlier leaders commit afterward.
+ * Checks that a new leader's log contains the last entry committed in an earlier term. Log Matching covers all entries
+ * before it. Entries that earlier leaders commit afterward are checked against the new leader's log too.
  */
 export const leaderCompleteness: Invariant<RaftState, Ghost> = {
   name: "leader-completeness",

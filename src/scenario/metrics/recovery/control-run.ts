@@ -59,10 +59,15 @@ const MAX_FAILURE_DIFFERENCE = 0.1;
 /** The maximum failure rate at which clients count as healthy in the control run. */
 const MAX_HEALTHY_FAILURES = 0.1;
 
-/** The time that a control run continues past the span under comparison, in addition to the duration of a request. */
+/**
+ * The extra time that a control run continues past the compared time span. The duration of one request is added to it.
+ */
 export const CONTROL_MARGIN_US = 2_000_000;
 
-/** A finished run, with the additional runs that its subgraphs share. */
+/**
+ * A finished run, with a cache (`copies`) of the additional runs that check its verdict. The independent subgraphs of
+ * its call graph share the cache.
+ */
 export interface CheckedRun {
   readonly cluster: Cluster;
   readonly options: ExtraRunOptions | undefined;
@@ -71,36 +76,39 @@ export interface CheckedRun {
 
 export interface Comparison {
   /**
-   * Whether the system is equally degraded without its faults, for example by pauses that the baseline was too short to
-   * contain.
+   * Whether the system is equally degraded without its faults. For example, it may have pauses that the baseline period
+   * was too short to include.
    */
   readonly isAsDegraded: boolean;
   /** Whether the signals of the control run are within their limits throughout the observation. */
   readonly isHealthy?: boolean;
   /**
-   * A clause that describes a persistent symptom of the control run. If `isAsDegraded`, it describes the failure rate,
-   * provided that is high.
+   * A clause that describes a persistent symptom of the control run. If `isAsDegraded` is true, the clause describes
+   * the failure rate, and is set only if that rate is high.
    */
   readonly symptom?: string | undefined;
   /** If `isAsDegraded`, a description of a backlog that grows both with the faults and in the control run. */
   readonly overload?: string | undefined;
-  /** Whether that backlog was already growing in the control run when the last fault ended. */
+  /** Whether the backlog in `overload` was already growing in the control run when the last fault ended. */
   readonly isAlwaysOverloaded?: boolean;
   /**
-   * Whether that backlog also never emptied in the control run after startup. If it did, a later event such as a pause
-   * triggered the overload.
+   * Whether, in addition to `isAlwaysOverloaded`, the backlog never emptied in the control run after startup. If it did
+   * empty, a later event such as a pause triggered the overload.
    */
   readonly isOverloadedFromStart?: boolean;
 }
 
-/** Compares a subgraph that has not recovered with its control run. Returns a `Stop` if the control run does not finish. */
+/**
+ * Compares a subgraph (a connected component of the call graph) that has not recovered with its control run. Returns a
+ * `Stop` if the control run does not finish.
+ */
 export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence): Comparison | Stop {
   const control = controlEvidence(run, evidence);
   if ("advice" in control) return control;
   const recovery = analyzeRecovery(control);
   if (recovery.kind === "recovered") return { isAsDegraded: false, isHealthy: recovery.recoveryTimeUs === 0 };
   const [found, without] = [symptomsOf(evidence), symptomsOf(control)];
-  // Requests that are merely in flight do not indicate failure, unless the control run has a persistent symptom.
+  // Count requests in flight as failures only if the control run has itself not recovered.
   const failing = Array.from(without).filter(
     ([, { signal, value }]) =>
       signal === (recovery.kind === "not-recovered" ? "failures" : "errors") && value > MAX_HEALTHY_FAILURES,
@@ -118,7 +126,8 @@ export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence):
   const z = recovery.kind === "not-recovered" ? 3 : 0;
   const isSecondary = ({ signal, owner }: Symptom): boolean =>
     signal === "errors" || (signal === "queue" ? owners.size > 0 : signal === "latency" && owners.has(owner));
-  // Gauges that have only begun to rise are still close to their values in the control run.
+  // Detect growth that only the run with faults has. Comparing values would miss it, because a gauge that has only
+  // begun to rise is still close to its value in the control run.
   const isOwnGrowth =
     findAbnormalSignals(evidence).some(({ state }) => state === "growing") &&
     findAbnormalSignals(control).every(({ state }) => state === "unclear") &&
@@ -163,9 +172,9 @@ export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence):
 }
 
 /**
- * Returns whether significantly fewer requests succeed in the second half of the observation than in a control run with
- * few failures. Counts requests by completion time, because long requests that start in that half are still in flight
- * in both runs.
+ * Returns whether significantly fewer requests succeed in the second half of the observation than in the control run.
+ * Considers only client groups with few failures in the control run. Counts requests by completion time, because long
+ * requests that start in the second half are still in flight in both runs.
  */
 function hasLostGoodput({ groups, faultEndUs, endUs }: RecoveryEvidence, control: RecoveryEvidence): boolean {
   const completed = (group: ClientGroupEvidence) =>
@@ -192,17 +201,18 @@ export function withRandomPeaks(run: CheckedRun, evidence: RecoveryEvidence): Re
 
 /**
  * Adds a control run to the evidence if random busy periods can distort the recovery time. Also adds the time span in
- * which both runs match although the signals have not yet returned to their baselines. Returns a `Stop` if the control
+ * which the two runs match, although the signals are not yet back at their baselines. Returns a `Stop` if the control
  * run does not finish.
  *
- * A queue near capacity has busy periods that a short baseline does not show. With common random numbers, both runs
- * have the same busy periods once the fault's backlog has drained.
+ * A queue near capacity has busy periods that a short baseline does not show. The two runs use the same random numbers,
+ * so they have the same busy periods once the fault's backlog has drained.
  */
 function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
   const { faultEndUs, endUs, isDisturbed, isLasting, isWithoutEffect } = evidence;
   if (!isDisturbed || isLasting || isWithoutEffect) return evidence;
   const normalUs = normalSince(evidence) ?? 0;
-  // A backlog from before the fault drains in both runs, but it is not random.
+  // Start after any backlog from before the fault has drained. Both runs have that backlog, but it is not a random busy
+  // period.
   const startUs = Math.max(faultEndUs, endOfEarlierBacklog(evidence));
   if (normalUs - startUs < WINDOW_US) return evidence;
   const lull = startUs === faultEndUs ? findLull(evidence, normalUs) : undefined;
@@ -242,8 +252,9 @@ function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryE
 }
 
 /**
- * Adds a range to a recovery time that ends with failures at a rate that the system also has without the faults or
- * after its recovery. A short baseline can miss such failures. Returns a `Stop` if the control run does not finish.
+ * Adds an uncertainty range to a recovery time whose last failures may be random. They may be random if the system
+ * fails at the same rate without the faults or after its recovery, which a short baseline can miss. Returns a `Stop` if
+ * the control run does not finish.
  */
 export function withRandomFailures(
   run: CheckedRun,
@@ -269,8 +280,8 @@ export function withRandomFailures(
   if (earlierUs(() => MAX_HEALTHY_FAILURES) === undefined) return recovery;
   const control = controlEvidence(run, evidence);
   if ("advice" in control) return control;
-  // The control run lacks any permanent fault or change, and a few successful requests do not prove that none can fail
-  // under it.
+  // Also use the failure rate after the recovery, because the control run lacks any permanent fault or change. Under
+  // such a fault, assume at least one failure, since a few successes do not prove a rate of zero.
   const rates = [
     failureRates(control, faultEndUs, 0),
     failureRates(evidence, lastRecoveryUs ?? normalUs, Number(evidence.isLasting)),
@@ -282,10 +293,10 @@ export function withRandomFailures(
 }
 
 /**
- * Returns a function that computes the failure rate of an operation since `fromUs`, or that of its whole group if
- * higher.
+ * Returns a function that computes the failure rate of a client group's operation since `fromUs`. The function returns
+ * the rate of the whole group instead if that is higher.
  *
- * @param minFailures - The number of failures to assume for a group that has fewer.
+ * @param minFailures - The minimum number of failures to assume for a group.
  */
 function failureRates(
   { groups }: RecoveryEvidence,
@@ -308,8 +319,8 @@ function failureRates(
 }
 
 /**
- * Returns a time span soon after the fault in which all signals are normal, although they exceed their limits again
- * before `normalUs`.
+ * Returns a lull: a time span soon after the fault in which all signals are normal, before they exceed their limits
+ * again ahead of `normalUs`.
  */
 function findLull(
   evidence: RecoveryEvidence,
@@ -353,7 +364,8 @@ function withNormalLatencies(run: CheckedRun, evidence: RecoveryEvidence): Recov
   const { isDisturbed, isWithoutEffect, earlierStages = [] } = evidence;
   const isNeeded = (stage: RecoveryEvidence): boolean => mayHaveSlowSeries(stage, () => normalSince(stage));
   if (!isDisturbed || isWithoutEffect || ![evidence, ...earlierStages].some(isNeeded)) return evidence;
-  // A baseline between two faults can itself lie within a series, so the control run also omits the earlier faults.
+  // A baseline between two faults can itself lie within a series of slow requests, so the control run also omits the
+  // earlier faults.
   const faultStartUs = Math.min(evidence.faultStartUs, evidence.startsUs[0] ?? Infinity);
   const baselineStartUs = Math.min(evidence.baselineStartUs, faultStartUs);
   const control = controlEvidence(run, { ...evidence, baselineStartUs, faultStartUs });
@@ -367,8 +379,11 @@ function hasCensoredBaseline(evidence: RecoveryEvidence): boolean {
 }
 
 /**
- * Adds the control latencies of the original run to the evidence of its continuation. If the original run is too short
- * for a censored baseline or a series of slow requests, the continuation gets its own control run.
+ * Copies the control-run latencies from the evidence of the original run (`initial`) to that of its continuation
+ * (`latest`). The continuation gets its own control run if the original run is too short to judge either of these:
+ *
+ * - a censored baseline, in which mostly the fast requests completed
+ * - a series of slow requests
  */
 export function withLaterLatencies(
   run: CheckedRun,
@@ -386,7 +401,7 @@ export function withLaterLatencies(
   return "advice" in compared ? inherited : compared;
 }
 
-/** Sets the control-run latencies on the evidence and on its earlier stages. */
+/** Sets the control-run latencies on the evidence and on each of its `earlierStages`. */
 export function withLatencies(
   evidence: RecoveryEvidence,
   { longTails, normalLatencies }: Pick<RecoveryEvidence, "longTails" | "normalLatencies">,
@@ -440,8 +455,9 @@ export function evidenceWithout(
 }
 
 /**
- * Returns whether a signal is ever significantly worse than in a control run that omits the `excluded` faults, or a
- * `Stop` if that run does not finish. The control run ends shortly after `first` if it already differs by then.
+ * Returns whether a signal is ever significantly worse than in a control run that omits the `excluded` faults. Returns
+ * a `Stop` if the control run does not finish. The control run ends early if the runs already differ shortly after the
+ * fault `first`.
  *
  * @param countsImprovement - Whether a significantly better signal also counts as a difference.
  */
@@ -488,9 +504,9 @@ function signalsOf(control: Cluster, run: CheckedRun, evidence: RecoveryEvidence
 }
 
 /**
- * Describes how client requests are worse than in a control run under the same load, or returns undefined if they are
- * not. A baseline can hide this if it has few requests or was inflated by a cold start or a pause. Returns a `Stop` if
- * the control run does not finish.
+ * Describes how client requests fare worse than in a control run under the same load, or returns undefined if they do
+ * not. A comparison with the baseline can miss such harm if the baseline has few requests or was slowed by a cold start
+ * or a pause. Returns a `Stop` if the control run does not finish.
  *
  * @param spansUs - The time spans to compare. Default: the second half of the observation.
  */
@@ -510,9 +526,9 @@ export function harmComparedWithControl(
 }
 
 /**
- * Describes how client requests after `normalUs` are worse than with the load changes alone, or returns undefined if
- * they are not. The baseline hides this if it has too few requests, has a lower load or is itself slow. Returns a
- * `Stop` if the control run does not finish.
+ * Describes how client requests after `normalUs` fare worse than in a control run that has only the load changes, or
+ * returns undefined if they do not. A comparison with the baseline misses such harm if the baseline has too few
+ * requests, has a lower load or is itself slow. Returns a `Stop` if the control run does not finish.
  */
 export function harmAfterRecovery(
   run: CheckedRun,
@@ -522,7 +538,8 @@ export function harmAfterRecovery(
   const { hasLastingFault, isWithoutEffect, intervals, endUs } = evidence;
   if (isWithoutEffect || intervals.every(({ isLoad }) => isLoad)) return undefined;
   const spansUs: [number, number][] = [[normalUs, endUs]];
-  // A permanent fault can reduce capacity and so cause higher random peaks than in the control run.
+  // Compare shorter spans only if no fault is permanent. A permanent fault can reduce capacity, which causes higher
+  // random peaks than in the control run.
   if (!hasLastingFault)
     for (let us = AFTERMATH_US; normalUs + us < endUs; us *= 2) spansUs.push([normalUs, normalUs + us]);
   return harmComparedWithControl(run, { ...evidence, groups: withoutSeriesTested(evidence) }, spansUs);
@@ -549,8 +566,11 @@ export function createControl(
 /** A signal in the second half of the observation. A higher value is worse. */
 interface Symptom {
   /**
-   * The kind of signal. `failures` includes requests in flight, and `errors` censors them. `queue` is a queue whose
-   * delay is visible to clients.
+   * The kind of signal:
+   *
+   * - `failures`: the failure rate, counting requests in flight as failed.
+   * - `errors`: the failure rate among completed requests only.
+   * - `queue`: a queue whose delay is visible to clients.
    */
   readonly signal: "failures" | "errors" | "latency" | "queue" | "other";
   /** The requests or the system that the symptom describes. */

@@ -29,22 +29,28 @@ export const HARMLESS_FAULTS: ReadonlySet<Fault["do"]> = new Set([
   "fire-timer",
   "sync",
 ]);
-/** The kinds of notes that show when a fault ends. A continuation must record them. */
+/** The kinds of notes that show when a fault ends. A copy of a run that continues past its end must record them. */
 export const FAULT_END_NOTES: ReadonlySet<string> = new Set(["fault-end", "status"]);
 /** The minimum time between a load change and the first fault for the two to count as separate. */
 export const MIN_BASELINE_US = 2_000_000;
-/** A load increase that starts within this fraction of the time before the first fault defines the normal load. */
+/**
+ * A load increase that starts early is a warm-up that defines the normal load. "Early" means within this fraction of
+ * the time before the first fault.
+ */
 const EARLY_FRACTION = 1 / 4;
 
 /**
- * A fault, reconfiguration or load change. An entry of `faults` yields one disturbance for each time at which some of
- * its targets are repaired.
+ * A fault, reconfiguration or load change. If the targets of one `faults` entry are repaired at different times, the
+ * entry yields one disturbance for each of these times.
  */
 export interface Disturbance {
-  /** The ID of the fault. Undefined for a `rate` curve or a surge. */
+  /**
+   * The ID of the fault. Undefined for a `rate` curve or a surge (a client group that starts on top of existing load).
+   */
   readonly id?: number | undefined;
   /**
-   * For a fault other than `load` and `reconfigure`, the entries that it represents. There are several if they overlap.
+   * The `faults` entries that this disturbance represents. Overlapping entries can be merged into one disturbance. Not
+   * set for `load` and `reconfigure`.
    */
   readonly entries?: FaultPeriod["entries"];
   /** The JSON of the fault, which is the same for all repetitions. Undefined for a `rate` curve. */
@@ -53,8 +59,8 @@ export interface Disturbance {
   /** Undefined for a `rate` curve. */
   readonly fault?: Fault;
   /**
-   * The faults that produce only this disturbance. Set for a part of a `faults` entry, or for an entry that another one
-   * cancels.
+   * The faults that reproduce this disturbance alone in a control run. Set if the disturbance is only part of a
+   * `faults` entry, or if another entry cancels its entry.
    */
   readonly plan?: readonly PlannedFault[];
   /** The target nodes of an admin command. */
@@ -67,16 +73,13 @@ export interface Disturbance {
   readonly isLasting: boolean;
   readonly isEndHidden?: FaultPeriod["isEndHidden"];
   /**
-   * For a load change, the rate added to each client, which is negative for a reduction. Omitted for a whole client
-   * group.
+   * For a load change, the rate added to each client, which is negative for a reduction. Omitted if the change is the
+   * start of a whole client group.
    */
   readonly addedRates?: readonly { readonly node: number; readonly perUs: number }[];
-  /**
-   * For a reconfiguration or load reduction that is undone, the span from when it takes full effect until the undo
-   * begins.
-   */
+  /** For a reconfiguration or load reduction that is later undone, the time span in which it is in full effect. */
   readonly held?: { readonly fromUs: number; readonly toUs: number };
-  /** For a reconfiguration or load change, the IDs of the earlier ones that it ends. */
+  /** For a reconfiguration or load change, the IDs of the earlier reconfigurations or load changes that it ends. */
   readonly replaces?: readonly (number | undefined)[];
   readonly hadEffect: boolean;
 }
@@ -97,8 +100,8 @@ export function beforeUndo(one: Disturbance): Disturbance {
 }
 
 /**
- * Returns the spec of a run without the `excluded` disturbances. Also removes all ramps and surges that follow the
- * first excluded one.
+ * Returns the spec of a run without the `excluded` disturbances. If these include a rate ramp or a surge of clients,
+ * all later ramps and surges are removed too.
  */
 export function withoutDisturbances(
   cluster: Cluster,
@@ -115,7 +118,8 @@ export function withoutDisturbances(
     const entry = `${atUs} ${JSON.stringify(fault)}`;
     return !entries.has(entry) && !replaced.has(entry);
   };
-  // The end of a `load` fault that is part of the warm-up is a separate disturbance.
+  // If a `load` fault is part of the warm-up, its end is a separate disturbance. To exclude that end, drop the fault's
+  // `for`.
   const withoutEnd = (planned: PlannedFault): PlannedFault => {
     const { atUs, fault } = planned;
     if (fault.do !== "load" || fault.forUs === undefined) return planned;
@@ -145,12 +149,12 @@ export function withoutRateChanges(
   );
 }
 
-/** Returns the client groups that count as a load change because they start on top of existing load. */
+/** Returns the surges: client groups that start on top of existing load, and therefore count as a load change. */
 export function surgesOf(cluster: Cluster): readonly Disturbance[] {
   return derive(cluster).surges;
 }
 
-/** Returns the time spans from time 0 until the spares start. */
+/** Returns the time spans from time 0 until the spare nodes (`initiallyDown`) start. */
 export function sparePeriodsOf(cluster: Cluster): readonly FaultPeriod[] {
   return derive(cluster).sparePeriods;
 }
@@ -165,8 +169,8 @@ interface Derived {
 }
 
 /**
- * Disturbances cached by run, because every subgraph and stage reads them. The counts of executed and pending events
- * detect stale entries.
+ * Disturbances cached by run, because the analysis reads them for every subgraph and for each period between faults. A
+ * cache entry is stale if the number of executed or pending events has changed.
  */
 const derived = new WeakMap<Cluster, Derived & { events: number; pending: number }>();
 
@@ -239,7 +243,8 @@ function stopsSpares({ fault, timeUs }: Note, { nodes }: Cluster): boolean {
 }
 
 /**
- * Returns a permanent reconfiguration for each `restart` that starts spares, unless it also ends one of the `faults`.
+ * Returns a permanent disturbance for each `restart` that starts spare nodes, since that reconfigures the system. Skips
+ * a `restart` that also ends a crash in `faults`.
  */
 function spareStarts(
   periods: readonly FaultPeriod[],
@@ -357,8 +362,8 @@ function loadEndUs(node: Node, cluster: Cluster): number {
 }
 
 /**
- * Returns a predicate for whether a burst adds to background load: a client in the same subgraph that starts before the
- * burst and outlasts it.
+ * Returns a predicate for whether a burst adds to background load. Background load comes from a client in the same
+ * connected component of the call graph that starts before the burst and outlasts it.
  */
 function overBackground(cluster: Cluster, steps: readonly Step[]): (burst: Disturbance) => boolean {
   const { nodes } = cluster;
@@ -409,7 +414,10 @@ function fromPeriod(period: FaultPeriod, cluster: Cluster): Disturbance {
   };
 }
 
-/** Returns the faults that produce one period. An admin command is ended by the separate entry that undoes it. */
+/**
+ * Returns the planned faults that reproduce one period in a control run. The plan of an admin command has no end,
+ * because a separate `faults` entry undoes the command.
+ */
 function planOf({ fault, targets, fromUs, toUs }: FaultPeriod, cluster: Cluster): PlannedFault[] {
   const { forUs: _, ...lasting } = { forUs: undefined, ...fault };
   const timed = (toUs < Infinity ? { ...lasting, forUs: toUs - fromUs } : lasting) as Fault;
@@ -447,7 +455,10 @@ type Value = number | string | undefined;
 
 /** A change to one setting of one node. */
 interface Step {
-  /** A key shared by the steps of one fault, of one fault's end, or of one ramp of a client group. */
+  /**
+   * A key that identifies what caused the step: the start of a fault, the end of a fault, or one ramp of a client
+   * group.
+   */
   readonly cause: string;
   readonly id: number | undefined;
   readonly kind: "load" | "reconfigure";
@@ -534,7 +545,10 @@ function loadSteps({ nodes }: Cluster, notes: readonly Note[], endsUs: ReadonlyM
   });
 }
 
-/** A step that changed a setting from `before`, and the step that reverted it, if any. */
+/**
+ * A departure of a setting from its previous value (`before`): the step that changed it, and the step that reverted it,
+ * if any.
+ */
 interface Excursion {
   readonly step: Step;
   readonly before: Value;
@@ -580,9 +594,11 @@ function settingChanges(steps: readonly Step[], firstFaultUs: number): Excursion
 }
 
 /**
- * Returns whether a step ends an excursion. Any new value of a setting does, and so does any drop in a rate after a
- * rise. The remaining difference is a new excursion, so a value close to the original gives the same times as the
- * original itself.
+ * Returns whether a step ends an excursion. For a reconfiguration, any new value does. For a rate that has risen, any
+ * drop does.
+ *
+ * If the step does not restore the original value, the remaining difference becomes a new excursion. A return to nearly
+ * the original value therefore gives the same times as an exact return.
  *
  * @param firstStepUs - The start of the first step after the initial load.
  */
@@ -595,15 +611,16 @@ function isUndoneBy(
   if (typeof value !== "number") return value !== step.value;
   if (!isRise({ step, before })) return value >= (before as number);
   const isInitial = step.fromUs < MIN_BASELINE_US;
-  // Shedding load after a fault does not turn the preceding warm-up into a burst. The exceptions are a late rise that
-  // is exactly reversed, for example by its `for`, and clients that have no other load.
+  // If the rise was a warm-up, shedding load after a fault does not undo it, since that would turn the warm-up into a
+  // burst. There are two exceptions: a late rise that is exactly reversed, for example by its `for`, and a rise on
+  // clients that have no other load.
   const isEarly = isInitial || step.fromUs <= EARLY_FRACTION * firstFaultUs;
   if (
     isWarmUp(step.toUs, fromUs, firstFaultUs) ||
     (isInitial && isWarmUp(step.toUs, fromUs - 1, firstStepUs))
   )
     return value === before && (value > 0 ? !isEarly : id === step.id);
-  // A warm-up can overshoot.
+  // A warm-up can overshoot, so only a drop to the previous rate or below undoes it.
   const mayBeWarmUp = isInitial || (firstFaultUs < Infinity && toUs + MIN_BASELINE_US <= firstFaultUs);
   return mayBeWarmUp ? value <= (before as number) : value < (step.value as number);
 }
@@ -612,7 +629,10 @@ function isRise({ step, before }: Pick<Excursion, "step" | "before">): boolean {
   return typeof step.value === "number" && step.value > (before as number);
 }
 
-/** Returns a disturbance for each set of nodes on which the excursions of one cause end together. */
+/**
+ * Converts the excursions that have one cause into disturbances. Nodes whose excursions end at the same time share a
+ * disturbance.
+ */
 function fromExcursions(
   excursions: readonly Excursion[],
   note: Note | undefined,

@@ -1,6 +1,6 @@
 /**
- * Options for the additional runs that check a verdict, such as a lookahead or a control run. They have the same limits
- * as the main run.
+ * Options for the additional runs that check a verdict, such as a lookahead (a continuation past the end) or a control
+ * run (the same run without faults). They have the same limits as the main run.
  */
 import type { Cluster } from "../../../runtime/index.ts";
 import { findExceededLimit, nextLimitCheck, type RunLimits } from "../../run/limits.ts";

@@ -21,7 +21,7 @@ export type Target = readonly [node: number, other?: number];
 /** A time span in which a fault is active on a set of targets. */
 export interface FaultPeriod {
   readonly note: Note;
-  /** The note's fault, or the remainder of an earlier slowdown that it reduces. */
+  /** The note's fault. If that fault partly cancels an earlier slowdown, this is the slowdown that remains. */
   readonly fault: Fault;
   /** Empty if the fault can only start and end as a whole. */
   readonly targets: readonly Target[];
@@ -29,12 +29,16 @@ export interface FaultPeriod {
   /** Infinity if the fault never ends. */
   readonly toUs: number;
   /**
-   * Whether the fault ends while faults of another kind mask it. If so, `toUs` is the time at which the masking began.
+   * Whether the fault ends while a fault of another kind masks it, such as a pause that ends while its node is crashed.
+   * If so, `toUs` is the time at which the masking began.
    */
   readonly isEndHidden?: true;
-  /** Whether the period covers the whole `faults` entry, and no other entry changes its value. */
+  /** Whether the period represents its `faults` entry completely and unchanged by other entries. */
   readonly isWholeEntry: boolean;
-  /** The fault and any overlapping ones that were merged into this period, each with the time at which it releases a target. */
+  /**
+   * The fault and any overlapping faults that were merged into this period, each with the time at which it stops
+   * applying to a target.
+   */
   readonly entries: readonly Release[];
 }
 
@@ -43,12 +47,12 @@ interface Release {
   readonly endUs: number;
 }
 
-/** The application of one `faults` entry to one target. */
+/** The effect of one `faults` entry on one target (a node or link), from its start until it is removed. */
 interface Hold {
   readonly note: Note;
   readonly fault: Fault;
   readonly target: Target | undefined;
-  /** The time at which its `for`, a repair or a restart removes it, or Infinity if none does. */
+  /** The time at which the fault's `for`, a repair or a restart ends the hold, or Infinity if it never ends. */
   readonly endUs: number;
   /** The original holds, if other holds extend this one or were merged into it. */
   readonly joined?: readonly Release[];
@@ -136,8 +140,8 @@ export function isBlocking(fault: Fault): boolean {
 }
 
 /**
- * Returns whether a second fault of this kind has no further effect on a target. Slowdowns and probabilities below 1
- * compound instead.
+ * Returns whether a fault saturates its target, meaning that a second fault of the same kind has no further effect, as
+ * with a crash. Slowdowns and probabilities below 1 compound instead.
  */
 function isSaturating(fault: Fault): boolean {
   return SATURATING.has(fault.do) || ("probability" in fault && fault.probability === 1);
@@ -158,15 +162,18 @@ const HIDDEN_BY: Partial<Record<Fault["do"], readonly Fault["do"][]>> = Object.f
 ]);
 
 /**
- * Shortens each period whose end is masked on all of its targets. Control runs also get the shortened fault, because
- * the original would substitute for the faults that mask it and make them look harmless.
+ * Shortens each period that ends while other faults mask it on all of its targets, such as a pause that ends while its
+ * node is crashed. The period then ends when the masking began.
+ *
+ * Control runs also use the shortened fault. Otherwise, in a control run without the masking faults, the original fault
+ * would take their place and make them look harmless.
  */
 function endWhenHidden(periods: readonly FaultPeriod[], cluster: Cluster): FaultPeriod[] {
   const linksIn = cachedLinks(cluster);
   const hides = ({ note, targets }: FaultPeriod, [node, other]: Target): boolean =>
     targets.length === 0
       ? hasLink(linksIn(note) ?? [], node, other!)
-      : // With connections, a link fault also prevents peers from noticing a crash.
+      : // If connections are simulated, a crash does not mask a link fault, because the link fault also prevents peers from noticing the crash.
         (other === undefined || cluster.connections === undefined) &&
         targets.some(([id]) => id === node || id === other);
   const latestFirst = periods.toSorted((a, b) => b.fromUs - a.fromUs);
@@ -183,7 +190,7 @@ function endWhenHidden(periods: readonly FaultPeriod[], cluster: Cluster): Fault
   return periods.map((period) => {
     const { note, fault, targets, fromUs, toUs } = period;
     const hiders = hidersOf.get(fault.do)?.filter((one) => one.fromUs < toUs && one.toUs > fromUs) ?? [];
-    // If the end is in the future, a repair may still precede it.
+    // Leave a period alone if it has not ended yet, because a repair may still end it earlier.
     if (hiders.length === 0 || toUs > cluster.nowUs) return period;
     let sinceUs: number | undefined;
     for (const target of targets.length > 0 ? targets : eachLink(linksIn(note) ?? [])) {
@@ -201,11 +208,15 @@ function endWhenHidden(periods: readonly FaultPeriod[], cluster: Cluster): Fault
 }
 
 /**
- * Extends each saturating hold for as long as others cover its node or all of its links, because its own end changes
- * nothing. The hold absorbs those that start on exactly the same target during that time. All holds must be of one kind
- * and ordered by start time.
+ * Merges overlapping holds of a saturating fault (see `isSaturating`), such as two crashes of one node. All holds must
+ * be of one kind and ordered by start time.
  *
- * @param repairsUs - The times of repairs. A hold that starts at such a time follows the repair, so it extends nothing.
+ * - A hold is extended for as long as other holds cover its node or all of its links, because its own end changes
+ *   nothing.
+ * - A hold absorbs the holds that start on exactly the same target while it is active.
+ *
+ * @param repairsUs - The times of repairs. A hold that starts at such a time starts after the repair, so it extends
+ *   nothing.
  */
 function joinOverlapping(
   holds: readonly Hold[],
@@ -246,7 +257,7 @@ function joinOverlapping(
     } else if (hold.endUs === timeUs) runs.push({ first: hold, joined: [hold], endUs: timeUs });
     else {
       applied.add(hold);
-      // Equal sets of links connect the same nodes, which are cheaper to compare.
+      // Compare the nodes first, which is cheaper: two sets of links can be equal only if they connect the same nodes.
       const nodes = (hold.target ?? hold.note.fault!.nodes).join();
       const same = Array.from(open).find(
         (run) => run.nodes === nodes && findCover([run.first], hold) && findCover([hold], run.first),

@@ -1,6 +1,6 @@
 /**
- * The result of continuing a copy of a finished run past its end, which shows what happens to in-flight requests and
- * backlogs.
+ * The result of a follow-up: a copy of a finished run that continues past its end, to show what happens to in-flight
+ * requests and backlogs.
  */
 import { formatDuration, mean, valuesOf } from "../../../base/index.ts";
 import { Cluster, EventKind } from "../../../runtime/index.ts";
@@ -37,13 +37,13 @@ export interface FollowUp {
   readonly groupsAtEnd: readonly ClientGroupEvidence[];
   readonly groups: readonly ClientGroupEvidence[];
   /**
-   * A description of a backlog that keeps growing. This and `trend` are extrapolations, so they never make a condition
-   * false.
+   * A description of a backlog that keeps growing. `backlog` and `trend` are extrapolations, so they never make the
+   * condition of a search false.
    */
   readonly backlog?: string | undefined;
   /**
-   * Whether that backlog is at the metric's servers, or the metric's clients see worse results after the run than
-   * during it.
+   * Whether the growing backlog can affect the metric. True if the backlog is at the metric's servers, or if the
+   * metric's clients see worse results after the run than during it.
    */
   readonly isAffected?: boolean;
   /** A description of another sign that the metric has not settled, such as a draining burst allowance or a leak. */
@@ -60,12 +60,21 @@ const STOPS = [1 + 1 / 64, 1.25, 2, MAX_DURATION];
 const SAMPLES = 64;
 /** A backlog of at least this fraction of all requests may be due to overload, even if it is short. */
 const NOTABLE_BACKLOG = 0.01;
-/** After this many requests, a notable backlog is long enough for its growth to be detected. */
+/**
+ * A follow-up is not extended beyond this many requests. By then, a backlog of `NOTABLE_BACKLOG` is long enough for its
+ * growth to be detected.
+ */
 const MAX_EXTENDED_REQUESTS = 10_000;
-/** Over this many requests, a backlog caused by random arrivals or service times also shrinks occasionally. */
+/**
+ * The minimum number of requests for `findSlowGrowth`. Over this many requests, a backlog that is merely random also
+ * shrinks occasionally.
+ */
 const MIN_REQUESTS_FOR_SLOW_GROWTH = 400;
 
-/** The limits of `drain`: 30 days, and this many events more than the follow-up executed. */
+/**
+ * The limits of `drain`: 30 days of virtual time, and as many events as the follow-up has executed plus
+ * `MIN_DRAIN_EVENTS`.
+ */
 const MAX_DRAIN_US = 30 * 86_400e6;
 const MIN_DRAIN_EVENTS = 10_000;
 
@@ -164,7 +173,7 @@ function follow(run: RunView, reachesEnd: boolean, of: readonly string[] | undef
   };
 }
 
-/** Annotates a finding whose times may be past the end of the run. */
+/** Appends a note that a finding comes from continuing the run, since its times may be past the end of the run. */
 function inContinuation(cluster: Cluster, finding: string | undefined): string | undefined {
   return (
     finding &&
@@ -205,8 +214,9 @@ function maxEventsAfter({ events }: Cluster): number {
 }
 
 /**
- * Returns whether, in the continuation of a run that ended at `untilUs`, the backlog of the named servers grows or the
- * named clients see worse results than during the run. If `of` is undefined, considers all clients.
+ * Returns whether the named nodes fare worse after the end of the original run (`untilUs`) in its continuation. For
+ * servers, this means that their backlog grows. For clients, it means worse results than during the run. If `of` is
+ * undefined, considers all clients.
  */
 function affects(cluster: Cluster, of: readonly string[] | undefined, untilUs: number): boolean {
   const names =
@@ -224,7 +234,8 @@ function affects(cluster: Cluster, of: readonly string[] | undefined, untilUs: n
     .some(({ byStart }) => {
       const during = summarizeRequests(sumBins(byStart, 0, untilUs));
       const after = summarizeRequests(sumBins(byStart, endUs / 2, 0.75 * endUs));
-      // By Little's law, this many more requests are waiting. That reveals a queue behind a long service time.
+      // The number of additional requests that are waiting, by Little's law. It reveals a queue even if a long service
+      // time hides the queue's effect on latency.
       const waiting = ((after.meanUs - during.meanUs) * after.requests) / (endUs / 4);
       return (
         after.unserved > 2 * during.unserved + 0.01 || after.meanUs > (waiting >= 1 ? 1.1 : 2) * during.meanUs

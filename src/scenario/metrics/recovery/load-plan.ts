@@ -31,7 +31,8 @@ export function loadPlansOf(cluster: Cluster): readonly ClientLoadPlan[] {
 
 function loadPlanOf(node: Node): ClientLoadPlan {
   const { fromUs = 0, untilUs, rate, mix } = loadOf(node) ?? {};
-  // An update, or a step of a workload with its own sequence, may consist of several requests.
+  // The request rate is unknown if the workload has updates or its own sequence of steps, because each of these may
+  // consist of several requests.
   return {
     calls: node.spec.calls,
     priorRate: (node.spec.options as ClientOptions | undefined)?.priorRate,

@@ -45,7 +45,8 @@ export function findOutages(
     return {
       reachable: search(true, applies),
       uncached: search(false, applies),
-      // A call with a `probability` below 1 is not certain to fail requests, because a retry can avoid it.
+      // A down system is not required if the call to it has a `probability` below 1, because a retry can avoid that
+      // call.
       required: search(false, isCertain),
       requiredOnMiss: search(true, isCertain),
     };
@@ -107,7 +108,8 @@ export function findSubgraphs(nodes: readonly Node[]): Set<string>[] {
     }
     subgraphs.push(names);
   }
-  // A system that receives no load has no requests by which to evaluate it separately.
+  // A subgraph without load has no requests to evaluate. If there is one, treat the whole scenario as a single
+  // subgraph.
   const loaded = nodes
     .filter(
       ({ isReplica, spec }) => !isReplica && (spec.options as ClientOptions | undefined)?.load !== undefined,

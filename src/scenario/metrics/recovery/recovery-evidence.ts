@@ -69,12 +69,16 @@ import { reachableStores } from "../../topology/stores.ts";
 import { findOutages, isIn, nodesIn, UNGROUPED_CLIENTS } from "./outages.ts";
 import { requestLog } from "../request-log.ts";
 
-/** Each stage between two faults requires a pass over the run, so a run with more stages has no recovery time. */
+/**
+ * The maximum number of stages (periods between two faults). Each stage requires a pass over the run, so a run with
+ * more stages gets no recovery time.
+ */
 const MAX_STAGES = 100;
 
 /**
- * Returns the evidence of a subgraph for the time span from `fromUs` to `toUs`. Returns undefined if the run has no
- * fault or no client with a rate or a think time. If set, `fromUs` replaces the end of the last fault.
+ * Returns the evidence of a subgraph (a connected component of the call graph) for the time span from `fromUs` to
+ * `toUs`. If set, `fromUs` replaces the end of the last fault. Returns undefined if the run has no fault, or no client
+ * with a rate or a think time.
  *
  * @param ignored - The keys of disturbances to treat as if they had not occurred.
  */
@@ -119,7 +123,8 @@ function laterBaseline(
   let [longestUs, endUs, quietUs] = [minUs, 0, faultStartUs];
   for (const { fromUs, toUs, isLasting } of disturbances.toSorted((a, b) => a.fromUs - b.fromUs)) {
     if (fromUs <= faultEndUs && fromUs - quietUs > longestUs) [longestUs, endUs] = [fromUs - quietUs, fromUs];
-    // Time under a permanent fault cannot be a baseline, because several small steps could add up unnoticed.
+    // Time under a permanent fault cannot be a baseline, because several small degradations could then add up
+    // unnoticed.
     if (isLasting) break;
     quietUs = Math.max(quietUs, toUs);
   }
@@ -136,8 +141,8 @@ function laterBaseline(
 }
 
 /**
- * Returns the last time that a client group of a subgraph started or stopped well before a fault. Either event changes
- * the load.
+ * Returns the last time that a client group of a subgraph started or stopped, which changes the load. Considers only
+ * times at least `MIN_BASELINE_US` before the fault.
  */
 function settledLoadUs({ nodes }: Cluster, names: ReadonlySet<string>, faultStartUs: number): number {
   return nodesIn(nodes, names)
@@ -147,9 +152,10 @@ function settledLoadUs({ nodes }: Cluster, names: ReadonlySet<string>, faultStar
 }
 
 /**
- * Returns the evidence, with the time before the first fault as the baseline, and the disturbances that it covers.
- * `relief` is a warm-up that lowers a rate. It can end an overload, so it has a recovery time even though the baseline
- * follows it.
+ * Returns the evidence and the disturbances that it covers. The baseline is the time before the first fault.
+ *
+ * `relief` holds the warm-up load changes if one of them lowers a rate. Lowering a rate can end an overload, so these
+ * changes get a recovery time even though they precede the baseline.
  */
 function collectEvidence(
   cluster: Cluster,
@@ -171,7 +177,8 @@ function collectEvidence(
   const hasUnusedFault = noted.some(
     (one) => !one.hadEffect && (one.isLasting || one.toUs > toUs) && applies(one),
   );
-  // A fault that is still active may have an effect later, regardless of other subgraphs.
+  // A fault that has had no effect but is still active may have an effect later. Its subgraph is untested, even if
+  // faults in other subgraphs had an effect.
   const isUntested = effective.length === 0 || (hasUnusedFault && !effective.some(applies));
   const all = isUntested ? noted.filter((one) => effective.length === 0 || applies(one)) : effective;
   const disturbances = withoutWarmUps(all.filter(applies));
@@ -210,7 +217,7 @@ function collectEvidence(
       : undefined);
   const evidence: RecoveryEvidence = {
     names,
-    // An explicit time span applies to the whole scenario, regardless of its faults.
+    // If the metric has an explicit `from`, every subgraph counts as disturbed, whether or not it has a fault.
     isDisturbed: fromUs !== undefined || !isBystander,
     isBystander,
     baselineStartUs: Math.max(
@@ -293,7 +300,8 @@ function repeatingFault(
 }
 
 /**
- * Describes an entry of `faults` whose repetitions after the end of the run can undo a permanent fault in the evidence.
+ * Describes a repeating entry of `faults` that can undo one of the evidence's permanent faults when it repeats after
+ * the end of the run.
  */
 export function repeatingUndo(cluster: Cluster, evidence: RecoveryEvidence): string | undefined {
   const lasting = lastingIn(cluster, evidence);
@@ -331,7 +339,10 @@ export function faultEndIn(continuation: Cluster, { names, startsUs }: RecoveryE
   );
 }
 
-/** Describes an entry of `faults` after the end of a continuation that can undo a permanent fault in the evidence. */
+/**
+ * Describes an entry of `faults` that is scheduled after the end of a continued run and can undo one of the evidence's
+ * permanent faults.
+ */
 export function scheduledUndo(continuation: Cluster, evidence: RecoveryEvidence): string | undefined {
   const lasting = lastingIn(continuation, evidence);
   const undo = scheduledFaults(continuation).find(
@@ -420,8 +431,10 @@ export function endOfBaseline(cluster: Cluster): number {
 }
 
 /**
- * Removes warm-ups, which precede the baseline. A load that settles well before the first fault is a warm-up. So is the
- * start of a spare, if that leaves a longer baseline.
+ * Removes warm-ups, which are changes that precede the baseline. A warm-up is either of these:
+ *
+ * - a load change that settles well before the first fault
+ * - the start of a spare node, if treating it as a warm-up leaves a longer baseline
  */
 function withoutWarmUps(all: readonly Disturbance[]): Disturbance[] {
   const otherUs = earliest(
@@ -431,8 +444,8 @@ function withoutWarmUps(all: readonly Disturbance[]): Disturbance[] {
     ({ kind, fromUs }) => kind === "restart" && (otherUs === Infinity || 2 * fromUs > otherUs),
   );
   const firstUs = Math.min(otherUs, earliest(lateStarts));
-  // A reconfiguration can be the response to a surge, so only a load change that starts at time 0 counts as its
-  // warm-up.
+  // If the first disturbance is a reconfiguration, it may be the response to an earlier load surge. In that case, a
+  // load change is a warm-up only if it starts at time 0.
   const isFirstReconfiguration = all.some((one) => isReconfiguration(one) && one.fromUs === firstUs);
   const isWarmUp = ({ kind, fromUs, toUs }: Disturbance): boolean =>
     firstUs < Infinity &&
@@ -458,7 +471,10 @@ function lastingEffects(disturbances: readonly Disturbance[]): LastingEffects {
   };
 }
 
-/** Returns the spec of a run without the faults, ramps and surges that start at or after `fromUs`. Groups that never stop remain. */
+/**
+ * Returns the spec of a run without the faults, rate ramps and client surges that start at or after `fromUs`. Keeps
+ * client groups that start late but never stop.
+ */
 export function withoutFaults(cluster: Cluster, fromUs: number): Cluster["spec"] {
   return {
     ...filterFaults(cluster.spec, ({ atUs }) => atUs < fromUs),
@@ -560,7 +576,8 @@ export function clientGroups(
       .filter((node) => isSending(node, toUs) && !hasRateEnded(node, toUs, cluster))
       .map(({ spec }) => spec.group ?? ""),
   );
-  // The end of a surge is the end of a load change, from which the system has to recover.
+  // A surge (a client group that starts on top of existing load) does not count as having stopped. Its end is the end
+  // of a load change, from which the system has to recover.
   const surging = new Set(surgesOf(cluster).flatMap((one) => one.nodes));
   const timed = new Set(
     nodes
@@ -628,7 +645,10 @@ export function growingInFlight(cluster: Cluster): string | undefined {
   return findGrowingInFlight(groups, sampleTimes(cluster), cluster.spec.untilUs);
 }
 
-/** Describes a large backlog at the end of a finished run, if any. Ignores `abandonedReplicas`. */
+/**
+ * Describes a large backlog at the end of a finished run, if any. Ignores the backlogs of paused replicas that their
+ * callers have given up on (see `abandonedReplicas`).
+ */
 export function largeBacklog(cluster: Cluster): string | undefined {
   const taken = valuesOf(cluster.samples.taken);
   if (taken.length === 0) return undefined;
@@ -721,9 +741,9 @@ export function discardsOf(view: RunView): Discards[] {
 }
 
 /**
- * Finds the replicas that end the run paused while others in their system are up, and returns the first sample of each
- * pause. As with a crashed replica, their requests matter only to their callers. Queues and streams are excluded,
- * because no caller waits for their messages.
+ * Finds the replicas that end the run paused while others in their system are up. Maps each to the index of the first
+ * sample in its pause. As with a crashed replica, the requests that it holds matter only to their callers, so they are
+ * not a backlog. Queues and streams are excluded, because no caller waits for their messages.
  */
 function abandonedReplicas(cluster: Cluster): Map<number, number> {
   const { nodes, notes } = cluster;
@@ -811,7 +831,8 @@ function collectSystemEvidence(
       );
     }
     const sums = system[role === "in-flight" ? "inFlight" : role];
-    // A backlog that counts requests held by a pause also counts those waiting for the CPU, as `queued` does.
+    // If a backlog gauge counts the requests that a pause holds up, also add the requests that wait for the CPU, as the
+    // `queued` measure does.
     const atCpu = ({ cpuQueues }: Pick<Sample, "cpuQueues">): number =>
       role === "backlog" && whilePaused === "requests" ? (cpuQueues.get(node) ?? 0) : 0;
     const pausedRow =
@@ -831,8 +852,8 @@ function collectSystemEvidence(
   for (const system of byName.values()) {
     const { backlog, inFlight, isAsync } = system;
     const pairs = [backlog, inFlight].map((sums) => [sums, offGridSums.get(sums) ?? sums] as const);
-    // Work moves between the two gauges, so both must be sampled at the same times. Only an asynchronous system has
-    // limits on both.
+    // Work moves between the backlog and in-flight gauges, so both must be sampled at the same times. The in-flight
+    // gauge is tested for aliasing only in an asynchronous system, since only there does it have a limit.
     if (isAliased(...pairs[0]!) || (isAsync && isAliased(...pairs[1]!))) {
       for (const pair of pairs) useOffGrid(...pair);
       byName.set(system.name, { ...system, isOffGrid: true });
@@ -846,16 +867,18 @@ function collectSystemEvidence(
 }
 
 /**
- * Replaces the regular samples with off-grid ones for the whole run, so that the baseline stays comparable. Preserves
- * the last sample, because verdicts quote it with its time.
+ * Replaces the regular samples with off-grid samples, which are taken between the regular times to avoid aliasing.
+ * Replaces them for the whole run, so that the baseline stays comparable. Preserves the last sample, because verdicts
+ * quote it with its time.
  */
 function useOffGrid(regular: number[], offGrid: readonly number[]): void {
   for (let row = 0; row < regular.length - 1; row++) regular[row] = offGrid[row]!;
 }
 
 /**
- * Returns, over time, the most updates that any replica lacks and the fewest that any has applied. Excludes a
- * `cutOffMinority`, and replicas that end the run down or paused, since they serve no requests.
+ * Returns a store's replication progress at each sample: the most updates that any replica lacks (`backlog`) and the
+ * fewest that any replica has applied (`completed`). Excludes replicas that serve no requests: those that end the run
+ * down or paused, and those in `cutOffMinority`.
  */
 function replicationOf(
   { nodes, network }: Pick<Cluster, "nodes" | "network">,
@@ -886,8 +909,8 @@ function replicationOf(
 }
 
 /**
- * Returns the running replicas that lack updates and are partitioned from the most up-to-date one, if their store uses
- * consensus and they are a minority. Such a store is designed to work without them.
+ * Returns the running replicas that lack updates and are partitioned from the most up-to-date replica. Returns them
+ * only if they are a minority and the store uses consensus, because such a store is designed to work without them.
  */
 function cutOffMinority(
   { nodes, network }: Pick<Cluster, "nodes" | "network">,
@@ -903,7 +926,10 @@ function cutOffMinority(
   return cutOff.length * 2 < running.length ? cutOff.map(({ node }) => node) : [];
 }
 
-/** Describes the replicas whose progress no signal covers. A recovery does not imply that they have caught up. */
+/**
+ * Describes the replicas whose replication progress the recovery analysis does not measure. A verdict of "recovered"
+ * does not imply that they have caught up.
+ */
 export function unmeasuredReplication(cluster: Cluster): string[] {
   const stores = new Map<string, Node[]>();
   for (const node of cluster.nodes) {
@@ -946,7 +972,8 @@ type Waits = SystemEvidence["waits"][number][];
 /** Returns the wait times over the run for each resource that is busy in the last sample or had a long wait earlier. */
 function waitsByNode(taken: readonly Sample[], nodes: readonly Node[]): Map<number, Waits> {
   const byNode = new Map<number, Waits>();
-  // Queued work consists of pending events. A few slow ones are normal queueing.
+  // Each item of queued work is a pending event. Report busy resources only if the number of pending events has grown
+  // substantially, because a few slow items are normal queueing.
   const last = taken.at(-1);
   const hasMany = taken.some(
     ({ pendingEvents }) => last!.pendingEvents - pendingEvents >= MIN_REPORTED_BACKLOG,
@@ -966,7 +993,8 @@ function waitsByNode(taken: readonly Sample[], nodes: readonly Node[]): Map<numb
     for (const { node, resource, waitUs } of waits)
       series.get(`${node} ${resource}`)?.fill(waitUs, row, row + 1);
   });
-  // A pause takes the work off a CPU. If a long wait disappears in one step and later returns at the same length, treat it as continuous.
+  // Pausing a node removes the work from its CPU until it resumes. So if a long wait vanishes between two samples and
+  // later returns at the same length, treat it as continuous.
   for (const waitsUs of series.values()) {
     let busyRow = 0;
     waitsUs.forEach((waitUs, row) => {
@@ -989,8 +1017,8 @@ export function pendingReaction(
   names?: ReadonlySet<string>,
 ): string | undefined {
   const observedUs = cluster.spec.untilUs - faultEndUs;
-  // Check cooldowns first, because they identify a cause. An old timer, such as the TTL of a queued message, may be
-  // only a symptom.
+  // Check cooldowns, such as an open circuit breaker, first, because they identify a cause. An old timer, such as the
+  // TTL of a queued message, may be only a symptom.
   const cooldown = pendingCooldown(cluster, observedUs, names);
   if (cooldown !== undefined) return cooldown;
   // An old timeout is normal under overload. It matters only if the fault may have lost its request.
@@ -1003,8 +1031,8 @@ export function pendingReaction(
 }
 
 /**
- * Describes a message that a fault delayed or that a connection is retransmitting. A message that waits for a CPU, or
- * for a link whose backlog has not shrunk, counts as part of a backlog instead.
+ * Describes a message that a fault delayed or that a connection is retransmitting. Ignores messages that are part of a
+ * backlog: those waiting for a CPU, or for a link whose backlog has not shrunk.
  */
 function delayedMessage(
   cluster: Cluster,
@@ -1034,7 +1062,10 @@ function delayedMessage(
   return undefined;
 }
 
-/** Describes a cooldown that is active at the end of a run and lasts for more than a quarter of the observation. */
+/**
+ * Describes a cooldown, such as an open circuit breaker, that is active at the end of a run and lasts for more than a
+ * quarter of the observation.
+ */
 export function pendingCooldown(
   { nodes, spec }: Cluster,
   observedUs: number,
@@ -1060,7 +1091,10 @@ function describeCooldown(node: Node, { name, durationUs }: Cooldown): string {
   return `the ${name} of ${node.name} ${durationUs === Infinity ? "has not ended" : `lasts ${formatDuration(durationUs)}`}`;
 }
 
-/** Describes a countdown that is still advancing at the end of a continuation, compared with an earlier state. */
+/**
+ * Describes a countdown (a node's progress toward a reaction, such as an ejection or a failover) that has advanced
+ * between the states `earlier` and `later`.
+ */
 export function runningCountdown(
   earlier: Cluster,
   later: Cluster,
@@ -1070,7 +1104,7 @@ export function runningCountdown(
     const before = countdownsAt(earlier, id);
     const running = countdownsAt(later, id).find((countdown, index) => {
       if ("elapsedUs" in countdown) return countdown.elapsedUs > later.nowUs / 4;
-      // A count over a shorter window has reached its steady state and only fluctuates.
+      // Ignore a count whose window is at most half of the run. It has reached its steady state and only fluctuates.
       const { remaining, windowUs = Infinity } = countdown;
       const old = before[index];
       const wasRemaining = old !== undefined && "remaining" in old ? old.remaining : 0;
@@ -1090,8 +1124,8 @@ function countdownsAt(cluster: Cluster, id: number): readonly Countdown[] {
 export const MAY_BE_UNRELATED = "(which may be unrelated)";
 
 /**
- * Describes, for each timer name, the next pending timer that satisfies `matches`, which receives the time at which it
- * was set. Returns undefined if there is none.
+ * Describes the next pending timer of each name that satisfies `matches`. Returns undefined if there is none. The first
+ * argument of `matches` is the time at which the timer was set.
  */
 export function pendingTimer(
   { kernel: { queue }, nodes, tagNames }: Cluster,
@@ -1102,7 +1136,7 @@ export function pendingTimer(
     if (queue.kind[one] !== EventKind.timer) return false;
     const node = nodes[queue.node[one]!]!;
     const name = tagNames[queue.tag[one]!]!;
-    // The other timers of a client generate its load.
+    // For a client, consider only RPC timers. Its other timers generate its load.
     if (!node.isReplica && !RPC_TIMERS.includes(name)) return false;
     return isIn(node, names) && matches(queue.since[one]!, name, node);
   });
@@ -1111,7 +1145,8 @@ export function pendingTimer(
     const name = tagNames[queue.tag[slot]!]!;
     if (byName.has(name)) continue;
     const owner = nodes[queue.node[slot]!]!.name;
-    // Under processor sharing, a single timer represents the next completion. It does not correspond to a setting.
+    // Under processor sharing, the `progress` timer stands for the next completion. Its name matches no scenario
+    // setting, so describe the work instead.
     const event =
       name === "progress"
         ? `no work in progress on ${owner} is due to finish`
@@ -1134,7 +1169,7 @@ function endingLoad(
   faultEndUs: number,
 ): string | undefined {
   const ending = nodesIn(nodes, names).filter((node) => isLoadEnding(node, spec.untilUs));
-  // A group has a client that can finish if more of its clients have load remaining than are blocked.
+  // A group's load can end only if more of its clients have load remaining than are blocked.
   const unblocked = new Map<string, number>();
   for (const { name, operations, closedLoopClients } of groups) {
     const blocked = Array.from(operations.values()).reduce(
@@ -1160,7 +1195,10 @@ export function laterRateChange({ nodes }: Cluster, { names, endUs }: RecoveryEv
   return undefined;
 }
 
-/** Describes a finite reserve that a node has partly consumed between `fromUs` and the end of a finished run. */
+/**
+ * Describes a finite reserve that a node has partly consumed between `fromUs` and the end of a finished run, such as a
+ * retry budget or capacity that stuck calls hold.
+ */
 export function spentReserve(cluster: Cluster, fromUs = 0, names?: ReadonlySet<string>): string | undefined {
   for (const { name, program, state } of nodesIn(cluster.nodes, names)) {
     const reserve = state === undefined ? undefined : program.spentReserve?.(state);
@@ -1206,8 +1244,8 @@ export function hangingCalls(
 }
 
 /**
- * Describes the longest latent cooldown if a fault's effect may not propagate through all of them within the first half
- * of the observation.
+ * Describes the longest latent cooldown: a delay that postpones the effect of a fault, such as a queue's delivery
+ * delay. Returns undefined unless these delays add up to more than half of the observation.
  */
 function latentCooldown(
   cluster: Cluster,
@@ -1221,7 +1259,9 @@ function latentCooldown(
     : `${describeCooldown(longest.node, longest)}, so the run may not show the full effect of the fault`;
 }
 
-/** Returns the latent cooldowns at the end of a run, shortest first. */
+/**
+ * Returns the delays that postpone the effect of a fault (see `Cooldown.isLatent`) at the end of a run, shortest first.
+ */
 function latentCooldowns({ nodes, spec }: Cluster, names: ReadonlySet<string>) {
   return nodesIn(nodes, names)
     .flatMap((node) => cooldownsAt(node, spec.untilUs).map((cooldown) => ({ node, ...cooldown })))
@@ -1255,11 +1295,11 @@ function unexpiredData(
   } of nodesIn(nodes, names)) {
     const stored = state === undefined ? undefined : program.storedData?.(state);
     if (stored === undefined || stored.refreshedUs > middleUs) continue;
-    // Hits cannot hide a slowdown of the cache itself.
+    // Cache hits cannot hide a slowdown of the cache itself.
     const isExposed = (one: Disturbance): boolean =>
       one.kind === "slow-node" && !one.hadEffect && one.nodes.every((id) => nodes[id]!.spec.group === group);
     if (disturbances.every(isExposed)) continue;
-    // A changed load is no longer hidden once every entry has expired under it.
+    // The cache no longer hides the effect of a load change once every entry has expired under the new load.
     if (!hasLastingFault && faultEndUs + stored.lifetimeUs < spec.untilUs) continue;
     if (stored.lifetimeUs < Infinity && stored.refreshedUs + stored.lifetimeUs > middleUs)
       return `${name} still serves data that it fetched earlier, for up to ${formatDuration(stored.lifetimeUs)}`;
@@ -1285,7 +1325,10 @@ function deferredFlush(cluster: Cluster, names: ReadonlySet<string>, faultEndUs:
   );
 }
 
-/** Describes a finite reserve or a stopped node that is temporarily masking a permanent fault from the clients. */
+/**
+ * Describes something that temporarily hides a permanent fault from the clients. Examples are a retry budget that has
+ * not run out yet, a stopped client whose load is missing, and a cache in front of a system that is down.
+ */
 function maskOf(
   cluster: Cluster,
   names: ReadonlySet<string>,

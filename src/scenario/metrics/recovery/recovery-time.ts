@@ -40,16 +40,17 @@ const MAX_TESTED_FAULTS = 12;
 const RECOVERY_NOISE_US = 500_000;
 
 /**
- * Returns the evidence of a recovered run without the faults that make no signal significantly worse. Such a fault
- * would otherwise shorten the baseline, relax the limits or determine where an incident ends. A mitigation of a
- * degraded system is retained, because it may be the only fault in its incident. Returns a `Stop` if a control run does
- * not finish.
+ * Returns the evidence of a recovered run without its harmless faults, meaning those that make no signal significantly
+ * worse. A harmless fault would otherwise shorten the baseline, relax the limits or determine where an incident ends. A
+ * fault that improves a degraded system (a mitigation) is kept, because it may be the only fault in its incident.
+ * Returns a `Stop` if a control run does not finish.
  */
 export function withoutHarmlessFaults(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
   const { names, intervals, endUs } = evidence;
   const groups = groupRepetitions(intervals);
   if (groups.length < 2 || groups.length > MAX_TESTED_FAULTS) return evidence;
-  // Remove faults cumulatively, because only one of two redundant faults is harmless.
+  // Test each fault with the known harmless faults already removed. Otherwise, two redundant faults would both look
+  // harmless, since either one causes the damage without the other.
   const harmless: FaultInterval[][] = [];
   for (const group of groups.toReversed()) {
     const first = group[0]!;
@@ -60,7 +61,8 @@ export function withoutHarmlessFaults(run: CheckedRun, evidence: RecoveryEvidenc
     if (!matters) harmless.push(group);
   }
   const keys = new Set(harmless.map(([first]) => first!.key));
-  // A setting that replaces a harmful one can seem harmless, because the harmful one stays active in its control run.
+  // A reconfiguration that replaces a harmful setting can look harmless, because its control run keeps the harmful
+  // setting. Do not remove it.
   const tested = new Set(groups.map(([first]) => first!.key));
   const harmfulIds = new Set<number | undefined>();
   for (const { id, key, replaces = [] } of disturbancesOf(run.cluster, endUs)) {
@@ -76,11 +78,12 @@ export function withoutHarmlessFaults(run: CheckedRun, evidence: RecoveryEvidenc
 }
 
 /**
- * Replaces the time since the last fault with the longest recovery time of the run. Returns a `Stop` if a control run
- * does not finish.
+ * Replaces the verdict's recovery time, which is measured from the last fault, with the longest recovery time of any
+ * incident in the run. Returns a `Stop` if a control run does not finish.
  *
  * @param recovery - The verdict of `analyzeRecovery` for `evidence`.
- * @param isFromLookahead - Whether the verdict's time comes from a continuation of the run instead.
+ * @param isFromLookahead - Whether the verdict's time comes from continuing the run past its end, rather than from
+ *   `evidence`.
  */
 export function withLongestRecovery(
   run: CheckedRun,
@@ -94,7 +97,8 @@ export function withLongestRecovery(
   const incidents = findIncidents(evidence, lastUs);
   const observeFrom = ({ stage, normalUs }: Incident, faultEndUs: number): number | undefined => {
     if (faultEndUs === evidence.faultEndUs) return lastUs;
-    // A permanent change after the incident would relax the incident's limits.
+    // Do not use the evidence of the whole run if a permanent change follows the incident, because that change relaxes
+    // the limits for a normal signal.
     const hasSameLimits =
       stage.hasLastingFault === evidence.hasLastingFault &&
       stage.isLoadChanged === evidence.isLoadChanged &&
@@ -143,7 +147,8 @@ export function withLongestRecovery(
   const normalTimesUs = [normalUs, ...incidents.map((one) => one.normalUs)];
   const silence = normalTimesUs.map((us) => findSilence(evidence, us)).find((one) => one !== undefined);
   const stragglers = worstStragglers(normalTimesUs.map((us) => findStragglers(evidence, us)));
-  // The recovery time comes either from the stage of its incident or from the whole run.
+  // The recovery time comes either from the evidence up to the next fault (`stage`) or from the whole run, so look for
+  // the last signal to recover in both.
   const signalIn = (observed: RecoveryEvidence): string | undefined =>
     findSignalNormalAt({ ...observed, faultEndUs: timed.faultEndUs }, normalUs);
   const lastSignal =
@@ -163,7 +168,10 @@ export function withLongestRecovery(
   };
 }
 
-/** Returns the first set of stragglers that is still in flight at the end, or else the first set. */
+/**
+ * Returns the first set of stragglers (requests that remain in flight long after the recovery) with a request still in
+ * flight at the end of the run. Falls back to the first set.
+ */
 export function worstStragglers(all: readonly Recovered["stragglers"][]): Recovered["stragglers"] {
   return all.find((one) => one !== undefined && one.inFlight > 0) ?? all.find((one) => one !== undefined);
 }
@@ -173,10 +181,14 @@ function maxTimeUs({ faults, normalUs }: Incident): number {
 }
 
 /**
- * Returns the faults of an incident that its recovery time can be measured from. These are the faults that degrade the
- * system on their own or, if there are none, those without which the incident is milder, plus any faults that sustain
- * their outage. If the incident also occurs without its faults, mitigating faults count too. Repetitions of a fault are
- * tested together.
+ * Returns the faults of an incident that its recovery time can be measured from:
+ *
+ * - The faults that degrade the system on their own. If there are none, the faults whose removal makes the incident
+ *   milder.
+ * - Any other faults that prolong the outage (see `withSustainingFaults`).
+ * - Faults that mitigate the incident, if the incident also occurs without any of its faults.
+ *
+ * Repetitions of a fault are tested together.
  */
 function findCauses(
   run: CheckedRun,
@@ -185,7 +197,7 @@ function findCauses(
 ): readonly FaultInterval[] | Stop {
   const { intervals } = evidence;
   const { stage, faults, normalUs } = incident;
-  // A control run would double the cost of the most common kind of scenario.
+  // Skip the control run for a single ordinary fault. It would double the cost of the most common kind of scenario.
   if (intervals.length === 1 && !faults[0]!.isReconfiguration && !faults[0]!.withoutUndo) return faults;
   const fromUs = faults[0]!.fromUs;
   const toUs = Math.max(normalUs, ...faults.map((one) => one.toUs));
@@ -203,7 +215,8 @@ function findCauses(
   const isMitigated = isWorse(none) && isDegradedAfter(none, faults);
   if (!isCaused && !isMitigated) return [];
   const groups = groupRepetitions(faults);
-  // A mitigation counts from its start, even if it is undone later. So does a dip in the load that is tested together with a surge.
+  // Measure a mitigation from its start, even if it is undone later. Do the same for a dip in the load that is tested
+  // together with a surge.
   const timed = new Set(faults.filter((one) => one.withoutUndo === undefined).map(({ key }) => key));
   const origins = faults.map((one) =>
     !isCaused || (!one.isReconfiguration && timed.has(one.key)) ? (one.withoutUndo ?? one) : one,
@@ -237,9 +250,9 @@ function findCauses(
 }
 
 /**
- * Adds the faults that outlast an outage of `causes` and significantly prolong its recovery, such as a database crash
- * during which a cache is purged. Faults are added in order of end time. Each is tested without the later ones, which
- * could substitute for it.
+ * Adds to `causes` the faults that are still active when those causes end and that significantly prolong the recovery.
+ * An example is a database crash that outlasts a cache purge. Faults are tested in order of end time. Each test omits
+ * the faults that end later, because they could prolong the recovery in its place.
  *
  * @param later - The faults after the incident.
  */
@@ -256,7 +269,8 @@ function withSustainingFaults(
   const pending = groupRepetitions(faults.filter(({ key }) => !keys.has(key))).sort(
     (a, b) => a.at(-1)!.toUs - b.at(-1)!.toUs,
   );
-  // A fault that is harmless or has no effect in this run may merely be redundant.
+  // The control runs also omit the faults that were harmless or had no effect in this run. Such a fault may only have
+  // been redundant, and could take the place of the tested fault.
   const omitted = disturbancesOf(run.cluster, evidence.endUs).filter(({ key }) =>
     evidence.intervals.every((one) => one.key !== key),
   );
@@ -265,7 +279,8 @@ function withSustainingFaults(
       ...[...omitted, ...later, ...pending.flat()].filter(({ toUs }) => toUs > faultEndUs),
       ...counted().filter(({ fromUs }) => fromUs > faultEndUs),
     ];
-    // The second half of an observation must be normal.
+    // Observe for twice the recovery time, because a recovery requires normal signals in the second half of the
+    // observation.
     const window = controlWindow(evidence, incident, normalUs + (normalUs - faultEndUs));
     const without = evidenceWithout(run, window, [...excluded, ...group]);
     if ("advice" in without) return without;
@@ -294,7 +309,7 @@ function withSustainingFaults(
   return counted();
 }
 
-/** Returns the time span of a control run that must show the state of an incident at `toUs`. */
+/** Returns the incident's evidence with the end time that a control run needs in order to show the state at `toUs`. */
 function controlWindow({ endUs }: RecoveryEvidence, { stage }: Incident, toUs: number): RecoveryEvidence {
   return { ...stage, endUs: Math.min(endUs, toUs + CONTROL_MARGIN_US + typicalMaxDurationUs(stage)) };
 }
@@ -304,11 +319,11 @@ function groupRepetitions(faults: readonly FaultInterval[]): FaultInterval[][] {
 }
 
 /**
- * Returns whether any signal is abnormal after the start of the first of `faults`, or after the end of the first or the
- * last.
+ * Returns whether any signal is abnormal after any of these times: the start of the first fault, the end of the first
+ * fault, or the end of the last fault.
  */
 function isDegradedAfter(evidence: RecoveryEvidence, faults: readonly FaultInterval[]): boolean {
-  // The limits for a permanent fault or load change would hide a temporary degradation.
+  // Use the strict limits. The relaxed limits for a permanent fault or load change would hide a temporary degradation.
   const limits = { isLasting: false, hasLastingFault: false, isLoadChanged: false, isLoadRaised: false };
   return [faults[0]!.fromUs, faults[0]!.toUs, Math.max(...faults.map(({ toUs }) => toUs))].some(
     (faultEndUs) => normalSince({ ...evidence, ...limits, faultEndUs }) !== faultEndUs,

@@ -105,7 +105,7 @@ const common = {
     }
     if (recovery.kind !== "inconclusive") return undefined;
     if (toUs > cluster.spec.untilUs) return recovery.reason;
-    // A longer run does not extend a time span with an explicit end.
+    // A longer run does not extend a time span with an explicit end, so advise increasing `to`.
     return recovery.reason.replace(
       RUN_LONGER_ADVICE,
       `$1 "to"${toUs < cluster.spec.untilUs ? "" : " and run.until"}`,
@@ -218,11 +218,11 @@ export function recoveryOfView(view: RunView): Recovery | undefined {
 }
 
 /**
- * Analyzes a time span. Timers, outages and in-flight requests are known only at the end of a run, so a span that ends
- * earlier needs a separate run.
+ * Returns the recovery verdict of a time span. Timers, outages and in-flight requests are known only at the end of a
+ * run, so a span that ends earlier is simulated again up to its end.
  */
 function analyzeSpan(whole: RunView, fromUs: number | undefined, endUs: number): Recovery | undefined {
-  // A time span excludes its end, and therefore a fault that starts at that time.
+  // A time span excludes its end time, so it also excludes a fault that starts at that time.
   const endsAtFault =
     endUs < whole.untilUs && disturbancesOf(whole.cluster, endUs).some((one) => one.fromUs === endUs);
   const toUs = endsAtFault ? endUs - 1 : endUs;
@@ -257,7 +257,8 @@ function analyzeFrom(view: RunView, fromUs: number, toUs: number): Recovery | un
     const last = analyze(view, undefined, toUs);
     if (last?.kind !== "recovered") return last;
   }
-  // If the first fault did no harm, only a degradation before it counts, such as a cold start.
+  // If the first fault did no harm, the recovery time depends only on a degradation before that fault, such as a cold
+  // start.
   if (recovery.recoveryTimeUs === 0 && startUs > fromUs) {
     const earlier = analyze(view, fromUs, startUs - 1);
     if (earlier?.kind === "inconclusive") {
@@ -283,7 +284,10 @@ interface Analysis extends CheckedRun {
   readonly fromUs: number | undefined;
 }
 
-/** Returns the worst verdict of the subgraphs, or the longest recovery. */
+/**
+ * Analyzes each subgraph (connected component of the call graph) separately. Returns the worst verdict or, if all have
+ * recovered, the one with the longest recovery time.
+ */
 function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recovery | undefined {
   const { cluster, extraRuns } = view;
   if (cluster.samples.nextUs === Infinity) return undefined;
@@ -300,8 +304,8 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
         (firstName(a) < firstName(b) ? -1 : 1),
     );
   /**
-   * Returns whether a subgraph has nothing to recover from while another does. It contributes neither a recovery time
-   * nor an impact.
+   * Returns whether a subgraph has nothing to recover from while another subgraph does. Such a subgraph is left out of
+   * the recovery time and the reported impact.
    */
   const isExempt = (one: RecoveryEvidence): boolean =>
     !isAffected(one) && (!one.isDisturbed || isAffected(subgraphs[0]!));
@@ -314,7 +318,8 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
       add(withdrawUnchecked(subgraph, analyzeRecovery(subgraph), compared));
       continue;
     }
-    // A time span with `from` also measures a degradation that no fault causes.
+    // A time span with `from` also measures a degradation that no fault causes, so it does not count as recovered just
+    // because it matches the control run from the start.
     const isExplicit = fromUs !== undefined && compared.matchesControlUs?.[0] === fromUs;
     const evidence = isExplicit ? withLatencies(subgraph, compared) : compared;
     const signals = analyzeRecovery(evidence);
@@ -351,7 +356,8 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
   const lastRecoveryUs = Math.max(...recovered.map((one) => one.lastRecoveryUs ?? normalUsOf(one)));
   const counted = subgraphs.filter((one) => !isExempt(one));
   const intervals = counted.flatMap((subgraph) => subgraph.intervals);
-  // A load change or a paused client may be the reason why the other faults are untested.
+  // To decide whether clients were idle during the faults, leave out load changes and client pauses, which may be the
+  // cause of that idleness.
   const withoutLoad = intervals.filter((one) => !one.isLoad);
   const faults =
     [withoutLoad.filter((one) => !one.isClientPause), withoutLoad].find(({ length }) => length > 0) ??
@@ -390,8 +396,8 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
 }
 
 /**
- * Returns the longest recovery among independent subgraphs, preferring the latest on a tie. Its bounds are those of the
- * maximum of all their times.
+ * Returns the longest recovery among independent subgraphs, preferring the latest on a tie. Its uncertainty range is
+ * adjusted to bound the maximum of all their recovery times.
  */
 function longestOf(all: readonly Recovered[]): Recovered {
   if (all.length === 1) return all[0]!;
@@ -416,8 +422,8 @@ function longestOf(all: readonly Recovered[]): Recovered {
 }
 
 /**
- * Returns whether a subgraph without a fault is clearly degraded or still has an abnormal signal at the end of the
- * lookahead.
+ * Returns whether a subgraph without a fault is clearly degraded, or still has an abnormal signal when the run is
+ * continued past its end.
  */
 function staysDegraded(run: Analysis, evidence: RecoveryEvidence, signals: Recovery): boolean {
   const abnormal = findAbnormalSignals(evidence);
@@ -466,7 +472,8 @@ function normalUsOf({ faultEndUs, recoveryTimeUs }: Recovered): number {
 }
 
 /**
- * Replaces the time since the last fault with the longest recovery time, in both a checked verdict and its lookahead.
+ * Replaces the recovery time since the last fault with the longest recovery time of any incident. Does so both for the
+ * verdict and for its `lookahead`, the result of continuing the run past its end.
  */
 function withRecoveryTime(run: Analysis, evidence: RecoveryEvidence, verdict: Recovery): Recovery {
   if (verdict.kind !== "recovered") return verdict;
@@ -509,11 +516,15 @@ function withRecoveryTime(run: Analysis, evidence: RecoveryEvidence, verdict: Re
     : { ...now, lookahead: { ...lookahead, recoveryTimeUs } };
 }
 
-/** Checks the verdict from a subgraph's signals against the control run and the lookahead. */
+/**
+ * Checks the verdict from a subgraph's signals against two more runs: the control run (without the faults) and the
+ * lookahead (a continuation past the end).
+ */
 function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recovery): Recovery {
   const { cluster } = run;
   const canContinue = evidence.endUs === cluster.spec.untilUs;
-  // The lookahead omits further repetitions, so it cannot confirm a verdict that they can reverse.
+  // The lookahead omits further repetitions of a repeating fault, so it cannot confirm a verdict that those repetitions
+  // can reverse.
   if (
     signals.kind === "recovered" &&
     !signals.isWithoutEffect &&
@@ -547,8 +558,9 @@ function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recove
         { text: "Remove that cause to get a healthy baseline", needsLongerRun: false },
       );
   }
-  // For a plateau, the lookahead only improves the advice, which is not worth the cost in an experiment with many runs.
-  // The exception is a load that has ended: only the lookahead can then determine whether a longer run helps.
+  // For a plateau (a symptom without a trend), the lookahead only improves the advice, so experiments with many runs
+  // skip it to save time. They still need it if the load has ended, because only the lookahead can then show whether a
+  // longer run helps.
   const isPlateau =
     signals.kind === "inconclusive" &&
     signals.plateau !== undefined &&
@@ -561,7 +573,8 @@ function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recove
 }
 
 /**
- * Resolves a verdict that would be "no recovery" except for a pending action, if the continuation outlasts that action.
+ * Handles a verdict that would be "no recovery" if it were not for a pending action, such as an election timeout.
+ * Continues the run, and decides the verdict if the action completes in that time.
  */
 function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: Recovery): Recovery {
   const settled = { ...evidence, pendingAction: undefined };
@@ -599,7 +612,7 @@ function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: 
       };
 }
 
-/** Withdraws "no recovery" if the continuation has a healthy period before it ends in another outage. */
+/** Changes "no recovery" to inconclusive if the continued run has a healthy period before it ends in another outage. */
 function withoutLaterRespite(
   initial: RecoveryEvidence,
   recovery: Recovery,
@@ -621,7 +634,7 @@ function withControlSymptom(recovery: Recovery, symptom: string | undefined): Re
     : recovery;
 }
 
-/** Withdraws a verdict because a required check did not finish. */
+/** Makes a verdict inconclusive because a run that had to confirm it did not finish. */
 function withdrawUnchecked(
   evidence: RecoveryEvidence,
   recovery: Recovery,
@@ -634,7 +647,10 @@ function withdrawUnchecked(
   });
 }
 
-/** Withdraws a verdict because a reaction that can reverse it is still pending at the end of the lookahead. */
+/**
+ * Makes a verdict inconclusive because a reaction that can reverse it, such as a failover, is still pending at the end
+ * of the lookahead.
+ */
 function withdrawForCountdown(
   evidence: RecoveryEvidence,
   recovery: Recovery,
@@ -682,9 +698,12 @@ const SUSPICIOUS_BACKLOG = 20;
 const MAX_HEALTHY_FAILURES = 0.02;
 
 /**
- * Returns whether a longer run could reverse a verdict. "Recovered" is final if the system is idle. "Not recovered" is final if new
- * requests sustain the overload and no adaptive mechanism, such as a circuit breaker, can reduce it. The exception is a stopped node or
- * an impaired network, where a failover can still end the overload.
+ * Returns whether a longer run could reverse a verdict.
+ *
+ * - "Recovered" is final if the system is idle.
+ * - "Not recovered" is final if new requests sustain the overload and no adaptive mechanism, such as a circuit breaker,
+ *   can reduce it. It is never final while a node is stopped or the network is impaired, because a failover can still
+ *   end the overload.
  */
 function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, cluster: Cluster): boolean {
   const { systems, isLasting, pendingAction } = evidence;
@@ -730,8 +749,8 @@ function stuckCalls(cluster: Cluster, { names, faultEndUs, endUs }: RecoveryEvid
 }
 
 /**
- * Returns whether a call has lasted for a quarter of the observation. Its retries may still carry load from the fault,
- * even after its client has timed out, and that load ends with them.
+ * Returns whether a call has been in flight for a quarter of the observation. The retries of such a call may still be
+ * adding load left over from the fault, even after its client has timed out. That load disappears when the retries end.
  */
 function hasLongCalls(cluster: Cluster, { names, groups, faultEndUs, endUs }: RecoveryEvidence): boolean {
   const beforeUs = endUs - (endUs - faultEndUs) / 4;
@@ -743,7 +762,10 @@ function hasLongCalls(cluster: Cluster, { names, groups, faultEndUs, endUs }: Re
   );
 }
 
-/** A backlog that grows by less than this multiple of the square root of its throughput can be a random walk with a downward drift. */
+/**
+ * A backlog must grow by more than this multiple of the square root of its throughput. Smaller growth can be a random
+ * walk with a downward drift.
+ */
 const MIN_GROWTH_DEVIATIONS = 10;
 
 /** Returns whether most recent requests have failed while a backlog keeps growing far faster than chance explains. */
@@ -766,8 +788,11 @@ function isCollapsing(evidence: RecoveryEvidence): boolean {
 }
 
 /**
- * Returns whether the faults are over and a continuation ends with a busy but stable queue, and with few failures or
- * significantly fewer than the run had. The backlog from the faults may then have drained.
+ * Returns whether the backlog from the faults may have drained in the continued run (`latest`). All of these must hold:
+ *
+ * - No fault is permanent.
+ * - The continued run ends with a busy but stable queue.
+ * - It ends with few failures, or significantly fewer than the original run had.
  */
 function mayHaveDrained(initial: RecoveryEvidence, latest: RecoveryEvidence): boolean {
   const lateFailures = (one: RecoveryEvidence): number =>
@@ -806,8 +831,8 @@ function endsInFailure({ isSending, operations }: ClientGroupEvidence): boolean 
 /** Multiples of a run's duration at which a continuation is analyzed. */
 const LOOKAHEAD_FACTORS = [2, 4, 10];
 /**
- * A continuation is a runaway if it reaches this multiple of the run's events and exceeds the run by at least
- * `CHEAP_EVENTS`.
+ * A continued run counts as a runaway once it has executed this multiple of the original run's events, and at least
+ * `CHEAP_EVENTS` more than the original.
  */
 const RUNAWAY_FACTOR = 20;
 /**
@@ -823,15 +848,15 @@ interface Continuation {
   readonly cluster: Cluster;
   readonly latest: RecoveryEvidence;
   readonly later: Recovery;
-  /** A description of a reaction that a node is still approaching at the end. */
+  /** A description of a reaction, such as an ejection or a failover, that a node is still approaching at the end. */
   readonly countdown?: string | undefined;
   /** Set if the continuation stopped before it could confirm or reverse the verdict. */
   readonly stop?: Stop;
 }
 
 /**
- * Continues a copy of a run until its verdict is reversed, it collapses into a runaway, or it reaches the last of
- * `LOOKAHEAD_FACTORS`.
+ * Continues a copy of a run past its end. Stops when the verdict is reversed, when the system collapses and reaches the
+ * event limit (see `RUNAWAY_FACTOR`), or at the last of `LOOKAHEAD_FACTORS`.
  */
 function continueRun(run: Analysis, initial: RecoveryEvidence, recovery: Recovery): Continuation {
   const { events, spec } = run.cluster;
@@ -876,8 +901,8 @@ function continueRun(run: Analysis, initial: RecoveryEvidence, recovery: Recover
 }
 
 /**
- * Returns the verdict of a continuation. If it calls a recovery into question, peaks that also occur in its control run
- * are ignored.
+ * Returns the verdict of a continued run. If that verdict casts doubt on the original "recovered", it is recomputed
+ * without the peaks that also occur in a control run.
  */
 function withoutRandomPeaks(
   run: Analysis,
@@ -892,17 +917,17 @@ function withoutRandomPeaks(
 }
 
 /**
- * Checks a verdict against a continuation of the run. Slow processes, such as a leak, a pending wave of retries or a
- * draining retry budget, can reverse a verdict without yet showing in the signals. If they do, the verdict becomes
- * inconclusive. An inconclusive verdict stays inconclusive and states whether a longer run helps.
+ * Checks a verdict by continuing the run past its end. Slow processes, such as a leak, a pending wave of retries or a
+ * draining retry budget, can reverse a verdict before they show in the signals. A verdict that is reversed becomes
+ * inconclusive. A verdict that was already inconclusive stays so, and states whether a longer run helps.
  */
 function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery): Recovery {
   const continuation = continueRun(run, initial, recovery);
   const { cluster, latest, countdown, stop } = continuation;
   const later = withoutRandomPeaks(run, continuation, recovery);
   if (recovery.kind === "recovered" && initial.isLasting && run.fromUs === undefined) {
-    // A fault that is undone after the run is not permanent, and the time after the undo says nothing about the time
-    // before it.
+    // A fault that is undone after the end of the run is not permanent. The signals after the undo say nothing about
+    // the system while the fault was active.
     const faultEndUs = faultEndIn(cluster, initial);
     if (faultEndUs > initial.endUs) return analyzeRecovery({ ...initial, faultEndUs });
     const undo = scheduledUndo(cluster, initial);
@@ -917,8 +942,9 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     const unconfirmed = latest.isLoadChanged ? undefined : unconfirmedRequests(latest);
     if (unconfirmed !== undefined && (stoppedEarly || latest.hasUnusedFault || latest.hasLastingFault))
       return inconclusive(initial, `${unconfirmed}, even if the run continues to ${horizon}`);
-    // A reaction to the fault that outlasts the lookahead, such as a wave of retries in backoff, is still untested. So
-    // is a timeout that the fault prevents from being reset. Only timers set at the start of the run are unrelated.
+    // A pending timer can be a reaction to the fault that outlasts the lookahead, so its effect is untested. Examples
+    // are a wave of retries in backoff, and a timeout that the fault prevents from being reset. Only timers set at the
+    // start of the run are certainly unrelated.
     const timer = pendingTimer(
       cluster,
       initial.names,
@@ -927,7 +953,8 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     );
     if (timer !== undefined)
       return inconclusive(initial, `all signals are normal, but ${timer} ${MAY_BE_UNRELATED}`);
-    // An overload of a few percent can outlast any lookahead, so the remaining capacity must have headroom.
+    // Stuck calls reduce capacity, and an overload of a few percent can take longer to show than any lookahead. So the
+    // remaining capacity must have headroom.
     const stuck = stuckCalls(cluster, latest);
     const standing = stuck && findStandingBacklog(latest);
     if (standing !== undefined)
@@ -991,7 +1018,7 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     (later.kind === "not-recovered" || (later.kind === "inconclusive" && hasEndedInFailure))
   )
     return recovery;
-  // A runaway continuation did not reach the end of its spec.
+  // A continuation that hit the event limit stopped early, so it may not have reached a planned rate change.
   const unreached = laterRateChange(cluster, latest);
   if (recovery.kind === "not-recovered" && later.kind === "not-recovered" && unreached !== undefined)
     return inconclusive(initial, `${recovery.reason}, but ${unreached}`);
@@ -1030,14 +1057,14 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     text.includes(", but "),
   );
   const continued = `${now}${isReversal && !hasContrast ? ", but" : ";"} if the run continues to ${horizon}`;
-  // The continuation has no lookahead of its own, so a run of that length may get a different verdict. Only its signals
-  // are known. They are conclusive, so a longer run helps even if the clients have finished.
+  // The continued run is not itself checked by a lookahead, so a real run of that length may get a different verdict.
+  // Report only its signals. They are conclusive, so advise a longer run even if the clients have finished.
   const runLonger = { text: "Increase run.until", needsLongerRun: true };
   if (later.kind === "not-recovered")
     return inconclusive(initial, `${continued}, ${later.reason}`, runLonger);
   if (later.kind === "recovered") {
-    // A longer observation can accept a level that this one does not, or sample a rare symptom less often. The symptom
-    // has not necessarily ended.
+    // The symptom has not necessarily ended. A longer observation can accept a signal level that the shorter one
+    // rejects, or can sample a rare symptom less often.
     const outcome =
       normalUsOf(later) >= initial.endUs
         ? `the signals are within their limits from ${formatInstant(normalUsOf(later))} until then`

@@ -44,7 +44,10 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
 
 export const discardedWritesMetric = unknownIfSkipped(missingUpdates);
 
-/** Returns whether any of the view's acknowledged updates can reach a store that has no trace. */
+/**
+ * Returns whether any of the view's acknowledged updates can reach a store that is missing from `traces`, so that its
+ * updates cannot be followed.
+ */
 function hasUntracedUpdates({ cluster, operations }: RunView, traces: readonly StoreTrace[]): boolean {
   const traced = new Set(traces.map(({ store }) => store.spec.group));
   const fronts = new Set(
@@ -118,9 +121,9 @@ function traceStores({ cluster, notes, operations }: RunView): StoreTrace[] {
 }
 
 /**
- * Finds writes that were dropped in favor of a write that had been acknowledged before they were invoked. A write is
- * `doubtful` if the same store gave it several timestamps, because it may have won with another one. Excludes writes
- * that may still be redelivered.
+ * Finds writes that a last-write-wins store wrongly dropped: each lost to a write that had been acknowledged before it
+ * was invoked. A write is `doubtful` if the store gave it several timestamps, because it may have won with a different
+ * timestamp. Excludes writes that may still be redelivered.
  */
 function findLosers(
   { cluster, notes, operations }: RunView,

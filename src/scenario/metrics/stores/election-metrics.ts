@@ -110,8 +110,8 @@ export function failedElections(view: RunView): (readonly [count: number, system
 }
 
 /**
- * Returns the names of the nodes that were requested to take over and have not been elected since. Ignores a request if
- * its node was already the leader, or if a later request in the same system succeeded.
+ * Returns the names of the nodes that were asked to take over as leader and have not been elected since. Ignores a
+ * request if its node was already the leader, or if a later request in the same system succeeded.
  */
 export function failedTakeovers({ cluster, notes }: RunView): string[] {
   const groupOf = (id: NodeId): string | undefined => cluster.nodes[id]!.spec.group;
@@ -240,7 +240,10 @@ function timeToLeader(
   };
 }
 
-/** Returns the last wait in a time span that follows a fault, or else the first wait. */
+/**
+ * Returns the last wait for a leader that follows a fault in the view's time span. If no wait follows a fault, returns
+ * the first wait.
+ */
 function lastWait(view: SystemView): LeaderWait | undefined {
   const { cluster, whole = view, replicas, fromUs, untilUs } = view;
   const notes = whole === view ? view.notes : whole.notes.filter(({ timeUs }) => timeUs < untilUs);
@@ -280,8 +283,8 @@ function leaderKnownUs(
 }
 
 /**
- * Returns the role changes in a view. For part of a run, they are preceded by each node's role at the start of the
- * span.
+ * Returns the `role` notes of a view. If the view is part of a run, the list starts with the role that each node had at
+ * the start of the span.
  */
 function roleNotes({ notes, whole, fromUs, replicas }: RunView): Note[] {
   const held = new Map<NodeId, Note>();

@@ -43,8 +43,8 @@ const IMPAIRING: ReadonlySet<Fault["do"]> = new Set([
 ]);
 
 /**
- * Returns the nodes that a note requests to take over, either through an admin command or as the value of a leader's
- * `transfer` note.
+ * Returns the nodes that a note asks to take over as leader. The note is either an admin command or a leader's
+ * `transfer` note, whose value is the successor.
  */
 export function requestedSuccessors({ nodes }: Cluster, { kind, value, fault: note }: Note): NodeId[] {
   if (kind === "transfer") return [value];
@@ -54,9 +54,13 @@ export function requestedSuccessors({ nodes }: Cluster, { kind, value, fault: no
 }
 
 /**
- * Returns the waits of one system in time order. A wait begins at the start of the run, or when the latest leader
- * crashes, is paused, steps down or loses contact with a majority, or else when its successor becomes a candidate. A
- * wait does not count if that leader resumes without an election.
+ * Returns the time spans in which one system waited for a leader, in time order. A wait begins:
+ *
+ * - at the start of the run,
+ * - when the latest leader crashes, is paused, steps down or loses contact with a majority, or
+ * - if none of these happens, when the leader's successor becomes a candidate.
+ *
+ * A wait does not count if the old leader resumes without an election.
  *
  * @param notes - The notes from the start of the run.
  * @param monitors - Nodes outside the system that elect its leader.
@@ -101,15 +105,17 @@ export function findLeaderWaits(
   /** The faults that may cause the next election by impairing the leader, by ID and in time order. */
   const impairments = new Map<number, { timeUs: number; isOver: boolean }>();
   /**
-   * The time at which the leader was stopped or partitioned with no election in progress. Earlier impairments are then
-   * not the cause.
+   * The time at which the leader was stopped or partitioned while no election was in progress. Faults that impaired the
+   * leader before this time are not the cause of the next election.
    */
   let disabledUs: number | undefined;
-  /** The leader, if it could reach a candidate when it last had a majority. */
+  /**
+   * The leader, if it was already being challenged: it could reach a candidate at the last time that it had a majority.
+   */
   let challenged: NodeId | undefined;
   /**
-   * The time at which each node was last requested to take over. If that node wins, earlier impairments are not the
-   * cause either.
+   * The time at which each node was last asked to take over. If that node wins, faults that impaired the old leader
+   * before the request are not the cause of the election.
    */
   const takeoverRequestedUs = new Map<NodeId, number>();
   /**
@@ -138,7 +144,8 @@ export function findLeaderWaits(
     if (hadLeader && stopped.has(leader!) && challenged === undefined) disabledUs ??= timeUs;
     leader = latest < 0 || stopped.has(latest) ? undefined : latest;
     if (leader === undefined) {
-      // A leader without a majority may still have been serving, unless an election was already in progress.
+      // A leader without a majority may have kept serving until now, so the wait starts now. If an election was already
+      // in progress, keep the earlier start.
       sinceUs = hadLeader && !isContested ? timeUs : (sinceUs ?? timeUs);
       return;
     }
@@ -149,7 +156,8 @@ export function findLeaderWaits(
       if (sinceUs === undefined && challenged === undefined) disabledUs = timeUs;
       sinceUs ??= timeUs;
     } else {
-      // If the election began before the leader was paused or partitioned, that interruption is not its start.
+      // The leader has its majority back. If the election began before the leader was paused or partitioned, the wait
+      // does not start at that interruption.
       if (leader === challenged && disabledUs === undefined) sinceUs = undefined;
       challenged = reached.some((node) => candidates.has(node)) ? leader : undefined;
       if (challenged === undefined) {
@@ -177,7 +185,8 @@ export function findLeaderWaits(
       isChanged ||= links !== undefined;
     } else if (kind === "fault-end") {
       followsFault ||= ownFaults.has(value);
-      // An election in progress outlasts its cause, unless the candidates were partitioned from a working leader.
+      // An election in progress can outlast the fault that caused it, so keep the fault as a possible cause. The
+      // exception is a partition that only separated the candidates from a working leader.
       if (sinceUs === undefined && (cuts.has(value) || candidates.size === 0)) impairments.delete(value);
       else if (impairments.has(value)) impairments.get(value)!.isOver = true;
       isChanged = cuts.delete(value) || isChanged;
@@ -203,7 +212,8 @@ export function findLeaderWaits(
       isChanged = false;
     }
   }
-  // A leader whose followers have crashed, or that was elected without a majority, is not being replaced.
+  // Report an unfinished wait only if there is no leader, or the leader is contested or partitioned. A leader whose
+  // followers have crashed, or that was elected without a majority, is not being replaced.
   const isCutOff =
     sinceUs > electedUs &&
     leader !== undefined &&

@@ -56,8 +56,8 @@ export const STOPPED_REPLICA =
   "the running replicas lack acknowledged updates, but one that is down or paused may hold them. End the fault before the run ends";
 
 /**
- * Finds the writes that `lost-updates` counts in registers stored only on the given replicas. A write is `doubtful` if
- * a down or paused replica may hold it.
+ * Finds the register writes that `lost-updates` counts, among the keys that are stored only on the given replicas. A
+ * write is `doubtful` if a down or paused replica may hold it.
  */
 export function findMissingWrites(
   view: RunView,
@@ -79,8 +79,8 @@ export function findMissingWrites(
 }
 
 /**
- * Returns the stores whose newest data may be on a down or paused replica, because no running leader supersedes it or
- * the logs conflict.
+ * Returns the stores whose newest data may be on a down or paused replica. That is possible if no running leader
+ * supersedes the stopped replica's data, or if the logs conflict.
  */
 function findStaleStores({ cluster, notes }: RunView): ReadonlySet<string | undefined> {
   const replicas = calledReplicas(cluster).filter(({ program }) => program.contents !== undefined);
@@ -185,7 +185,7 @@ function findPending(
 }
 
 /**
- * Returns the IDs of the writes that follow a running replica's current value in its log. For example, a Raft follower
+ * Returns the IDs of the writes that a running replica has logged but not yet applied. For example, a Raft follower
  * applies an acknowledged write only after it learns from a leader that the write is committed.
  */
 function findUnapplied(cluster: Cluster, copies: readonly Copy[]): ReadonlySet<number | undefined> {
@@ -207,8 +207,9 @@ function findUnapplied(cluster: Cluster, copies: readonly Copy[]): ReadonlySet<n
 }
 
 /**
- * Counts the lost updates of one key, given each copy's value. `pendingEntry` is the history entry that acknowledges
- * the key's last pending update: -1 if no update is pending, and Infinity if it has no response yet.
+ * A function that counts the lost updates of one key. `held` has each replica's final value. `pendingEntry` is the
+ * index of the history entry that acknowledges the key's last pending update. It is -1 if no update is pending, and
+ * Infinity if that update has no response yet.
  */
 type Rule = (updates: readonly Operation[], held: readonly ReplicaValue[], pendingEntry: number) => number;
 
@@ -235,8 +236,9 @@ function lostWrites(
 }
 
 /**
- * Returns the writes that are later than every replica's value. A value that several operations wrote is attributed to
- * the last of them. No write is definitely later than an indeterminate one.
+ * Returns the acknowledged writes that began after the writes of all replicas' final values had completed. If several
+ * operations wrote the same value, the last one counts. Returns no writes if a final value may come from an
+ * indeterminate write, because no write is certainly later than that.
  */
 function findLostWrites(
   writes: readonly Operation[],
@@ -248,7 +250,8 @@ function findLostWrites(
   const explained = new Set(["null", ...writers.map((write) => toCanonicalJson(writtenBy(write)))]);
   if (writers.some(({ type }) => type !== "ok") || Array.from(finals).some((final) => !explained.has(final)))
     return [];
-  // A pending write supersedes earlier ones, which a write-behind cache never sends.
+  // Ignore writes that precede a pending write. A write-behind cache coalesces them into the pending write and never
+  // sends them.
   const sinceEntry = writers.reduce((last, { completeEntry }) => Math.max(last, completeEntry), pendingEntry);
   return writes.filter(({ type, invokeEntry }) => type === "ok" && invokeEntry > sinceEntry);
 }

@@ -70,16 +70,16 @@ export function leaderAt(notes: readonly Note[], timeUs: number): RoleChange | u
 }
 
 /**
- * The replica of a store that has led in the highest term. It may be a backup that promoted itself and that no other
- * replica followed.
+ * The replica of a store that has been leader in the highest term. This may be a backup that promoted itself without
+ * any other replica following it.
  */
 interface LatestLeader {
   readonly node: NodeId;
   /** Whether the replica is up and still the leader at the end. */
   readonly isRunning: boolean;
   /**
-   * Whether its data supersedes that of stopped replicas, which requires that it is running and at least half of the
-   * replicas are up.
+   * Whether this replica's data supersedes that of stopped replicas. True if it is the running leader and at least half
+   * of the replicas are up.
    */
   readonly supersedesStopped: boolean;
 }

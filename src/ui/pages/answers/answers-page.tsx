@@ -125,7 +125,7 @@ function useSubmissionCode(answers: Answers): string {
   return text;
 }
 
-/** A larger code is hard to scan from a screen. */
+/** The maximum length of the text in a QR code. A larger code is hard to scan from a screen. */
 const MAX_CHARACTERS = 1_000;
 
 interface Props {

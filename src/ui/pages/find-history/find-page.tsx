@@ -136,7 +136,7 @@ interface ResultProps {
 function SearchResult({ search, ...models }: ResultProps): ReactNode {
   switch (search.phase) {
     case "idle":
-      return <p className="find-status">Cancelled. Choose two models.</p>;
+      return <p className="find-status">Canceled. Choose two models.</p>;
     case "searching":
       return (
         <p className="find-status">

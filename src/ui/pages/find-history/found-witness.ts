@@ -6,8 +6,8 @@ import type { Operation } from "../../run/data/operations.ts";
 type FoundHistory = Extract<HistorySearchResult, { kind: "found" }>;
 
 /**
- * Converts a generated history to the format used to draw witnesses. It has no run, so its processes stand in for
- * clients.
+ * Converts a generated history to the format used to draw a witness (the operations that prove a violation). The
+ * history comes from no run, so its processes stand in for clients.
  */
 export function toPageWitness(found: FoundHistory, wantsArrows: boolean): ResolvedWitness {
   const operations = found.operations.map((one): Operation => ({

@@ -6,7 +6,9 @@ export function checkedProperties({ demanded, workload }: FuzzTarget): readonly 
   return workload === undefined ? demanded : [...demanded, "operations succeed again after all faults end"];
 }
 
-/** Polling interval of an idle worker. Workers can be idle because a failure is shrunk by a single worker. */
+/**
+ * The interval at which an idle worker polls for a job. Workers can be idle while a single worker shrinks a failure.
+ */
 const IDLE_POLL_MS = 50;
 
 /**

@@ -20,7 +20,10 @@ export interface FailureSearch {
 
 const START: FailureSearch = { phase: "running", spentMs: 0 };
 
-/** The last search that found a failure, cached for when the user navigates back from that failure. */
+/**
+ * The last search that found a failure. It is cached so that the results are still there when the user opens a failure
+ * and then navigates back.
+ */
 let last: { readonly of: string; readonly round: number; readonly search: FailureSearch } | undefined;
 
 interface Failures extends FailureSearch {
@@ -81,7 +84,7 @@ export function useFailures(address: ScenarioRef): Failures {
     };
     run().catch((error: unknown) => end("failed", error instanceof Error ? error.message : String(error)));
     return () => end("done");
-    // The page is remounted whenever the URL changes.
+    // The URL is not a dependency, because the page is remounted whenever the URL changes.
     // oxlint-disable-next-line react/exhaustive-deps
   }, [round]);
   const again = (): void => {

@@ -113,7 +113,7 @@ interface SheetProps {
   readonly onMade: () => void;
 }
 
-/** Renders one lesson. The summary and lesson text reveal the answer, so they are hidden along with it. */
+/** Renders one lesson. The summary and the lesson text reveal the answer, so they are hidden whenever the answer is. */
 function Sheet({ entry, hasAnswers, summary, onMade }: SheetProps): ReactNode {
   const { predict } = entry;
   const showsText = hasAnswers || predict === undefined;

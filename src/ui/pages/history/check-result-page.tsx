@@ -118,8 +118,8 @@ function CheckStatus({ phase, asked, cancel, again }: Props): ReactNode {
     return <CheckProgress key={JSON.stringify(asked.question)} asked={asked} cancel={cancel} />;
   return (
     <p className="judging-status" role={phase === "failed" ? "alert" : undefined}>
-      {phase === "cancelled"
-        ? "Cancelled."
+      {phase === "canceled"
+        ? "Canceled."
         : "This browser could not check the history, most likely because it ran out of memory. Use the command line: lightcone check FILE."}{" "}
       <button type="button" className="textual" onClick={again}>
         Check again

@@ -12,7 +12,7 @@ export interface HistoryCheckState {
   /** Report from the last completed check. It remains available while the next check runs. */
   readonly judgement: CheckReport | undefined;
   readonly errors: readonly InputError[];
-  readonly phase: "judging" | "done" | "cancelled" | "failed";
+  readonly phase: "judging" | "done" | "canceled" | "failed";
   readonly cancel: () => void;
 }
 
@@ -33,10 +33,10 @@ export function useHistoryCheck(asked: LinkedHistory): HistoryCheckState {
     errors: [],
     phase: "judging",
   });
-  const [cancelled, setCancelled] = useState<LinkedHistory>();
-  const isCancelled = cancelled === asked;
+  const [canceled, setCanceled] = useState<LinkedHistory>();
+  const isCanceled = canceled === asked;
   useEffect(() => {
-    if (isCancelled) return;
+    if (isCanceled) return;
     const worker = startRemote<HistoryWorkerApi>(workerAddress, "judge");
     const { source, question } = asked;
     let isCurrent = true;
@@ -63,7 +63,7 @@ export function useHistoryCheck(asked: LinkedHistory): HistoryCheckState {
       isCurrent = false;
       worker.stop();
     };
-  }, [asked, isCancelled]);
-  const phase = isCancelled ? "cancelled" : outcome.asked === asked ? outcome.phase : "judging";
-  return { ...outcome, phase, cancel: () => setCancelled(asked) };
+  }, [asked, isCanceled]);
+  const phase = isCanceled ? "canceled" : outcome.asked === asked ? outcome.phase : "judging";
+  return { ...outcome, phase, cancel: () => setCanceled(asked) };
 }

@@ -5,7 +5,10 @@ import type { MatrixCell } from "../../../experiments/index.ts";
 
 /** Short labels for the results in a cell. */
 export interface CellLabels {
-  /** The strongest model satisfied. For several incomparable models, the first one and the number of others. */
+  /**
+   * The strongest consistency model that the run satisfied. If several models are incomparable, the label names the
+   * first and counts the rest, as in "PRAM + 1".
+   */
   readonly strongest: string;
   /** Shading intensity, from 0 (no model satisfied) to 1 (linearizable). The labels convey the same information. */
   readonly strength: number;
@@ -55,7 +58,7 @@ function abbreviateModels(strongest: readonly string[]): string | undefined {
 
 const SESSION_GUARANTEES = ["read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads"];
 
-/** Ranks the strongest model by how many other models it implies. */
+/** Returns a shading intensity from 0 to 1. A model that implies more other models gets a higher value. */
 function strengthOf(strongest: readonly string[]): number {
   if (strongest.includes("linearizable")) return 1;
   if (strongest.includes("sequential")) return 0.8;

@@ -8,7 +8,7 @@ import { DEFAULT_SAVED_VIEW } from "../../run/link/link-state.ts";
 import { linkHash } from "../../run/link/write-link.ts";
 import "./matrix.css";
 
-/** The baseline row for all other rows. */
+/** The store whose fault-free run is the baseline for the PACELC classification of the other stores. */
 const BASELINE_STORE = "single-node";
 
 /** Shows the strongest model satisfied, availability, and latency for every store under every fault. */
@@ -87,7 +87,7 @@ function MatrixProgress({ matrix: { cells, phase, error }, onCancel, onRestart }
     );
   return (
     <p role={phase === "failed" ? "alert" : undefined}>
-      {phase === "failed" ? `The computation failed: ${error}.` : `Cancelled after ${count}.`}{" "}
+      {phase === "failed" ? `The computation failed: ${error}.` : `Canceled after ${count}.`}{" "}
       <button type="button" className="textual" onClick={onRestart}>
         Compute again
       </button>

@@ -6,7 +6,7 @@ import { startWorkerPool } from "../../run/worker-pool/worker-pool.ts";
 export interface Matrix {
   /** Keyed by `cellId`. */
   readonly cells: ReadonlyMap<string, MatrixCell>;
-  readonly phase: "running" | "done" | "cancelled" | "failed";
+  readonly phase: "running" | "done" | "canceled" | "failed";
   /** Set if `phase` is `failed`. */
   readonly error?: string;
 }
@@ -47,7 +47,7 @@ export function useMatrix(
   const matrix = known.of === of ? known.matrix : empty;
   const cancel = (): void => {
     end.current();
-    setKnown({ of, matrix: { cells: matrix.cells, phase: "cancelled" } });
+    setKnown({ of, matrix: { cells: matrix.cells, phase: "canceled" } });
   };
   return { ...matrix, cancel, restart: () => setRound((one) => one + 1) };
 }

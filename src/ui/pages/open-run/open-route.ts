@@ -19,15 +19,18 @@ import { setRouteError } from "../../shared/navigation/route-error-store.ts";
 import type { RunRoute } from "../../shared/navigation/route.ts";
 
 /**
- * Opens the run that a route names, at the position in the URL. If the URL has no position, playback starts where the
- * scenario specifies, unless the user prefers reduced motion or must make a prediction first. If the scenario is
- * invalid, the previous run stays open.
+ * Opens the run that a route names.
+ *
+ * - If the URL specifies a position, the run opens at that position.
+ * - Otherwise, playback starts where the scenario specifies. It does not start if the user prefers reduced motion or
+ *   must answer the lesson's question first.
+ * - If the scenario is invalid, the previous run stays open.
  *
  * @returns False if no run was opened or the user navigated away.
  */
 export async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<boolean> {
-  // Load the engine in parallel with the scenario. Also load the parser, which only unmodified gallery scenarios do not
-  // need.
+  // Load the engine in parallel with the scenario. Also load the scenario parser, unless this is an unmodified gallery
+  // scenario, which does not need parsing.
   void sendToEngine((api) =>
     route.page === "lab" && route.set === undefined ? Promise.resolve() : api.prepare(),
   );
@@ -56,8 +59,8 @@ export async function openRoute(route: RunRoute, isCanceled: () => boolean): Pro
   if (isCanceled()) return false;
   const isFirst = runNow().info === undefined;
   if (isFirst) setView({ hide });
-  // The lesson is shown while the engine starts, which takes seconds on a slow machine. An edited run may have its own question,
-  // which is unknown until then.
+  // Show the lesson early, because the engine takes seconds to start on a slow machine. An edited run may define its
+  // own question, which is not known until the engine has opened the run.
   const isEarly =
     isFirst && entry !== undefined && !isEmbedded && !hidesLesson && (isUnmodified || route.page === "lab");
   if (isEarly) {
@@ -74,7 +77,7 @@ export async function openRoute(route: RunRoute, isCanceled: () => boolean): Pro
   if (isEmbedded) beginLesson(undefined, undefined, undefined);
   else if (info?.hasOwnQuestion === true)
     openLesson(info.isLessonDetached === true ? { ...opening, entry: undefined } : opening, info.predict);
-  // A class link shows the gallery's question even if the run was modified.
+  // A link that a teacher prepared for a class shows the gallery scenario's question even if the run was modified.
   else if (!isEarly)
     openLesson(
       opening,

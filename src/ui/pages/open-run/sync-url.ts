@@ -19,7 +19,7 @@ import type { LinkState } from "../../run/link/link-state.ts";
 import { shortestHashFor, captureEditedState, captureLinkState } from "../../run/link/capture-state.ts";
 import { MAX_LINK_LENGTH } from "../../run/link/write-link.ts";
 
-/** Debounce delay for URL updates. Browsers allow only a few per second. */
+/** Debounce delay for URL updates. Browsers allow only a few updates per second. */
 const DEBOUNCE_MS = 600;
 /** Minimum interval between URL updates caused by edits. Dragging a slider produces many edits. */
 const MIN_EDIT_INTERVAL_MS = 300;
@@ -62,7 +62,8 @@ export function syncUrl(): () => void {
     // If the browser cannot encode a link, leave the URL unchanged.
     last = last.then(() => write(isEdit)).catch(() => undefined);
   };
-  // Record the position during playback. After the user navigates away, the current history entry is a different one.
+  // Record the position during playback, but not after the user has navigated away, because that would overwrite
+  // another page's history entry.
   const recordPlaybackPosition = (): void => {
     const { isPlaying, timeUs } = playheadNow();
     const { opening, answer, reason } = useLesson.getState();

@@ -25,7 +25,7 @@ export function useOpenRoute(route: RunRoute, visit: number): void {
       unfollow();
       pause();
     };
-    // The route changes only with the visit.
+    // `visit` increments on every navigation, so `route` cannot change without it.
     // oxlint-disable-next-line react/exhaustive-deps
   }, [visit]);
   useEffect(() => closeRun, []);

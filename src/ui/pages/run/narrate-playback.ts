@@ -7,8 +7,8 @@ import { runNow } from "../../run/state/run-store.ts";
 const MIN_INTERVAL_MS = 3_000;
 
 /**
- * Calls `onLine` with the key events passed during playback, in order, and flushes when playback stops. Stepping and
- * seeking have their own announcements.
+ * Calls `onLine` with a description of the key events that playback has passed, in order. Any remaining events are
+ * reported when playback stops. Stepping and seeking are announced elsewhere.
  *
  * @returns A function that unsubscribes.
  */

@@ -37,7 +37,7 @@ const PreparedTools = onDemand(
 /** Renders the run's title, verdict, seed, and fingerprint, along with navigation and a menu of app tools. */
 export function RunHeader(): ReactNode {
   const title = useRun((state) => state.info?.title ?? (state.errors.length > 0 ? "Not opened" : "Opening…"));
-  // Until the link is read, it is unknown whether it was prepared for a class.
+  // Wait until the URL has been decoded, because it may turn on class mode, which hides navigation from students.
   const isLinkRead = useRun((state) => state.source !== undefined || state.errors.length > 0);
   return (
     <header className="head">
@@ -162,7 +162,10 @@ function Identity(): ReactNode {
   );
 }
 
-/** For a class link, shows the controls to restart the run and to leave class mode. */
+/**
+ * In class mode (a link that a teacher prepared for students), shows the controls to restart the run and to leave the
+ * mode.
+ */
 function ClassModeControls(): ReactNode {
   const isClassMode = useView((state) => state.hide !== undefined);
   return <Suspense fallback={null}>{isClassMode && <PreparedTools />}</Suspense>;

@@ -69,7 +69,8 @@ export function RunPage({ route, visit }: Props): ReactNode {
   const isDiagramOpen = useIsDiagramOpen();
   const isLesson = useLesson(hasLesson);
   const isAwaitingPrediction = useQuestion();
-  // A projector has no button that opens the lesson, so an unanswered question stays visible after its time.
+  // Keep an unanswered question visible after playback has passed it, because projector mode has no button to reopen
+  // the lesson.
   const isOverdue = usePlayhead((state) => state.timeUs > state.gateUs) && isProjector;
   const showsIntro = useLesson((state) => state.opening !== undefined) && !failedToOpen;
   const hasSpace = hasRun && !isNarrow && !isProjector && !isAwaitingPrediction;
@@ -151,8 +152,8 @@ const loadPalette = (): Promise<typeof import("./palette/palette.tsx")> => impor
 const Palette = onDemand(async () => (await loadPalette()).Palette);
 
 /**
- * Prefetches the menus and command palette while the UI is idle, so that keys typed right after opening one are not
- * lost. Also prepares the engine for the first edit.
+ * Prefetches the menus and the command palette while the UI is idle. Otherwise, keys typed while a menu is still
+ * loading would be lost. Also prepares the engine for the first edit.
  */
 function prefetchModules(): void {
   if (runNow().info !== undefined) void sendToEngine((api) => api.prepare());
@@ -189,8 +190,8 @@ function LazyDialogs(): ReactNode {
 /** Returns whether playback is waiting for the user's prediction, and shows the question if so. */
 function useQuestion(): boolean {
   const isProjector = useTheme((state) => state.isProjector);
-  // In projector mode, the lesson appears only with its question, so a question at the start must not wait for the
-  // first event.
+  // In projector mode, the lesson panel is hidden until its question is due. A question at time zero must therefore
+  // appear without waiting for the first event.
   const isAwaitingPrediction = usePlayhead(
     (state) => state.timeUs === state.gateUs && (state.event >= 0 || isProjector),
   );

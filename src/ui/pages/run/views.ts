@@ -24,7 +24,10 @@ const Charts = onDemandWithoutSuspense(async () => (await import("../../views/ch
 export interface View {
   readonly id: string;
   readonly title: string;
-  /** The UI section that a teacher can hide to remove this view from a class link. */
+  /**
+   * The UI section that this view belongs to. If a teacher hides that section in a link for students, the view is
+   * hidden.
+   */
   readonly part: HiddenPart;
   readonly Component: ComponentType | LazyExoticComponent<ComponentType>;
   /** Whether the view is a tab only in narrow windows. In wide windows it is a side panel. */

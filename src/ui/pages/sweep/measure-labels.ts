@@ -83,9 +83,11 @@ function formatWithInterval(
   return `${formatted}, between ${from} and ${to}`;
 }
 
-/** Formats the ends of an interval like `valueText`, rounded outward. */
+/**
+ * Formats the bounds of an interval like `formatMeasureValue`, rounding the lower bound down and the upper bound up.
+ */
 export function formatEnds(low: number, high: number, measure: Measure, units: Units): [string, string] {
-  // The margin keeps floating-point error from moving an end that is already round.
+  // The 1e-9 tolerance below keeps floating-point error from moving an already round bound by a whole step.
   const format = (end: number, round: (steps: number) => number): string => {
     const step = resolutionOf(Math.abs(end), measure, units);
     return formatMeasureValue(end === 0 ? 0 : round(end / step) * step, measure, units);
@@ -93,7 +95,10 @@ export function formatEnds(low: number, high: number, measure: Measure, units: U
   return [format(low, (steps) => Math.floor(steps + 1e-9)), format(high, (steps) => Math.ceil(steps - 1e-9))];
 }
 
-/** Returns the value of the last digit that `valueText` shows of a positive number. */
+/**
+ * Returns the place value of the last digit that `formatMeasureValue` shows for a positive number, such as 0.01 for
+ * 1.25.
+ */
 function resolutionOf(value: number, measure: Measure, units: Units): number {
   if (isProportionMeasure(measure, units)) return 0.01;
   const thirdDigit = (size: number): number => Math.min(1, 10 ** (Math.floor(Math.log10(size)) - 2));

@@ -22,9 +22,12 @@ export interface CellEstimate {
   readonly runs?: number;
   readonly tooFew?: TooFew;
   readonly coverage?: Coverage;
-  /** Runs that reached their end but gave no value for a metric. */
+  /** Number of runs that finished but produced no value for the metric. */
   readonly missing?: number;
-  /** Only if all runs gave the same value: the largest plausible fraction of runs that would give another one. */
+  /**
+   * Upper confidence bound on the fraction of runs that would produce a different value. Set only if all runs produced
+   * the same value.
+   */
   readonly maxDifferingFraction?: number;
 }
 
@@ -88,8 +91,8 @@ export function worstFirst(rows: readonly SweepRow[], measure: Measure): SweepRo
 const MIN_RUNS_FOR_DECILE = 10;
 
 /**
- * Returns the value that at most 10% of complete runs are worse than. Returns undefined if there are too few runs or
- * the measure is not a metric.
+ * Returns the boundary of the worst decile: at most 10% of the finished runs have a worse value. Returns undefined if
+ * there are too few runs or the measure is not a metric.
  */
 export function worstDecile(all: readonly SweepRow[], measure: Measure): number | undefined {
   const rows = all.filter(({ budget }) => budget === undefined);

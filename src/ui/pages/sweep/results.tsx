@@ -126,7 +126,10 @@ export function Results({ document, vary, runs, prepared, isStill, address, onLo
   );
 }
 
-/** Charts have no space for the coverage of each value, so the lowest one is shown above them. */
+/**
+ * Shows the lowest coverage (the fraction of requests that a metric includes) among all combinations. The charts have
+ * no space to show the coverage of every point.
+ */
 function LowestCoverage({
   runs,
   summaries,

@@ -23,7 +23,8 @@ export async function runSweep(
 }
 
 /**
- * Limits on the wall-clock time and number of runs in a timing trial. Each of two combinations gets up to two trials.
+ * Limits on the wall-clock time and the number of runs in one trial of `timeRuns`. It times two combinations, with up
+ * to two trials each.
  */
 const TRIAL_DURATION_MS = 250;
 const MAX_TRIAL_RUNS = 50;

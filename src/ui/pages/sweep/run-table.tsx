@@ -30,7 +30,10 @@ interface Props extends SweepRunContext {
 const INITIAL_ROWS = 7;
 const MAX_CHECK_COLUMNS = 2;
 
-/** Lists the runs of the selected combination, worst first. Each opens at the time most relevant to its value. */
+/**
+ * Lists the runs of the selected combination, worst first. Each row has a button that opens the run at the time most
+ * relevant to the displayed measure.
+ */
 export function RunTable(props: Props): ReactNode {
   const { runs, results, measure, units, selected, isStill, document, source } = props;
   const [isLong, setLong] = useState(false);

@@ -21,7 +21,8 @@ export interface SweepPlan {
 }
 
 /**
- * Seed counts at which to move on to the next combination, so that the charts start coarse and refine progressively.
+ * Cumulative number of seeds per combination after each round. Every combination gets 2 seeds before any gets 16, so
+ * the charts start coarse and then refine.
  */
 const ROUNDS = [2, 16, 256, Infinity];
 

@@ -25,7 +25,10 @@ export async function loadCachedRows(sweep: string, seeds: number): Promise<read
   return batches.flatMap((part) => part.rows.flatMap((row) => withSeeds(row, part.seeds, seeds)));
 }
 
-/** Reindexes a row from `before` to `now` seeds per combination. Returns an empty array if its seed is out of range. */
+/**
+ * Recomputes a row's index after the number of seeds per combination has changed from `before` to `now`. Returns an
+ * empty array if the row's seed is no longer part of the sweep.
+ */
 export function withSeeds(row: SweepRow, before: number, now: number): SweepRow[] {
   const seed = row.index % before;
   return seed < now ? [{ ...row, index: Math.floor(row.index / before) * now + seed }] : [];

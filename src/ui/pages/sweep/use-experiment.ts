@@ -4,9 +4,9 @@ import { startWorkerPool, type WorkerPool } from "../../run/worker-pool/worker-p
 
 /** State of an experiment that runs once, starting on mount. */
 export interface ExperimentState<Found> {
-  readonly phase: "running" | "done" | "cancelled" | "failed";
+  readonly phase: "running" | "done" | "canceled" | "failed";
   readonly found: Found;
-  /** Wall-clock time at which `found` was last updated. */
+  /** Wall-clock time from the start of the experiment to the last update of `found`. */
   readonly spentMs: number;
   /** Set if `phase` is `failed`. */
   readonly error?: string;
@@ -45,11 +45,11 @@ export function useExperiment<Found>(
       (error) => end.current(error === undefined ? "done" : "failed", error),
       (error: unknown) => end.current("failed", error instanceof Error ? error.message : String(error)),
     );
-    return () => end.current("cancelled");
+    return () => end.current("canceled");
     // The view is remounted when its inputs change.
     // oxlint-disable-next-line react/exhaustive-deps
   }, []);
-  return { ...state, cancel: () => end.current("cancelled") };
+  return { ...state, cancel: () => end.current("canceled") };
 }
 
 /** Number of jobs per batch, and the wall-clock interval at which a worker reports its results. */

@@ -11,7 +11,7 @@ import {
 
 /** Bounds on the load that a system sustains without faults, in requests per second. */
 export interface Capacity {
-  /** A load that the measured goodput supports, or 0 if there is none. */
+  /** Lower bound: a load that the system sustained according to its measured goodput, or 0 if no such load is known. */
   readonly low: number;
   /** The lowest load at which a run failed, or Infinity if none did. */
   readonly high: number;
@@ -57,7 +57,8 @@ export async function findCapacity(
       const load = loads[index]!;
       baseline ??= row.metrics["availability"] ?? 0;
       const hasFailed = isSatisfied(condition, row) === false || isShedding(row, baseline);
-      // The recovery search has already classified `from`, so its run only contributes goodput.
+      // The search for the recovery threshold has already classified the load `from`. The run at that load is used only
+      // to measure goodput and never counts as a failure.
       if (load > from * 1.01 && hasFailed) {
         high = load;
         break;
@@ -71,9 +72,10 @@ export async function findCapacity(
 }
 
 /**
- * Returns whether availability is below `baseline` (the availability at the lowest load) by more than three standard
- * errors and more than the resolution. A system that sheds its excess load is stable, so the recovery check alone would
- * pass it.
+ * Returns whether the system is shedding load. Such a system is stable, so the recovery check alone would pass it.
+ *
+ * Availability must be below `baseline`, the availability at the lowest load. The drop must exceed both three standard
+ * errors and `RESOLUTION`.
  */
 function isShedding({ metrics, coverage }: SweepRow, baseline: number): boolean {
   const completed = coverage?.["availability"]?.covered ?? 0;
@@ -81,8 +83,10 @@ function isShedding({ metrics, coverage }: SweepRow, baseline: number): boolean 
 }
 
 /**
- * Returns a conservative estimate of the load sustained: `load` minus the rate of failed or unfinished requests across
- * all clients, minus three standard errors.
+ * Returns a conservative estimate of the load that a run sustained. It subtracts two terms from `load`:
+ *
+ * - the rate of failed or unfinished requests across all clients
+ * - a margin of three standard errors
  */
 function sustainedLoad(load: number, { metrics, coverage, budget }: SweepRow): number {
   const goodput = metrics["goodput"] ?? 0;

@@ -7,7 +7,7 @@ import { UNKNOWN_CAPACITY, type Capacity } from "./capacity.ts";
 import { loadZones } from "./load-zones.ts";
 import type { ThresholdSearchState } from "./search-threshold.ts";
 
-/** Height of the band, including its labels. */
+/** Height of the load band (the load axis that `LoadBand` draws), including its labels. */
 export const BAND_HEIGHT = 72;
 /** Horizontal padding of a zone's label. */
 const ZONE_GAP = 8;
@@ -72,7 +72,7 @@ interface MarksProps extends Pick<Props, "question" | "scale" | "top"> {
   readonly capacity: Capacity;
 }
 
-/** Minimum distance between axis labels, with allowance for a short caption on one of them. */
+/** Minimum distance between axis labels, in pixels. It leaves room for a short suffix such as ", this run". */
 const NUMBER_WIDTH = 64;
 
 function Marks({ question: { load }, point, scale, top, capacity }: MarksProps): ReactNode {

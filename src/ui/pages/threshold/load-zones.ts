@@ -19,8 +19,8 @@ export interface LoadZone {
 }
 
 /**
- * Divides the loads from 0 to `top` into ascending zones. The only assumption about untested loads is that more load
- * does not help.
+ * Divides the loads from 0 to `top` into zones, in ascending order. Untested loads are classified by assuming only that
+ * a higher load never makes recovery more likely.
  */
 export function loadZones(
   { vary: [, range] }: Pick<LoadSearchPlan, "vary">,
@@ -28,7 +28,10 @@ export function loadZones(
   top: number,
 ): readonly LoadZone[] {
   const end = Math.min(top, capacity.high);
-  /** Splits the non-recovering range at the capacity bounds. */
+  /**
+   * Splits the loads at which the system does not recover into three zones: below, between, and above the capacity
+   * bounds.
+   */
   const failing = (from: number): readonly LoadZone[] => {
     const sustained = Math.max(from, Math.min(end, capacity.low));
     return [
@@ -38,7 +41,7 @@ export function loadZones(
     ];
   };
   const safe = result?.safe?.value;
-  /** Splits the recovering range at the safe load. */
+  /** Splits the loads at which the system recovers into two zones, divided at the load that is confirmed to be safe. */
   const recovering = (from: number, to: number): readonly LoadZone[] => {
     if (safe === undefined) return [{ id: "unconfirmed", from, to }];
     const isRising = result?.holds === "from";

@@ -25,7 +25,10 @@ export function runColumns(runs: readonly ThresholdRun[]): RunColumn[] {
   })).sort((a, b) => a.at - b.at);
 }
 
-/** Number of unanimous columns to show on each side of the threshold. More would add no information. */
+/**
+ * Number of unanimous columns (loads at which all runs had the same outcome) to show on each side of the threshold.
+ * More would add no information.
+ */
 const UNANIMOUS_COLUMNS = 3;
 
 /**
@@ -56,8 +59,8 @@ function rank({ didHold, seed }: ThresholdRun): number {
 }
 
 /**
- * Interpolates the position of a load among evenly spaced columns, where 0 is the center of the first. Returns
- * undefined if the load is out of range.
+ * Returns the position of a load as a fractional column index: 0 is the center of the first column, and 0.5 is halfway
+ * to the second. Returns undefined if the load is out of range.
  */
 export function columnPosition(columns: readonly Pick<RunColumn, "at">[], load: number): number | undefined {
   const next = columns.findIndex(({ at }) => at >= load);

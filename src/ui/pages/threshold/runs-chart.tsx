@@ -17,7 +17,7 @@ const TOP = 124;
 /** The preferred maximum height of a column, in rows. A column exceeds it only if there is no space to widen it. */
 const MAX_ROWS = 10;
 const MIN_CELLS_PER_ROW = 4;
-/** Width of the threshold label below the band. */
+/** Width of the threshold's label below the load axis. */
 const POINT_WIDTH = 56;
 
 interface Props {
@@ -26,7 +26,7 @@ interface Props {
   readonly onOpen: (run: ThresholdRun) => void;
 }
 
-/** Draws the load band and, below it, the individual runs near the threshold. */
+/** Draws the load axis with its recovery zones and, below it, the individual runs near the threshold. */
 export function RunsChart({ question, soFar, onOpen }: Props): ReactNode {
   const frame = useRef<HTMLDivElement>(null);
   const { width } = useSize(frame);

@@ -31,7 +31,10 @@ export interface ThresholdSearchState {
   /** In order of completion. */
   readonly runs: readonly ThresholdRun[];
   readonly expected: number;
-  /** Accounts for all of `runs`. Undefined until the first batch has covered the range. */
+  /**
+   * The estimate from all of `runs`. Undefined until the first batch of runs, which spans the whole load range, has
+   * finished.
+   */
   readonly result?: ThresholdResult;
   /** Whether the search has finished. */
   readonly isSettled: boolean;
@@ -45,11 +48,14 @@ export interface ThresholdSearchState {
 /** Cached run results, keyed by settings and seed. */
 export type RowCache = Map<string, SweepRow>;
 
-/** Coarser than the command-line default, to keep the UI interactive. */
+/** Precision of the threshold search. It is coarser than the command-line default, to keep the UI interactive. */
 export const PRECISION = 0.05;
 export const MAX_THRESHOLD_RUNS = 600;
 
-/** Searches for the load up to which the runs of a document come back by themselves: the same runs as `lightcone threshold`. */
+/**
+ * Searches for the highest load at which the scenario recovers from its faults without intervention. Performs the same
+ * runs as `lightcone threshold`.
+ */
 export async function searchThreshold(
   pool: WorkerPool,
   source: SweepSource,

@@ -25,7 +25,10 @@ export function formatRequestRate(value: number): string {
   return value >= 20 ? formatInteger(value) : String(Number(value.toPrecision(2)));
 }
 
-/** Formats an end of an interval like `rateText`, but rounds it with `round`, so that the interval never shrinks. */
+/**
+ * Formats a bound of an interval like `formatRequestRate`. Pass `Math.floor` for a lower bound and `Math.ceil` for an
+ * upper bound, so that rounding never shrinks the interval.
+ */
 export function formatRateBound(value: number, round: (value: number) => number): string {
   const step = value >= 10 || value <= 0 ? 1 : 10 ** (Math.floor(Math.log10(value)) - 1);
   return formatRequestRate(round(Number((value / step).toPrecision(12))) * step);
@@ -124,7 +127,8 @@ function describeThreshold(
       };
     case "not-monotone": {
       const { lower, higher } = result.reversal!;
-      // A range that included the higher loads would show the same reversal again.
+      // End the suggested range at the lower loads. A search that included the higher loads would find the same
+      // non-monotonic result again.
       const end = lower.at(-1)!.at;
       return {
         says: "Recovery is not monotonic in the load.",

@@ -75,7 +75,7 @@ function ThresholdResults({ address, boundary }: ThresholdResultsProps): ReactNo
   if (from === undefined || question === undefined || soFar === undefined)
     return <p className="boundary-answer">No result yet.</p>;
   const { says, more, caveat, next } = summarizeThreshold(question, soFar.result, soFar.isSettled);
-  // A longer duration does not help runs that exceed their budget.
+  // Do not suggest a longer duration if runs stopped early because they exceeded `run.limits`, since it would not help.
   const isOverBudget = soFar.result?.kind === "undecided" && soFar.runs.some((run) => run.hasStoppedEarly);
   const [parameter, range] = question.vary;
   const open = ({ at, seed, extendedTo }: ThresholdRun): void =>
@@ -154,7 +154,7 @@ function Progress({ boundary }: Pick<ThresholdResultsProps, "boundary">): ReactN
     <p className="boundary-progress" role={phase === "failed" ? "alert" : undefined}>
       {phase === "failed"
         ? `The computation failed: ${error}.`
-        : `Cancelled after ${formatInteger(runs)} runs.`}
+        : `Canceled after ${formatInteger(runs)} runs.`}
       <button type="button" className="textual" onClick={goOn}>
         Resume
       </button>

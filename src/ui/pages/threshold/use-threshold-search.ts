@@ -9,7 +9,7 @@ import { runMitigations, type MitigationCache, type MitigationResults } from "./
 
 /** State of the threshold page. */
 export interface ThresholdPageState {
-  readonly phase: "running" | "done" | "cancelled" | "failed";
+  readonly phase: "running" | "done" | "canceled" | "failed";
   readonly from?: RunSource;
   readonly question?: LoadSearchPlan;
   readonly soFar?: ThresholdSearchState;
@@ -75,9 +75,9 @@ export function useThresholdSearch(
       (error) => end.current(error === undefined ? "done" : "failed", error),
       (error: unknown) => end.current("failed", error instanceof Error ? error.message : String(error)),
     );
-    return () => end.current("cancelled");
+    return () => end.current("canceled");
     // The page is remounted whenever the URL changes.
     // oxlint-disable-next-line react/exhaustive-deps
   }, [round]);
-  return { ...boundary, cancel: () => end.current("cancelled"), goOn: () => setRound((one) => one + 1) };
+  return { ...boundary, cancel: () => end.current("canceled"), goOn: () => setRound((one) => one + 1) };
 }

@@ -7,7 +7,8 @@ interface Change {
 }
 
 /**
- * Matches a load balancer's notes about its backends. A backend that is out, ejected, or draining gets no new requests.
+ * Matches the trace notes in which a load balancer reports a backend's health. A backend that is unhealthy, ejected, or
+ * draining gets no new requests.
  */
 const HEALTH = /^(.+) (is marked unhealthy|is ejected|is draining|is back in rotation)$/;
 

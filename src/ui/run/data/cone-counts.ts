@@ -4,8 +4,8 @@ import type { LightCone } from "./light-cone.ts";
 import type { RunData } from "./run-data.ts";
 
 /**
- * Counts the node events up to `seenEvent` that are in the past of, in the future of, or concurrent with the cone's
- * event, without scanning the trace. Dropped messages and the event itself are excluded.
+ * Counts the node events up to `seenEvent` that happen before, happen after, or are concurrent with `cone.event`. Does
+ * not scan the trace. Dropped messages and `cone.event` itself are excluded.
  */
 export function coneCounts(
   cone: LightCone,

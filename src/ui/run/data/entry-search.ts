@@ -12,9 +12,11 @@ export interface LogEntry {
 export type EntryState = "held" | "committed";
 
 /**
- * Finds the record at which a log entry reached `state`, looking back from record `event`. Programs do not report
- * appends, so this bisects over frames, which takes about 20 queries even for a long run. If the entry was removed and
- * appended again, any one of the transitions may be returned.
+ * Finds the trace record at which a log entry reached `state`, searching backward from record `event`.
+ *
+ * Programs do not report log appends, so this does a binary search over frames (snapshots of node state). That takes
+ * about 20 queries even for a long run. If the entry was removed and appended again, any one of the transitions may be
+ * returned.
  *
  * @returns -1 if the entry is not in that state after `event`.
  */
@@ -58,7 +60,8 @@ function hasEntryState(
   const log = frame?.nodes[node]?.log ?? [];
   const cell = log.find((one) => one.index === index);
   if (cell !== undefined) return cell.term === term && (state === "held" || cell.committed);
-  // A frame contains only the newest entries. A node that has later entries also has this one.
+  // A frame contains only the newest log entries. If they all come after the requested index, the node also has the
+  // requested entry.
   const first = log[0];
   return first !== undefined && first.index > index && (state === "held" || first.committed);
 }

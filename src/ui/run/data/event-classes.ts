@@ -13,8 +13,8 @@ export interface EventClass {
 }
 
 /**
- * Minimum number of records per block. A block also spans at least `RECORDS_PER_COUNT` records per class, which keeps
- * the index small relative to the trace.
+ * Minimum number of records per block, that is, between two stored rows of counts. A block also has at least
+ * `RECORDS_PER_COUNT` records per class, which keeps the index small relative to the trace.
  */
 const MIN_BLOCK_LENGTH = 256;
 const RECORDS_PER_COUNT = 2;
@@ -39,7 +39,8 @@ export class EventClasses {
   #counts = new Uint32Array(64);
   #rows = new Uint32Array(1024);
   /**
-   * For each row, the record before which it counts and its offset in `#rows`. A row ends where the next one starts.
+   * Row i holds the counts of all records before record `#rowRecord[i]`. It is stored in `#rows` from offset
+   * `#rowStart[i]` up to `#rowStart[i + 1]`.
    */
   readonly #rowRecord: number[] = [0];
   readonly #rowStart: number[] = [0, 0];
@@ -76,7 +77,7 @@ export class EventClasses {
     this.#walk(counts, this.#rowRecord[row]!, end);
   }
 
-  /** Advances prefix counts from record `from` to record `end`. Requires `from ≤ end`. */
+  /** Updates `counts` from the counts before record `from` to the counts before record `end`. Requires `from ≤ end`. */
   moveCounts(counts: Uint32Array, from: number, end: number): void {
     if (this.#rowRecord[this.#rowBefore(end)]! <= from) this.#walk(counts, from, end);
     else this.countsBefore(end, counts);

@@ -18,7 +18,10 @@ export function formatEventLabel(info: RunInfo, { columns, faults }: RunData, ev
   return formatFaultLabel(faults.texts.get(event) ?? "a fault").replace(OPERATION, "manual operation: ");
 }
 
-/** Prefix of the notes for operations in the fault plan. They are recorded as faults but are not faults. */
+/**
+ * Prefix of the trace notes for manual operations that the scenario lists among its faults. They are recorded with the
+ * event kind `fault`, but are not displayed as faults.
+ */
 const OPERATION = /^operation /;
 
 /** Returns a one-word label of the event kind for the table and its filter. `text` is the record's note, if any. */

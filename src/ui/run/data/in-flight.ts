@@ -2,7 +2,10 @@ import type { Columns } from "./columns.ts";
 import { EventKind, NO_CAUSE } from "./kinds.ts";
 import type { RunData } from "./run-data.ts";
 
-/** A message in flight. `record` is its delivery or drop record, or negative if the run ends before that. */
+/**
+ * A message in flight. `record` is the index of its delivery or drop record. It is negative if the message is still in
+ * flight when the run ends.
+ */
 export interface Flight {
   readonly record: number;
   /** The record that sent it. */
@@ -28,8 +31,9 @@ export interface Flights {
 }
 
 /**
- * Returns the messages in flight just after record `event`. They are derived exactly from the trace and the messages
- * pending at its end, without querying the engine. At most `limit` of those that satisfy `isWanted` are listed.
+ * Returns the messages in flight just after record `event` that satisfy `isWanted`, listing at most `limit` of them.
+ * The result is exact and needs no engine query: it is derived from the trace and from the messages still pending at
+ * the end of the run.
  */
 export function flightsAt(
   { columns, flights, pending }: RunData,

@@ -14,9 +14,9 @@ export interface LightCone {
   readonly past: Int32Array;
   /** Each node's first record in the causal future, or `NEVER` if none has been found yet. */
   readonly future: Float64Array;
-  /** Lowest record scanned for the past. The past is complete when this is 0. */
+  /** Lowest record that the backward scan for the causal past has reached. It is 0 when the scan is complete. */
   reached: number;
-  /** Highest record scanned for the future. */
+  /** Highest record that the forward scan for the causal future has reached. */
   scanned: number;
 }
 
@@ -49,7 +49,8 @@ export function extendPast(cone: LightCone, columns: Columns, maxRecords: number
   let floor = lowest(past);
   let record = cone.reached - 1;
   for (; record >= end; record--) {
-    // Causes precede their effects, so no earlier record can raise a bound.
+    // Stop at the lowest bound in `past`. Causes precede their effects, so no earlier record can raise any node's
+    // bound.
     if (record <= floor) return finishPast(cone);
     if (record > (past[columns.node[record]!] ?? -1) || isDrop(columns.kind[record]!)) continue;
     const cause = columns.cause[record]!;
@@ -67,7 +68,7 @@ function finishPast(cone: LightCone): true {
 /** Extends the causal future up to record `end`, resuming where the last call stopped. */
 export function extendCone(cone: LightCone, columns: Columns, end: number): void {
   const { future } = cone;
-  // Once every node is in the future, further records cannot change the bounds.
+  // Once every node has an event in the causal future, further records cannot change the bounds.
   const isEverywhere = future.every((first) => first <= cone.scanned);
   for (
     let record = isEverywhere ? end + 1 : cone.scanned + 1;

@@ -73,7 +73,10 @@ export class LogicalTime {
     return past;
   }
 
-  /** Merges the pasts of the node's previous event and of the cause. Returns undefined if the former is not cached. */
+  /**
+   * Computes an event's causal past by merging those of its cause and of the previous event on the same node. Returns
+   * undefined if the previous event's past is not cached.
+   */
   #joined(event: number): Int32Array | undefined {
     const { columns } = this.#data;
     const node = columns.node[event]!;

@@ -25,7 +25,8 @@ class OutcomeCounts {
 export type Outcome = "open" | "ok" | "fail" | "info";
 
 /**
- * A client operation. The `Entry` fields index the run's history. `completeEntry` is −1 until the operation completes.
+ * A client operation. `invokeEntry` and `completeEntry` are indices into the run's history. `completeEntry` is −1 until
+ * the operation completes.
  */
 export interface Operation {
   readonly index: number;
@@ -181,7 +182,10 @@ function formatValue(value: unknown): string {
   return typeof value === "string" ? value : JSON.stringify(value);
 }
 
-/** Returns whether an operation got a valid response, as the metrics count it: `ok`, or a compare-and-set that found another value. */
+/**
+ * Returns whether an operation got a valid response, by the same definition as the metrics: it is `ok`, or it is a
+ * compare-and-set that failed only because the value did not match.
+ */
 export function hasValidResponse({ outcome, f, error }: Operation): boolean {
   return outcome === "ok" || (outcome === "fail" && f === "cas" && error === undefined);
 }

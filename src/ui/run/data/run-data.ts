@@ -50,7 +50,10 @@ export class RunData {
   longestFlightUs = 0;
   /** Median message latency, which sets the time scale of all views. */
   usualFlightUs = 5_000;
-  /** Nodes that are the only replica of their system, whose role is therefore not the result of an election. */
+  /**
+   * Nodes that are the only replica of their system. Their roles do not come from an election, so their role changes
+   * are not key events.
+   */
   readonly #soleReplicas: ReadonlySet<number>;
   #measured = 0;
   readonly #sample: number[] = [];

@@ -7,7 +7,7 @@ let engine: Engine | undefined;
 let hasFailed = false;
 let onFailure: (message: string) => void = () => {};
 let generation = 0;
-/** Settles when the UI has handled the last request to open a scenario. Undefined if none is pending. */
+/** Settles when the UI has handled the last request to open a scenario. Undefined if no such request is pending. */
 let opening: Promise<unknown> | undefined;
 
 type EngineRequest<T> = (api: SessionApi) => Promise<T>;
@@ -33,8 +33,8 @@ export function isCurrent(mine: number): boolean {
 }
 
 /**
- * Runs `open`, which may replace the engine's scenario and then calls `nextGeneration`. Until it finishes, the UI and the
- * engine can have different scenarios, so `queryEngine` waits.
+ * Runs `open` and makes `queryEngine` wait until it has finished. `open` may replace the engine's scenario and then
+ * call `nextGeneration`, so in the meantime the UI and the engine can have different scenarios.
  */
 export function whileOpening<T>(open: () => Promise<T>): Promise<T> {
   const mine = open().finally(() => {
@@ -45,8 +45,8 @@ export function whileOpening<T>(open: () => Promise<T>): Promise<T> {
 }
 
 /**
- * Like `sendToEngine`, but for a request about the open scenario. Returns undefined if another scenario replaces it
- * first.
+ * Like `sendToEngine`, but for a request about the open scenario. Returns undefined if that scenario is replaced before
+ * the request is sent.
  */
 export async function queryEngine<T>(request: EngineRequest<T>): Promise<T | undefined> {
   const mine = generation;

@@ -5,7 +5,10 @@ import { queryEngine, hasEngine } from "./connection.ts";
 
 /** Minimum interval between frame requests during playback. */
 const MIN_FRAME_INTERVAL_MS = 70;
-/** A frame is marked stale if its replacement takes longer than this. Normal playback stays below the limit. */
+/**
+ * The displayed frame is marked stale if fetching the next one takes longer than this. Normal playback stays below the
+ * limit.
+ */
 const STALE_AFTER_MS = 250;
 
 interface Store {

@@ -25,11 +25,11 @@ const ADVANCE_MS = 30;
 /** Shorter time slice, used while the playhead is ahead of the engine and the user is waiting. */
 const SHORT_ADVANCE_MS = 5;
 
-/** The generation for which the pump is running, or −1 if it is idle. */
+/** The `currentGeneration()` token of the scenario that `pump` is simulating, or −1 if `pump` is idle. */
 let pumping = -1;
 /**
- * Number of in-flight requests that open or edit a scenario. Simulation pauses meanwhile, because a response could
- * belong to either run.
+ * Number of in-flight requests that open or edit a scenario. Simulation pauses while there are any, because an engine
+ * response could belong to either the old or the new run.
  */
 let changing = 0;
 

@@ -6,8 +6,8 @@ export interface RequestTracker {
 }
 
 /**
- * Creates a request tracker. Using `Promise.race` with one long-lived promise would retain every response for the
- * worker's lifetime.
+ * Creates a request tracker. It avoids racing each request against one long-lived promise, because `Promise.race` would
+ * then retain every response for the worker's lifetime.
  */
 export function createRequestTracker(): RequestTracker {
   const pending = new Set<() => void>();

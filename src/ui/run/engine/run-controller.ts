@@ -129,7 +129,8 @@ export async function edit(change: Change, showsErrors = true): Promise<readonly
     return [];
   }
   const { timeUs } = playheadNow();
-  // A fault injected between two microseconds occurs at the later one, so move the playhead past it.
+  // The fault's time was rounded up to a whole microsecond. Move the playhead to that time, so that it is not left just
+  // before the fault.
   const atUs = change.do === "inject" && change.atUs === Math.ceil(timeUs) ? change.atUs : timeUs;
   if (result.ok) await switchToBranch(result.value, atUs);
   else if (showsErrors) useRun.setState({ errors: result.error });
@@ -165,7 +166,8 @@ export async function removeBranch(branch: number): Promise<void> {
   if (info === undefined || parent === undefined) return;
   const removed = withDescendants(branch, info.branches);
   const compared = useCompared.getState().info?.branch ?? -1;
-  // If the UI falls back to the parent and the parent is the compared branch, there is nothing left to compare.
+  // End the comparison if the compared branch is being removed. Also end it if the UI is about to switch to `parent`
+  // and `parent` is the compared branch.
   if (removed.has(compared) || (removed.has(info.branch) && compared === parent)) compareWith(undefined);
   const generation = currentGeneration();
   if (removed.has(info.branch)) await showBranch(parent);

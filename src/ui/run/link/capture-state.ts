@@ -25,8 +25,8 @@ export async function captureLinkState(): Promise<LinkState | undefined> {
 }
 
 /**
- * Like `stateNow`, but for use right after an edit, when the event at the playhead may not be known yet. The state then
- * has only the time. It never has a state hash.
+ * Like `captureLinkState`, but for use right after an edit. If the event at the playhead is not known yet, the position
+ * contains only the time. The position never includes a state hash.
  */
 export async function captureEditedState(): Promise<LinkState | undefined> {
   const { entry, lesson } = currentRunOrigin();

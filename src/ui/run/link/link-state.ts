@@ -4,7 +4,10 @@ import type { DiagramFilter } from "../state/filter-store.ts";
 import type { Selection } from "../state/selection-store.ts";
 import type { ViewState } from "../state/view-store.ts";
 
-/** The state stored in a link, a run file, or browser storage: a tree of branches and the user's position in it. */
+/**
+ * The state stored in a link, a run file, or browser storage: a run with its tree of branches, and the user's position
+ * in the run.
+ */
 export interface LinkState {
   readonly run: SavedRun;
   readonly place: RunPosition;
@@ -25,7 +28,7 @@ export interface RunPosition {
   readonly filter?: DiagramFilter;
   /** The user's bookmarks. */
   readonly marks?: readonly Bookmark[];
-  /** The compared branch, indexed like `run.shown`. */
+  /** Index of the compared branch, with the same numbering as `SavedRun.shown`. */
   readonly compared?: number;
   /**
    * Hash of all node states after `event`, as 16 hexadecimal digits. It is recomputed and compared when the link is

@@ -7,7 +7,7 @@ import { migrations, type JsonObject } from "./migrations.ts";
 import { unpack } from "./pack.ts";
 import { positionSchema } from "./position-schema.ts";
 
-/** Decodes untrusted input. The result is always either a valid state or an error message. */
+/** Decodes links, which are untrusted input. The result is always either a valid state or an error message. */
 
 /** A decoded link, with an optional notice for the user. */
 export interface DecodedLink {

@@ -20,7 +20,7 @@ export interface ReadableUrlContext {
   readonly beginsAtStart?: boolean;
 }
 
-/** Extracts the course and class options from a URL. */
+/** Extracts the teaching options from a URL: the course, the UI sections hidden from students, and the class. */
 export function classOptionsOf(
   address: Partial<RunUrlParams>,
 ): Pick<SavedViewState, "path" | "hide" | "group"> {

@@ -24,7 +24,10 @@ export function runFileName({ fileName, seed }: Pick<RunInfo, "fileName" | "seed
   return `${runName(fileName, seed)}.run.json`;
 }
 
-/** Returns the file name for a saved run that is not open, based on its displayed branch and the main branch's seed. */
+/**
+ * Returns the file name for a saved run that is not open. The name is built from the branch that was displayed when the
+ * run was saved and from the main branch's seed.
+ */
 export function savedFileName({ file, set, branches, shown, seed }: SavedRun): string {
   const named = branches.map(({ name }, index) => ({ id: index + 1, name }));
   const fileName = shown === 0 && set.length === 0 ? file : editedFileName(file, shown, named);

@@ -38,10 +38,9 @@ export async function withRunDatabase<T>(
   }
 }
 
-/** Begins a read-write transaction. */
 export function beginTransaction(db: RunDatabase): IDBPTransaction<Schema, ["runs"], "readwrite"> {
   const transaction = db.transaction("runs", "readwrite");
-  // A failed request reports its own error.
+  // Ignore this rejection, because the request that failed already reports the same error.
   transaction.done.catch(() => undefined);
   return transaction;
 }

@@ -1,7 +1,7 @@
 import type { Prediction } from "../../shared/catalog/scenarios.ts";
 import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
 
-/** The part of a question that is needed to tally its answers. */
+/** The fields of a question that are needed to tally its answers. */
 export type Question = Pick<Prediction, "question" | "choices" | "answer">;
 
 /** A prediction that the user submitted in a lesson. */
@@ -35,8 +35,8 @@ export const useAnswers = createPersistedStore<Answers>("lightcone-answers", {
 export const setAnswers = (change: Partial<Answers>): void => useAnswers.setState(change);
 
 /**
- * Records an answer. Only the first answer to a question counts, because the student has seen the explanation
- * afterward.
+ * Records an answer. Only the first answer to a question counts, because any later answer is given after the student
+ * has seen the explanation.
  */
 export function recordAnswer(answer: GivenAnswer): void {
   const { given } = useAnswers.getState();

@@ -6,7 +6,7 @@ export interface DiagramFilter {
   readonly hiddenTags: readonly string[];
   /** Names of nodes whose lanes are hidden. */
   readonly hiddenNodes: readonly string[];
-  /** Names of nodes whose lanes are collapsed and unlabeled. */
+  /** Names of nodes whose lanes in the space-time diagram are collapsed and unlabeled. */
   readonly thinNodes: readonly string[];
   /** The search text. */
   readonly search: string;

@@ -12,11 +12,14 @@ interface LessonState {
   readonly answer: number | "skipped" | undefined;
   readonly reason: string;
   /**
-   * Whether the answer was given for a run with different settings than the question assumes. Undoing the change does
-   * not make it gradable.
+   * Whether the user answered while the run had different settings than the question assumes. Such an answer stays
+   * ungraded even if the user restores the settings.
    */
   readonly isUngraded: boolean;
-  /** Introductory line above the topology view. Both are shown alone until the question is answered or skipped. */
+  /**
+   * Introductory line shown above the topology view. Until the question is answered or skipped, the page shows only
+   * this line and the topology view.
+   */
   readonly opening: string | undefined;
   /** Whether the lesson editor is open. */
   readonly isWriting: boolean;
@@ -95,7 +98,8 @@ export function beginLesson(
 ): void {
   useLesson.setState({ ...none, predict });
   requestedLesson = "";
-  // A text or a question that came with the run was written for it, even if the scenario was replaced.
+  // If a lesson text or a question was supplied with the run, it was written for that run. Keep it visible even if the
+  // scenario was replaced.
   setDetached(text === undefined && predict === undefined && runNow().info?.isLessonDetached === true);
   if (text !== undefined) useLesson.setState({ status: "ready", text });
   else if (entry !== undefined) void fetchLesson(entry);

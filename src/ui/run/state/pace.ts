@@ -10,11 +10,12 @@ const FLIGHT_SECONDS = 0.33;
 const LEAD = 6;
 const TRAIL = 12;
 /**
- * Wall-clock seconds for the idle part of the interval between two key events, and the maximum for the whole interval.
+ * Wall-clock playback time for the interval between two key events. `QUIET_SECONDS` is the time for its idle part, and
+ * `STRETCH_SECONDS` is the maximum for the whole interval.
  */
 const QUIET_SECONDS = 3;
 const STRETCH_SECONDS = 15;
-/** Time in which the speed changes by a factor of e near a key event. */
+/** Wall-clock time in which the playback speed changes by a factor of e when approaching or leaving a key event. */
 const RAMP_SECONDS = 0.4;
 const MIN_IDLE_SPEEDUP = 16;
 
@@ -24,7 +25,7 @@ export interface Around {
   readonly nextUs: number;
 }
 
-/** The segment from the start of the run to a question or to the end. */
+/** The part of the run being played: from its start to the lesson's question or to its end. */
 interface Segment {
   readonly toUs: number;
   readonly moments: number;

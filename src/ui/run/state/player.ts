@@ -42,7 +42,7 @@ export function seek(timeUs: number): void {
   const { data, info, computedUs } = runNow();
   if (data === undefined || info === undefined) return;
   const at = Math.min(Math.max(0, timeUs), info.untilUs);
-  // Time 0 maps to the state before the first event, which is where Home goes.
+  // Time 0 maps to the state before the first event, which is where the Home key seeks to.
   const event = timeUs <= 0 ? -1 : data.columns.lastAt(at);
   moveTo({ timeUs: at, event, isUnsettled: at > computedUs && !runNow().done });
 }
@@ -96,7 +96,7 @@ export function setSpeed(speed: number): void {
   usePlayhead.setState({ speed, pace: "fixed" });
 }
 
-/** Sets the time at which playback must pause. Infinity removes the gate. */
+/** Sets the time at which playback must pause for the lesson's question. Pass Infinity to let playback continue. */
 export function setGate(gateUs: number): void {
   usePlayhead.setState({ gateUs });
 }
@@ -124,8 +124,8 @@ export function resetPlayhead(wantedUs = 0): void {
 }
 
 /**
- * Invalidates the playhead's event after the records from `keepRecords` onward have changed. The time is preserved, but
- * clamped to the run's duration.
+ * Marks the playhead's event as provisional, because the trace has changed from record `keepRecords` onward. The
+ * playhead moves to `wantedUs`, clamped to the run's duration.
  */
 export function unsettle(keepRecords: number, wantedUs: number): void {
   const timeUs = withinRun(wantedUs);
@@ -193,8 +193,8 @@ function paceOf({ moments, samples, usualFlightUs }: RunData, timeUs: number): n
 }
 
 /**
- * Returns the current playback segment and its target duration: 15 seconds to a question, or a minute for the whole
- * run.
+ * Returns where playback will stop next and how long it should take to play up to there: 15 seconds if it stops at the
+ * lesson's question, or 60 seconds for the whole run.
  */
 function currentSegment(): { readonly toUs: number; readonly seconds: number } {
   const { timeUs, gateUs } = playheadNow();
@@ -213,8 +213,8 @@ function limitUs(): number {
 }
 
 /**
- * Returns the first key event between record `event` and time `atUs` at which playback should pause, if that option is
- * enabled.
+ * Returns the first key event between record `event` and time `atUs` at which playback should pause. Returns undefined
+ * unless the user has enabled pausing at key events (`stopsAtMoments`).
  */
 function stopBefore(event: number, atUs: number, direction: Direction): KeyEvent | undefined {
   const { stopsAtMoments, momentKinds } = useView.getState();

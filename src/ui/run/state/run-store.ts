@@ -30,8 +30,8 @@ export interface RunState {
   /** The latest exact state received from the engine. */
   readonly frame: Frame | undefined;
   /**
-   * Whether `frame` is for a different time than the playhead and its replacement is overdue. Views hide or flag its
-   * values.
+   * Whether `frame` lags behind the playhead and the engine is late in sending the current frame. Views then hide or
+   * flag the frame's values.
    */
   readonly isFrameStale: boolean;
   readonly errors: readonly InputError[];

@@ -24,7 +24,7 @@ export function useSide(): Side {
   );
 }
 
-/** Sets the selection in this side's run. An item that exists in both runs is selected in both. */
+/** Sets the selection in one run of a comparison. An item that exists in both runs is selected in both. */
 export function selectOn({ selection: store }: Side, selection: Selection): void {
   store.setState({ selection });
 }

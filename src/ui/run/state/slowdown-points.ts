@@ -22,8 +22,8 @@ export function slowdownPoints(
 }
 
 /**
- * Returns key event times that are more than `apartUs` apart. Stops after exceeding the maximum number of points by
- * one.
+ * Returns the times of key events, skipping any within `apartUs` of the previous result. Stops at `MAX_POINTS + 1`
+ * results, which tells the caller that there are too many.
  */
 function pointsOf(
   moments: Pick<KeyEventIndex, "around">,

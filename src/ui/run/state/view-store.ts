@@ -17,8 +17,11 @@ export interface ViewState {
   readonly fromUs: number;
   readonly isFollowing: boolean;
   /**
-   * The selected model if the consistency map replaces the run view, or "" to select the most informative model.
-   * Undefined if the map is closed.
+   * State of the map of consistency models, which replaces the run view:
+   *
+   * - undefined: the map is closed.
+   * - "": the map is open and selects the most informative model.
+   * - a model name: the map is open and selects that model.
    */
   readonly models?: string | undefined;
   /** Whether the builder is open. Its component panel replaces the lesson. */

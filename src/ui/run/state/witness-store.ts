@@ -2,7 +2,10 @@ import { create } from "zustand";
 import type { RunData } from "../data/run-data.ts";
 import { runNow } from "./run-store.ts";
 
-/** The witness operations selected on the consistency map. They are highlighted in every view that shows operations. */
+/**
+ * The operations of the witness (the evidence for a verdict) that is selected on the map of consistency models. They
+ * are highlighted in every view that shows operations.
+ */
 interface ShownWitness {
   readonly data: RunData | undefined;
   readonly operations: ReadonlySet<number>;

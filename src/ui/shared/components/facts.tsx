@@ -23,7 +23,7 @@ export function Facts({ facts }: { readonly facts: readonly Fact[] }): ReactNode
   );
 }
 
-/** Renders the rows with which a program describes its state. */
+/** Renders the label-value rows in which a node's program reports its state. */
 export function RowFacts({ rows }: { readonly rows: readonly (readonly [string, string])[] }): ReactNode {
   return <Facts facts={rows.map(([label, value]) => ({ label, value }))} />;
 }

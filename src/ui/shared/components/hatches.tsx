@@ -1,6 +1,9 @@
 import type { ReactNode } from "react";
 
-/** Defines the SVG patterns used by all drawings: `hatch` for faults and `hatch-candidate` for candidates. */
+/**
+ * Defines the SVG patterns used by all drawings: `hatch` for faults and `hatch-candidate` for nodes that are candidates
+ * in an election.
+ */
 export function Hatches(): ReactNode {
   return (
     <svg width="0" height="0" style={{ position: "absolute" }} aria-hidden="true">

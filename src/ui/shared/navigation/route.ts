@@ -115,7 +115,10 @@ export function runHash({ name, set = [], ...words }: RunUrlParams): string {
   return `#/run/${name}${text === "" ? "" : `?${text}`}`;
 }
 
-/** The two models that a history must distinguish. Invalid names fall back to the defaults. */
+/**
+ * Parameters of the page that searches for a history that satisfies one consistency model (`holds`) and violates
+ * another (`broken`). Invalid names fall back to the defaults.
+ */
 export interface FindUrlParams {
   readonly family?: string;
   readonly holds?: string;

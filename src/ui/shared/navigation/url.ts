@@ -34,7 +34,10 @@ export function useVisit(): Visit {
 export interface HistoryEntryState {
   /** ID of the autosave for this entry. */
   readonly unsaved?: string;
-  /** The class link that was originally opened. The URL itself tracks the student's changes. */
+  /**
+   * The URL fragment that the teacher gave to the class. It is kept here because the current URL changes as the student
+   * works.
+   */
   readonly classHash?: string;
   /** The user's prediction. */
   readonly answer?: number | "skipped";
@@ -94,7 +97,10 @@ function onVisit(listener: () => void): () => void {
   return () => listeners.delete(listener);
 }
 
-/** Chromium clears `history.state` if the page changes its URL after a reload starts and before the new page loads. */
+/**
+ * Restores `history.state` from session storage after a reload. Chromium clears that state if the page changes its URL
+ * between the start of a reload and the load of the new page.
+ */
 function preserveStateAcrossReload(): void {
   try {
     const saved = sessionStorage.getItem(NOTE_KEY);

@@ -19,7 +19,9 @@ export const useTheme = create<ThemeState>(() => resolve(stored(), storedProject
 
 export const prefersReducedMotion = (): boolean => reducedMotion.matches;
 
-/** Returns a key that changes with colors and sizes, for drawings that must be redrawn when they change. */
+/**
+ * Returns a key that changes whenever the color scheme or projector mode does, for drawings that must then be redrawn.
+ */
 export const themeKey = ({ isDark, isProjector }: ThemeState): string =>
   `${isDark ? "dark" : "light"}${isProjector ? " projector" : ""}`;
 

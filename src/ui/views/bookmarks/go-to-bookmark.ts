@@ -3,7 +3,9 @@ import { pause, seek } from "../../run/state/player.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import type { Bookmark } from "../../run/state/bookmarks-store.ts";
 
-/** Seeks to a bookmark's event, or to its time if the displayed branch has a different event or none at that index. */
+/**
+ * Seeks to a bookmark's event. If the displayed branch does not have that event, seeks to the bookmark's time instead.
+ */
 export function goToBookmark({ event, timeUs }: Bookmark): void {
   const columns = runNow().data?.columns;
   if (event >= 0 && columns !== undefined && event < columns.length && columns.timeUs[event] === timeUs) {

@@ -14,8 +14,8 @@ interface Props {
 }
 
 /**
- * Draws each other branch as a line that forks where it diverges. The line is solid as far as the branch has been
- * simulated.
+ * Draws each branch other than the displayed one as a timeline row that forks off at the time of divergence. The line
+ * is solid as far as the branch has been simulated.
  */
 export function BranchLines({ rows, x, heights }: Props): ReactNode {
   const compared = useCompared((state) => state.info?.branch);

@@ -15,9 +15,11 @@ export interface BranchRow<T extends TreeBranch> {
 }
 
 /**
- * Lays out the other branches relative to the displayed one. Each forks where it diverges from the displayed run,
- * regardless of where it was created. Among branches that fork from the same row, the latest is drawn closest, so that
- * no lines cross.
+ * Lays out the other branches as rows below the displayed branch.
+ *
+ * - A row forks off at the time when its branch diverges from the displayed run, regardless of where the branch was
+ *   created.
+ * - Among rows that fork from the same row, the one that forks last is drawn closest, so that no lines cross.
  */
 export function branchRows<T extends TreeBranch>(
   branches: readonly T[],
@@ -46,8 +48,10 @@ interface Line<T> {
 }
 
 /**
- * Returns each branch with its fork time and the line that it forks from, starting with the displayed branch. A branch
- * that diverges before its neighbor's line starts is attached to the line that the neighbor forked from.
+ * Returns a line for each branch, with its fork time and the line that it forks from. Traverses the tree starting from
+ * the displayed branch.
+ *
+ * If branch A diverges from branch B before B's own line starts, A is attached to the line that B forks from.
  */
 function linesOf<T extends TreeBranch>(
   branches: readonly T[],
@@ -93,7 +97,9 @@ function linksOf<T extends TreeBranch>(branches: readonly T[]): Map<number, Link
 }
 
 /**
- * Returns the branches that fit, in their original order: the displayed one, `main`, `wanted`, and the newest others.
+ * Returns the branches that fit in `maxRows`, in their original order. The displayed branch, the main branch, and
+ * `wanted` are always included. The newest of the others fill the remaining rows.
+ *
  * Children of a hidden branch are reattached to their nearest visible ancestor.
  */
 export function visibleBranches<T extends TreeBranch>(

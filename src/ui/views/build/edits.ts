@@ -49,8 +49,9 @@ async function write({ text, file }: RunInfo, data: Data): Promise<string> {
 }
 
 /**
- * Resumes playback to show the effect of an edit, unless the user prefers reduced motion. A topology change restarts
- * the run, whereas a policy change is best compared at the same time.
+ * Resumes playback to show the effect of an edit, unless the user prefers reduced motion. After a topology change,
+ * playback restarts from the beginning. After a policy change, it continues from the playhead, which makes the effect
+ * easier to compare.
  */
 function resumePlayback(shouldRestart: boolean): void {
   if (prefersReducedMotion()) return;

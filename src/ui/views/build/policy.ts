@@ -5,9 +5,15 @@ import { mapAt, withSettings, type Component, type Data } from "./systems.ts";
 /** One setting in a call policy. */
 export interface PolicyField {
   readonly label: string;
-  /** The setting's layer, if any, and its key, as in `retry.maxAttempts`. */
+  /**
+   * Path of the setting within the policy: a top-level key such as `timeout`, or a layer and a key such as
+   * `retry.maxAttempts`.
+   */
   readonly path: readonly [string] | readonly [layer: string, key: string];
-  /** Default value if the layer is absent (`without`), and if the layer is present but omits the key (`within`). */
+  /**
+   * Default values. `without` applies if the policy lacks the setting's layer, such as `retry`. `within` applies if the
+   * layer is present but omits the key.
+   */
   readonly without: string;
   readonly within: string;
   readonly choices: readonly string[];
@@ -56,7 +62,7 @@ const UNLIMITED = "unlimited";
 
 export const presetNames: readonly string[] = Object.keys(policyPresets);
 
-/** Returns the preset named by `preset`, or an empty string if there is none. */
+/** Returns the name in the policy's `preset` field, or an empty string if there is none. */
 export function presetOf(policy: Data): string {
   const like = policy["preset"];
   return Array.isArray(like) ? like.join(", ") : typeof like === "string" ? like : "";
@@ -127,7 +133,8 @@ const fieldOf = (key: string, within: string): PolicyField => ({
 });
 
 /**
- * Returns the policy with a setting changed. Empty text removes the setting, and also its layer if that becomes empty.
+ * Returns the policy with one setting changed. Empty text removes the setting. A layer such as `retry` is removed too
+ * if it has no settings left.
  */
 export function withValue(policy: Data, { path }: PolicyField, text: string): Data {
   const [first, second] = path;

@@ -1,6 +1,6 @@
 import type { Data } from "./systems.ts";
 
-/** Duration of the pause that a trial injects. */
+/** Duration of a trial: the pause fault that the builder injects to test whether the system recovers. */
 const TRIAL_DURATION = "3s";
 
 interface Trial {
@@ -10,7 +10,8 @@ interface Trial {
 
 const SECOND = 1_000_000;
 /**
- * Earliest start of a trial, by which all components are running, and the time reserved afterward to observe recovery.
+ * `EARLIEST_START_US` is the earliest start of a trial pause, by which time all components are running.
+ * `RECOVERY_WINDOW_US` is the time reserved at the end of the run to observe recovery.
  */
 const EARLIEST_START_US = 3 * SECOND;
 const RECOVERY_WINDOW_US = 20 * SECOND;

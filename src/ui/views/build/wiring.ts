@@ -26,8 +26,8 @@ export function disconnect(data: Data, from: string, to: string, instead?: strin
 }
 
 /**
- * Removes a component and the faults that reference it, and redirects its callers to its first downstream. Returns an
- * error message if a client or load balancer would have nothing to call.
+ * Removes a component and the faults that reference it. Its callers are redirected to the first system that the removed
+ * component called. Returns an error message if a client or load balancer would have nothing to call.
  */
 export function removeComponent(data: Data, name: string): Data | string {
   const gone = componentsOf(data).find((one) => one.name === name);
@@ -42,7 +42,7 @@ export function removeComponent(data: Data, name: string): Data | string {
   return others.length === 0 ? rest : { ...rest, faults: others };
 }
 
-/** Sections that can reference a component, in addition to its own definition and those of its callers. */
+/** Top-level scenario sections, other than `clients` and `services`, that can refer to a component by name. */
 const REFERENCING_SECTIONS = ["faults", "metrics", "claims", "params", "view"];
 
 /** Renames a component throughout the scenario. Returns an error message if the name is taken. */

@@ -36,13 +36,16 @@ export class RunBins {
   readonly #nodes: number;
   readonly #phasesRead: number[];
   readonly #peakInFlight: Float64Array;
-  /** Net change in messages in flight per record: those it sent, minus the one it received or dropped. */
+  /**
+   * For each trace record, the net change in the number of messages in flight: the messages that the event sent, minus
+   * 1 if the event is a delivery or a drop.
+   */
   #netSent = new Int32Array(0);
   /** Number of messages without a causing event. */
   #sentAtStart = 0;
   /**
-   * First out-of-date bin of `#peakInFlight`. A message is counted when it is delivered or dropped, which invalidates
-   * all bins since it was sent.
+   * First bin of `#peakInFlight` that must be recomputed. A message appears in the trace only when it is delivered or
+   * dropped, so counting it changes every bin since it was sent.
    */
   #firstStaleBin = 0;
   #records = 0;
@@ -182,7 +185,10 @@ export class RunBins {
     if (isDrop(kind)) this.lost.add(ends, record);
   }
 
-  /** Counts a sent message. The chart links to `record` if the message has no cause. */
+  /**
+   * Counts a sent message. Clicking its bin in the chart goes to the event that sent it, or to `record` if the message
+   * has no causing event.
+   */
   #addSend(tag: number, cause: number, record: number): void {
     const family = this.#families[tag] ?? "other";
     const sentUs = cause === NO_CAUSE ? 0 : this.#data.columns.timeUs[cause]!;

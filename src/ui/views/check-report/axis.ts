@@ -15,8 +15,11 @@ export interface Tick {
 }
 
 /**
- * Maps points of a history to positions. A time axis uses microseconds since the start of the history. An order axis
- * spaces entries evenly, with less space for those of neighboring operations.
+ * Maps points of a history to positions on the x-axis.
+ *
+ * - A `time` axis uses microseconds since the start of the history.
+ * - An `order` axis spaces history entries evenly, but gives less space to operations outside the witness (the
+ *   operations that prove a violation).
  */
 export interface Axis {
   readonly kind: "time" | "order";
@@ -29,12 +32,17 @@ export interface Axis {
   readonly ticks: (shown: AxisRange, count: number) => Tick[];
 }
 
-/** Width of a neighboring operation's entry, relative to that of a witness entry. */
+/** Space on an order axis for an entry outside the witness, relative to the space for an entry of the witness. */
 const NEIGHBOR_WIDTH = 0.3;
-/** Margins as fractions of the range: the first with a witness, the second without. */
+/**
+ * Axis margins as fractions of the range. `MARGIN` applies if the chart shows a witness, and `OUTER_MARGIN` otherwise.
+ */
 const MARGIN = 0.06;
 const OUTER_MARGIN = 0.01;
-/** Fraction of the witness's time span that its median operation must cover to be visible on a time axis. */
+/**
+ * A time axis is the default only if the median duration of the witness's operations is at least this fraction of the
+ * witness's time span. Shorter operations would look like points.
+ */
 const MIN_VISIBLE_FRACTION = 1 / 120;
 
 const endpointsOf = ({ begin, end }: DrawnOperation): HistoryPoint[] =>
@@ -123,7 +131,8 @@ function orderOf(drawn: readonly DrawnOperation[]): readonly OrderedEntry[] {
 }
 
 /**
- * Returns the position on an order axis. A point without an entry of its own lies halfway between the adjacent entries.
+ * Returns a point's position on an order axis. A point that is not a history entry, such as the start of a fault, lies
+ * halfway between the adjacent entries.
  */
 function positionInOrder(order: readonly OrderedEntry[], { entry, line, us }: HistoryPoint): number {
   const isBefore = (one: OrderedEntry): boolean =>

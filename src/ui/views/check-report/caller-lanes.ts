@@ -17,8 +17,8 @@ const MAX_NAMED = 30;
 const names = new Intl.Collator("en", { numeric: true });
 
 /**
- * Assigns the callers of a history to lanes, sorted by name. If there are many, callers that do not overlap in time
- * share a lane, because Jepsen replaces a process with a new one after an indeterminate result.
+ * Assigns the callers of a history to lanes, sorted by name. If there are many callers, those that do not overlap in
+ * time share a lane. Jepsen histories have many because Jepsen replaces a process after each indeterminate result.
  */
 export function laneByCaller(operations: readonly ReportedOperation[]): readonly CallerLane[] {
   const byCaller = new Map<string, ReportedOperation[]>();
@@ -36,7 +36,7 @@ function packLanes(alone: readonly CallerLane[]): readonly CallerLane[] {
   const lanes: { callers: string[]; operations: ReportedOperation[]; end: number }[] = [];
   for (const { callers, operations } of alone) {
     const begin = operations[0]!.invokeEntry;
-    // Choose the lane that ended last, since the new caller most likely replaces its caller.
+    // Choose the free lane that ended most recently, since the new process most likely replaces the one in that lane.
     const lane = lanes
       .filter(({ end }) => end < begin)
       .reduce<(typeof lanes)[number] | undefined>(

@@ -11,12 +11,14 @@ export interface ChartArrow extends PlacedJoin {
 /** Relations that are evident from the layout and need no label. */
 const UNLABELED_KINDS = ["real time", "process order"];
 /**
- * Limits on labeled arrows and on all arrows, to avoid clutter. Beyond a limit, only the selected operation's labels or
- * arrows are shown.
+ * Limits that avoid clutter:
+ *
+ * - With more than `MAX_LABELS` arrows to label, only the selected operation's arrows are labeled.
+ * - With more than `MAX_ARROWS` arrows, only the selected operation's arrows are drawn.
  */
 const MAX_LABELS = 6;
 const MAX_ARROWS = 16;
-/** Width in pixels below which labels use Adya's abbreviations. */
+/** Chart width in pixels below which arrow labels use Adya's abbreviations, such as `ww` and `rw`. */
 const NARROW_WIDTH = 480;
 
 /** Returns whether arrows are labeled when no operation is selected. */

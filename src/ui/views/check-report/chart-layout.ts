@@ -38,8 +38,8 @@ export interface ChartFault {
 }
 
 /**
- * Layout of the visible elements, in pixels. Each caller has a lane, and witness lanes are above those of neighboring
- * operations.
+ * Layout of the visible elements, in pixels. Each caller has a lane. Lanes that contain an operation of the witness
+ * come first.
  */
 export interface ChartLayout {
   readonly left: number;
@@ -148,8 +148,8 @@ function layoutLane(
     const whole = isWitness
       ? clip(operationLabel(bar.drawn), Math.max(MAX_LABEL_WIDTH, bar.width), widthOf)
       : operationLabel(bar.drawn);
-    // Witness labels go above the bar, shifted left to clear the next label. Labels of neighbors go next to the bar and
-    // are omitted if they do not fit.
+    // In a lane with witness operations, a label goes above its bar and shifts left to clear the next label. In other
+    // lanes, a label goes next to its bar and is omitted if it does not fit.
     const wordsX = lane.isWitness
       ? Math.max(taken, Math.min(bar.x, end - widthOf(whole)))
       : bar.x + bar.width + 4;

@@ -94,7 +94,10 @@ function Level({ judgement, name, level, onLevel }: LevelProps): ReactNode {
   );
 }
 
-/** Shows the recorded history when there is no witness to focus on. */
+/**
+ * Shows the whole recorded history. Used when the verdict has no witness (a subset of operations that proves it) to
+ * focus on.
+ */
 function WholeHistory({ judgement }: { readonly judgement: CheckReport }): ReactNode {
   const { operations = [], faults, read } = judgement;
   const [selected, setSelected] = useState<number>();

@@ -10,13 +10,16 @@ export interface HistoryPoint {
   readonly us?: number;
 }
 
-/** An operation in the chart: part of the witness, or a neighbor close to it in time. */
+/**
+ * An operation in the chart. It is either part of the witness (the operations that prove a violation) or a neighbor
+ * that ran at about the same time.
+ */
 export interface DrawnOperation {
   readonly operation: ReportedOperation | WitnessOperation;
   readonly isWitness: boolean;
   /**
-   * Whether to highlight the operation as incorrect. If the witness has no incorrect read, its last result is
-   * highlighted, unless that is a transaction.
+   * Whether to highlight the operation as incorrect. Incorrect reads are highlighted. If the witness has none, the
+   * operation that `culpritOf` returns is highlighted instead, unless it is a transaction.
    */
   readonly isWrong: boolean;
   /** Name of a witness transaction, such as `T1`, as used in the verdict's explanation. */
@@ -32,7 +35,8 @@ export const NO_WITNESS: ReportedWitness = { operations: [], relations: [] };
 /**
  * Returns the operations to draw, sorted by invocation.
  *
- * @param around - Neighboring operations, which may be stored with another consistency level.
+ * @param around - Operations close in time to the witness, drawn for context. They may come from another consistency
+ *   level's witness.
  */
 export function drawnOperations(
   witness: ReportedWitness,

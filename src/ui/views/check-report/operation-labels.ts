@@ -8,7 +8,7 @@ export function isWitnessOperation(
   return "input" in operation;
 }
 
-/** Returns whether a read returned none of its expected values. Returns false if they are unknown. */
+/** Returns whether a read returned none of its expected values. Returns false if the expected values are unknown. */
 export function isWrongRead({ expected = [] }: WitnessOperation): boolean {
   return expected.length > 0 && expected.every(({ isGiven }) => isGiven !== true);
 }

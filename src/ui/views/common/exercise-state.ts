@@ -1,7 +1,7 @@
 import { useCompletedLessons } from "../courses/progress.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 
-/** Settings that reveal the bug. Forms omit them until the exercise is solved. */
+/** Settings that would give away the bug in a find-the-bug exercise. Forms omit them until the exercise is solved. */
 export const REVEALING_SETTINGS = ["cluster.options.bug", "cluster.options.dependencies"];
 
 /** Returns the file name of an exercise's run, which identifies the exercise in saved runs and links. */

@@ -25,7 +25,10 @@ function statusLabel(status: NodeStatus): string {
   return status === "paused" ? "paused" : "";
 }
 
-/** Formats a node's phase, such as `leader, term 4` or `crashed`. The short form, for phones, is `leader, t4`. */
+/**
+ * Formats a node's role, term, and status, such as `leader, term 4` or `crashed`. The short form, for phones, is
+ * `leader, t4`.
+ */
 export function formatPhase(phase: NodePhase, isShort = false): string {
   const word = statusLabel(phase.status);
   if (phase.status === "down") return word;

@@ -22,7 +22,7 @@ export function RunResult({ side, isLink = false }: Props): ReactNode {
   if (isHidden || judgement === undefined) return null;
   const { summary } = judgement;
   const problems = summary.others.filter(({ status }) => status !== "ok");
-  // A passing result must not hide the most important problem.
+  // If the main result is a pass, also show the most important problem, so that the pass does not hide it.
   const caveat = summary.status === "ok" ? problems.shift() : undefined;
   const tooltip = [summary, ...summary.others]
     .map(({ title, detail }) => (detail === "" ? title : `${title}: ${detail}`))

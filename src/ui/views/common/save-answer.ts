@@ -24,8 +24,13 @@ export async function saveLessonAnswer(
 }
 
 /**
- * Identifies a gallery question by its lesson. Any other question is stored with the answer. Returns undefined if the question was
- * written for other settings, because every stored answer is graded.
+ * Returns the fields that identify the open question in a stored answer:
+ *
+ * - A gallery question is identified by its lesson's name.
+ * - Any other question is stored in full with the answer.
+ *
+ * Returns undefined if the run's settings differ from those that the question assumes. Every stored answer is graded,
+ * and such an answer cannot be.
  */
 function currentQuestion(): Pick<GivenAnswer, "lesson" | "question"> | undefined {
   const { entry } = currentRunOrigin();

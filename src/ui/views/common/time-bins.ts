@@ -43,10 +43,16 @@ export class BinCounter {
   }
 }
 
-/** A line through this many bins or fewer is too short to see: it has no length, or about one pixel on a phone. */
+/**
+ * A line segment that spans this many bins or fewer is too short to see. One bin has no length, and two span about one
+ * pixel on a phone.
+ */
 const MAX_ISOLATED_BINS = 2;
 
-/** Returns the bins, of the first `shown`, that a line chart must mark with dots because they lie between gaps. */
+/**
+ * Returns the bins that a line chart must mark with dots, because they form a segment between gaps that is too short to
+ * see. Considers only the first `shown` bins.
+ */
 export function isolatedBins(values: ArrayLike<number | null | undefined>, shown: number): number[] {
   const isolated: number[] = [];
   let start = 0;

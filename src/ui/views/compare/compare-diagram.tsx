@@ -28,7 +28,7 @@ export function CompareDiagram(): ReactNode {
   );
 }
 
-/** Renders `ConeLine` for the run that the user is interacting with. */
+/** Renders `ConeLine`, the status line below the diagram, for the run that the user is interacting with. */
 function ActiveConeLine(): ReactNode {
   return useIsComparedRunActive() ? (
     <ComparedRunProvider>

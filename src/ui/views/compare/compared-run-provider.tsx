@@ -12,8 +12,10 @@ import {
 } from "../../run/state/selection-store.ts";
 
 /**
- * Run B has its own stores behind the same hooks. Its playhead follows the main playhead's time, mapped to its own
- * events. Its selection follows the main selection if both runs contain the selected item.
+ * Stores for run B, which components read through the same hooks as for run A.
+ *
+ * - B's playhead follows the time of A's playhead, mapped to B's own events.
+ * - B's selection follows A's selection if both runs contain the selected item.
  */
 const run: StoreApi<RunState> = useCompared;
 const playhead = createStore<Playhead>(() => playheadNow());
@@ -34,7 +36,10 @@ function isShared(selected: Selection): boolean {
   return selected.kind !== "operation";
 }
 
-/** Reentrancy guard for syncing the two selections, so that an item in only one run stays selected there. */
+/**
+ * Reentrancy guard for syncing the two selections. Selecting an item that exists in only one run clears the other run's
+ * selection. Without the guard, that change would be synced back.
+ */
 let isFollowing = false;
 
 function follow(change: () => void): void {

@@ -85,7 +85,10 @@ function isOver({ done, budget }: RunState): boolean {
   return done || budget !== undefined;
 }
 
-/** Compares the frames only if both match the playhead. While it moves, one of them may lag. */
+/**
+ * Compares the two runs' frames (node state snapshots), but only if both are at the playhead. While the playhead moves,
+ * either frame may lag behind.
+ */
 function compareFrames(): void {
   const [a, b] = [runNow().frame, useCompared.getState().frame];
   if (a === undefined || b === undefined) return;

@@ -27,7 +27,7 @@ export function Topologies(): ReactNode {
   return <Suspense fallback={<TopologyView />}>{isComparing ? <CompareStage /> : <TopologyView />}</Suspense>;
 }
 
-/** Preloads the diagram's code, since the landing run initially shows only the topology view. */
+/** Preloads the diagram's code, since the run on the landing page initially shows only the topology view. */
 export function prefetchDiagram(): void {
   void loadDiagram().catch(() => {});
 }

@@ -28,7 +28,7 @@ let generation = 0;
 /**
  * Checks the history computed so far, unless the result is cached or a check is in progress.
  *
- * @param isAsked - Whether the user requested the check, which restarts a canceled or failed one.
+ * @param isUserRequested - Whether the user requested the check. If so, a canceled or failed check is restarted.
  */
 export async function checkRunConsistency(isUserRequested = false): Promise<void> {
   const { data, info, done, budget } = runNow();
@@ -107,7 +107,10 @@ function initialLevels(data: RunData): RunLevels {
   };
 }
 
-/** A workload issues either transactions or single operations. */
+/**
+ * Returns the family of consistency models that applies to the run. The first operation decides, because a workload
+ * never mixes transactions with single operations.
+ */
 function familyOf(data: RunData): Family {
   return data.operations.all[0]?.f === "txn" ? "transactions" : "objects";
 }

@@ -4,7 +4,10 @@ import { levelsOf, weakerThan, type ConsistencyLevel, type Family } from "../../
 export interface MapModel extends Pick<ConsistencyLevel, "name" | "title" | "definition" | "source"> {
   /** ID that is unique across families, such as `linearizable` or `transactions.causal`. */
   readonly id: string;
-  /** `end` marks a property of the run's final state, which no other model implies. */
+  /**
+   * The kind of history that the model applies to. `end` is for a property of the run's final state (convergence),
+   * which no other model implies.
+   */
   readonly family: ConsistencyLevel["family"] | "end";
 }
 

@@ -71,13 +71,14 @@ const GRID_POSITIONS: Readonly<Record<string, GridPosition>> = {
 const STRONGEST = "transactions.strict-serializable";
 const ROWS = 8;
 
-/** Margins next to the single-operation columns, for edges that skip rows. */
+/** Margins to the left and right of the single-operation models, in which edges that skip rows are routed. */
 const LEFT_LANES = 24;
 const RIGHT_LANES = 36;
 const BETWEEN_SIDES = 24;
 const BETWEEN_COLUMNS = 20;
 /**
- * Maximum map width at the default model height. It scales with the font size. On a wider map, models look unrelated.
+ * Maximum map width at `DEFAULT_MODEL_HEIGHT`. The limit scales with the font size. On a wider map, the models would be
+ * too far apart to look related.
  */
 const MAX_WIDTH = 1_040;
 const DEFAULT_MODEL_HEIGHT = 32;

@@ -25,5 +25,5 @@ interface LevelsState {
   readonly levels: RunLevels | undefined;
 }
 
-/** Verdicts of the most recently checked run. Only `judgeRun` and its module write this store. */
+/** Verdicts of the most recently checked run. Only `check-run.ts` writes this store. */
 export const useLevelsStore = create<LevelsState>(() => ({ data: undefined, levels: undefined }));

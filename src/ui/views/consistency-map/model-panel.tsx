@@ -82,7 +82,7 @@ function Follows({
   );
 }
 
-/** The next weaker model that holds, and the requirement it drops. */
+/** Shows the next weaker model that holds, and which requirement of the violated model it drops. */
 function StillHolds({ id, lit }: { readonly id: string; readonly lit: ModelStates }): ReactNode {
   const held = weakerOf(id).find((weaker) => lit[weaker]?.status === "holds");
   const less = held === undefined ? undefined : describeRelaxation(id, held);

@@ -11,7 +11,7 @@ export interface ModelState {
   /** Explanation in complete sentences. */
   readonly why: string;
   readonly result?: LevelResult;
-  /** ID of the model that implies this verdict. Absent if the verdict is not implied by another. */
+  /** ID of the model whose verdict implies this model's verdict, if any. */
   readonly follows?: string;
 }
 
@@ -39,7 +39,8 @@ export function computeModelStates(
 ): Readonly<Record<string, ModelState>> {
   const states: Record<string, ModelState> = {};
   for (const model of MAP_MODELS) states[model.id] = computeModelState(model, levels, convergence);
-  // Only violations propagate from single operations to transactions.
+  // Across the two families, only a violation propagates: a history that is not linearizable is not strict serializable
+  // either.
   if (states["linearizable"]?.status === "violated")
     for (const id of strongerOf("linearizable"))
       states[id] = {
@@ -103,7 +104,10 @@ function convergenceState(check: CheckView | undefined): ModelState {
     : { status: check.verdict === "inapplicable" ? "unknown" : STATUS[check.verdict], why: check.why };
 }
 
-/** Returns the model whose witness proves the violation: the given model, or the one that implies its verdict. */
+/**
+ * Returns the model whose witness proves that model `id` is violated: either `id` itself or the weaker model from which
+ * the violation follows.
+ */
 export function witnessedBy(id: string, states: ModelStates): string {
   const follows = states[id]?.follows;
   const isEnd = follows === undefined || states[id]?.result?.witness !== undefined;

@@ -32,7 +32,8 @@ export function StrongestLine(): ReactNode {
       </p>
     );
   if (!hasClients) return null;
-  // If a model's check is not applicable, do not report directly below it that the model holds.
+  // The scenario's own check of a model may be reported as not applicable just above this line. Do not contradict it by
+  // saying that the model holds.
   const isUnchecked =
     levels !== undefined &&
     checks?.some(({ name, verdict }) => verdict === "inapplicable" && name in levels.results) === true;

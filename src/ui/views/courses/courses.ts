@@ -36,7 +36,7 @@ export function stepOf({ name }: Course, step: CourseStep): NextLessonLink | und
   return entry && { title: entry.title ?? lesson, href: lessonHash(lesson, name), because };
 }
 
-/** Returns a lesson's URL fragment, carrying over the teacher's classroom settings. */
+/** Returns a lesson's URL fragment. Carries over the class code and the UI sections that the teacher has hidden. */
 function lessonHash(name: string, path?: string): string {
   const { hide, group } = useView.getState();
   return runHash({
@@ -56,7 +56,10 @@ export function positionInCourse(path: Course | undefined, lesson: string): Cour
   return path === undefined || index < 0 ? undefined : { path, step: index + 1 };
 }
 
-/** Finds the position of an external lesson, whose URL does not name a course, in the user's saved courses. */
+/**
+ * Finds the position of a lesson from outside the gallery. Its URL does not name a course, so this searches the user's
+ * saved courses.
+ */
 export function coursePositionOfUrl(url: string): CoursePosition | undefined {
   return savedCourses()
     .map((path) => positionInCourse(path, url))
@@ -64,8 +67,8 @@ export function coursePositionOfUrl(url: string): CoursePosition | undefined {
 }
 
 /**
- * Returns the next lesson in the user's course or, outside a course, the one that the scenario names. Returns undefined
- * at the end.
+ * Returns the next lesson in the user's course. If the user is not following a course, returns the lesson that the
+ * scenario names as `next`. Returns undefined if there is no next lesson.
  */
 export function findNextLesson(
   lesson: string,
@@ -86,7 +89,10 @@ export function findNextLesson(
   );
 }
 
-/** Returns the lesson's `because` text from the course for its topic. */
+/**
+ * Returns why a lesson follows the previous one (its `because` text), taken from the course that covers the lesson's
+ * topic.
+ */
 function reasonOf(lesson: string): string | undefined {
   const topic = findCourse(lesson.slice(0, lesson.indexOf("/")));
   return topic?.steps.find((step) => step.lesson === lesson)?.because;

@@ -19,8 +19,8 @@ import { currentSearch } from "./filter/search-cache.ts";
 import { currentTimeWindow } from "./view.ts";
 
 /**
- * Canvas and style settings from which `sceneOf` builds a scene. This module loads with the diagram, after the topology
- * view.
+ * The canvas and style settings from which `sceneOf` builds a scene. This module is loaded on demand with the diagram,
+ * so it does not delay the topology view.
  */
 
 export interface Surface {
@@ -103,7 +103,8 @@ function timestampsFor(
 }
 
 /**
- * Returns the partition that determines the lane order. Compared runs use the same order, and run A takes precedence.
+ * Returns the network partition whose sides determine the order of the lanes. Two compared runs use the same partition:
+ * the first in run A, or else the first in run B.
  */
 function firstPartition(data: RunData): FaultSpan | undefined {
   const isPartition = (span: FaultSpan): boolean => span.groups !== undefined;
@@ -117,7 +118,7 @@ function currentDifference(): Scene["difference"] {
   return at === undefined ? undefined : { atUs: at.timeUs, lanesFromUs };
 }
 
-/** Returns whether each tag is hidden, or undefined if none is. */
+/** Returns, for each message tag, whether the user has hidden it. Returns undefined if no tags are hidden. */
 function hiddenOf({ tags }: RunInfo, names: readonly string[]): boolean[] | undefined {
   return names.length === 0 ? undefined : tags.map(({ name }) => names.includes(name));
 }

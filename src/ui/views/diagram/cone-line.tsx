@@ -51,7 +51,10 @@ function Timestamps({ event }: { readonly event: number }): ReactNode {
 }
 
 const FAMILIES: readonly Family[] = ["append", "vote", "client", "other"];
-/** The legend shows one reply glyph, from the first of these families that the run has. Most frequent first. */
+/**
+ * Message families, most frequent first. The legend shows one reply glyph, taken from the first family that has replies
+ * in this run.
+ */
 const REPLIES: readonly Family[] = ["append", "other", "vote", "client"];
 
 /** Legend of the message families in this run, each labeled with the name of its first message type. */

@@ -10,7 +10,7 @@ interface CachedDensity {
   /** Grid index of the first column. */
   readonly first: number;
   readonly count: number;
-  /** Number of leading columns that are final, because no unplayed record falls in them. */
+  /** Number of leading time columns whose counts are final, because all of their records have been played. */
   readonly over: number;
 }
 

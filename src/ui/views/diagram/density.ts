@@ -38,7 +38,10 @@ export interface DensityQuery {
   readonly isHidden?: readonly boolean[] | undefined;
 }
 
-/** Where one event class contributes to the counts. Computed once per render for thousands of lookups. */
+/**
+ * The lanes and message family under which one event class is counted. Computed once per render and then read thousands
+ * of times.
+ */
 interface Part {
   readonly id: number;
   readonly lane: number;
@@ -114,8 +117,8 @@ function partsOf({ classes, info, lanes, cone, isHidden }: DensityQuery): Part[]
 }
 
 /**
- * Returns the light cone bounds for a class. Both ends of a message are in the cone if it arrives in the past cone or
- * is sent in the future cone.
+ * Returns the bounds of the light cone for one event class. A message is inside the cone if it arrives in the selected
+ * event's causal past or is sent in its causal future.
  */
 function coneBoundsOf(one: EventClass, cone: LightCone | undefined): Pick<Part, "pastEnd" | "futureStart"> {
   if (cone === undefined) return { pastEnd: Infinity, futureStart: 0 };

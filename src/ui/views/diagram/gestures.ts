@@ -12,7 +12,8 @@ const CLICK_PX = 4;
 /** Narrower drag selections are ignored as accidental. */
 const MIN_AREA_PX = 6;
 /**
- * Wheel distances that zoom by a factor of 2. A touchpad pinch arrives as wheel events with Ctrl and smaller deltas.
+ * Wheel deltas that zoom by a factor of 2, for a mouse wheel and for a touchpad pinch. A pinch arrives as wheel events
+ * with Ctrl set and with smaller deltas.
  */
 const WHEEL_OCTAVE = 240;
 const PINCH_OCTAVE = 60;
@@ -101,7 +102,7 @@ export function useGestures(
     if (!now.fingers.delete(event.pointerId)) return;
     if (isDone && now.pinch === undefined) finish(now, position);
     setArea(undefined);
-    // A remaining finger continues to pan and does not click.
+    // If one finger stays down after a pinch, it continues to pan, and lifting it does not count as a click.
     delete now.pinch;
     delete now.areaFrom;
   };
@@ -185,8 +186,12 @@ function pointerPosition(event: PointerEvent): Finger {
 }
 
 /**
- * Zooms around the pointer on wheel events. Horizontal or Shift+wheel pans, and over the lane names the wheel scrolls.
- * Uses a native listener because React's are passive.
+ * Handles wheel events:
+ *
+ * - Vertical scrolling zooms around the pointer. Over the lane names, it scrolls the lanes instead.
+ * - Horizontal scrolling and Shift+wheel pan.
+ *
+ * Uses a native listener because React's listeners are passive and cannot call `preventDefault`.
  */
 function useWheel(
   canvas: { readonly current: HTMLCanvasElement | null },

@@ -27,9 +27,11 @@ export interface LanePreferences {
 const DEFAULT_PREFERENCES: LanePreferences = { hiddenNodes: [], thinNodes: [] };
 
 /**
- * Lays out lanes from top to bottom: half of the clients, the replicas, and the remaining clients. Replicas are grouped
- * by the sides of `partition`, so that it appears as a single wall. Clients in the partition are put on their replicas'
- * side, so that their messages do not appear to cross the wall.
+ * Lays out lanes from top to bottom: half of the clients, the replicas, and the remaining clients.
+ *
+ * Replicas are grouped by the sides of the network partition `partition`, so that it can be drawn as a single strip
+ * between lanes. A client that the partition names goes next to the replicas on its side, so that its messages do not
+ * appear to cross the strip.
  */
 export function layoutLanes(
   nodes: readonly NodeInfo[],
@@ -75,8 +77,8 @@ export function layoutLanes(
 const NO_GROUP = -1;
 
 /**
- * Splits clients into those above and below the replicas. The partition's first group goes above and its other groups
- * below. The remaining clients balance the two sides.
+ * Splits clients into those drawn above and below the replicas. Clients on the first side of the network partition go
+ * above, and those on its other sides go below. The remaining clients even out the two counts.
  */
 function clientsAround(
   clients: readonly number[],
@@ -100,8 +102,8 @@ const THIN_WEIGHT = 0.3;
 const MIN_LABELED_HEIGHT = 22;
 
 /**
- * Returns the y coordinates of a partition's walls, between adjacent lanes on different sides. Clients are considered
- * only in runs with several systems.
+ * Returns the y coordinates at which to draw a network partition: between adjacent lanes that are on different sides of
+ * it. Client lanes count only in runs with several systems.
  */
 export function wallHeights(lanes: readonly Lane[], groups: readonly (readonly number[])[]): number[] {
   const groupOf = (node: number): number => groups.findIndex((group) => group.includes(node));

@@ -2,7 +2,7 @@
  * Draws each run of adjacent columns with the same style in one call.
  *
  * @param edges - Column edges in pixels, one more than the number of columns.
- * @param lookOf - Returns a column's style as a number, or 0 to draw nothing.
+ * @param styleOf - Returns a column's style as a number, or 0 to draw nothing.
  */
 export function drawRuns(
   edges: Float64Array,

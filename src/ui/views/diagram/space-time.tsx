@@ -61,7 +61,7 @@ export function SpaceTimePlot({ label }: { readonly label: string }): ReactNode 
   const scene = useDrawing(canvas, pointer, isPhone);
   const { area, handlers } = useGestures(canvas, scene, setPointer, isPhone);
   return (
-    // Focusable for keyboard navigation. Help lists the keys.
+    // Focusable for keyboard navigation. The Help dialog lists the keys.
     // oxlint-disable-next-line jsx-a11y/no-noninteractive-element-interactions
     <div
       className="space-time-plot"

@@ -1,9 +1,10 @@
 import type { Columns } from "../../run/data/columns.ts";
 
 /**
- * Time buckets, about one pixel wide, in which records are counted when there are too many to draw. They lie on a grid
- * that starts at 0 with a power-of-two width, so their edges are whole microseconds and panning can reuse the counts of
- * visible columns.
+ * Time buckets, about one pixel wide, in which records are counted when there are too many to draw.
+ *
+ * The columns lie on a fixed grid that starts at 0, and their width is a power of two. As a result, their edges are
+ * whole microseconds, and panning can reuse the counts of columns that stay visible.
  */
 export interface TimeColumns {
   readonly widthUs: number;

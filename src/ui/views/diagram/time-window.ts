@@ -42,8 +42,9 @@ export function panWindow(window: TimeWindow, byUs: number, endUs: number): Time
 }
 
 /**
- * Returns the window after a pinch gesture. The time at the fingers' midpoint follows the midpoint, and the zoom factor
- * is the ratio of their distances. Positions are fractions of the window length.
+ * Returns the window after a pinch gesture. The time under the fingers' midpoint stays under the midpoint as it moves.
+ * The zoom factor is the new distance between the fingers divided by the old distance. `at` and `apart` are fractions
+ * of the window length.
  */
 export function pinchWindow(
   window: TimeWindow,

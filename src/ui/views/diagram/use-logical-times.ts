@@ -3,7 +3,10 @@ import { useFilter } from "../../run/state/filter-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { currentLogicalTimes } from "./logical-time-cache.ts";
 
-/** Vector timestamp: for each node name, the number of its events that happen before or equal the given event. */
+/**
+ * Vector timestamp: for each node name, the number of that node's events in the causal past of an event, including the
+ * event itself.
+ */
 type NamedVector = readonly (readonly [name: string, count: number])[];
 
 /**

@@ -2,7 +2,9 @@ import { countLeading } from "../../../base/index.ts";
 import type { NodePhase } from "../../run/data/node-history.ts";
 import type { Scene } from "./scene.ts";
 
-/** A node's phase during an interval. `phase` is undefined before the node's first known phase. */
+/**
+ * A node's phase (role, term, and status) during an interval. `phase` is undefined before the node's first known phase.
+ */
 export interface VisiblePhase {
   readonly phase: NodePhase | undefined;
   readonly startUs: number;
@@ -10,8 +12,8 @@ export interface VisiblePhase {
 }
 
 /**
- * Returns the played phases of a node that overlap the window. Of several phases within one pixel only the first is
- * returned, so the drawing cost does not grow with the run.
+ * Returns the played phases of a node that overlap the window. If several phases fall within one pixel, only the first
+ * is returned, so the drawing cost does not grow with the run.
  */
 export function visiblePhases(scene: Scene, node: number): VisiblePhase[] {
   const { nodes } = scene.data;

@@ -21,7 +21,7 @@ export interface Draft {
   readonly text: string;
   /** The run's text that this draft is based on. */
   readonly base: string;
-  /** Errors in `checked`. */
+  /** Validation errors in the text `checked`. */
   readonly errors: readonly InputError[];
   /** Most recently validated text. Differs from `text` during typing. */
   readonly checked: string | undefined;
@@ -41,7 +41,10 @@ const currentDraft = (): Draft => useDraft.getState();
 
 let checkTimer: ReturnType<typeof setTimeout> | undefined;
 let applyTimer: ReturnType<typeof setTimeout> | undefined;
-/** Text currently being applied to the run. When the run reports it back, it is not an external change. */
+/**
+ * The text that the editor is currently applying to the run. When the run's text changes to this value, the change is
+ * not treated as external.
+ */
 let sent: string | undefined;
 
 if (runNow().refused === undefined) follow(runNow().info?.text);
@@ -60,7 +63,7 @@ export function isSaved({ text, base }: Draft): boolean {
   return text === base;
 }
 
-/** Updates the draft with the user's edit and schedules validation and applying. */
+/** Stores the user's edit in the draft. After short delays, the text is validated and then applied to the run. */
 export function write(text: string): void {
   if (text === currentDraft().text) return;
   useDraft.setState({ text });
@@ -87,7 +90,8 @@ function follow(text: string | undefined): void {
   if (text === undefined) return;
   const draft = currentDraft();
   if (text === draft.text || text === sent) useDraft.setState({ base: text, theirs: undefined });
-  // A version 1 draft comes back converted to version 2.
+  // The engine converts a scenario in format version 1 to version 2, so the run's text can differ from the text that
+  // was sent. Adopt the converted text.
   else if (isSaved(draft) || draft.text === sent) adopt(text);
   else useDraft.setState(text === draft.base ? { theirs: undefined } : { theirs: text });
 }

@@ -25,8 +25,8 @@ export function loadScenarioSchema(): void {
 export const currentScenarioSchema = (): JsonSchema | undefined => useScenarioSchema.getState();
 
 /**
- * Parses the schema and inlines each `$ref` as `callPolicy`, which must precede its references in the file. Properties
- * next to a `$ref` take precedence.
+ * Parses the schema and replaces each `$ref` with the `callPolicy` definition. That definition must precede its
+ * references in the file. Properties next to a `$ref` override those of the definition.
  */
 export function parseScenarioSchema(text: string): JsonSchema {
   let shared: object | undefined;

@@ -13,7 +13,10 @@ export interface ExerciseBug {
   readonly source: string;
   /** Suggestion for which faults to try. */
   readonly hint: string;
-  /** Distractors: bugs that this code does not have. Default: the protocol's other bugs, followed by its `others`. */
+  /**
+   * Wrong answers for the multiple-choice question: bugs that this code does not have. Default: the protocol's other
+   * bugs, followed by `ProtocolExercises.others`.
+   */
   readonly others?: readonly string[];
 }
 
@@ -23,6 +26,9 @@ export interface ProtocolExercises {
   readonly name: string;
   readonly title: string;
   readonly mistakes: readonly ExerciseBug[];
-  /** Additional distractors for a protocol with few bugs. No variant of the protocol may have these bugs. */
+  /**
+   * Additional wrong answers for a protocol that has few bugs to choose from. No variant of the protocol may actually
+   * have these bugs.
+   */
   readonly others: readonly string[];
 }

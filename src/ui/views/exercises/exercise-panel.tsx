@@ -122,8 +122,8 @@ const SUBJECT = "mistake";
 let stopWatching = (): void => {};
 
 /**
- * While the calling panel is unmounted, as behind another tab on a phone, notifies the user of a violated check and
- * links back to the question.
+ * Watches the run while the exercise panel is unmounted, for example behind another tab on a phone. If a check is
+ * violated, shows a notice that links back to the question.
  */
 function useViolationNotice(name: string, isOpen: boolean): void {
   useEffect(() => {

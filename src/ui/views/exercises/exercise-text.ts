@@ -31,8 +31,8 @@ export function exerciseText(data: unknown, title: string): string {
 }
 
 /**
- * Collections nested below a section's own settings use flow style. The path to such a setting has five nodes:
- * document, map, pair, map, pair.
+ * Collections deeper than this are written in YAML flow style. The depth counts syntax tree nodes. A setting directly
+ * inside a section has five ancestors: document, map, pair, map, pair.
  */
 const MAX_BLOCK_DEPTH = 5;
 

@@ -55,7 +55,10 @@ function toExercise(all: ProtocolExercises, mistake: ExerciseBug, index: number)
   };
 }
 
-/** Returns three distractors. By default they are the next bugs in the protocol's list, wrapping around. */
+/**
+ * Returns three wrong answers for the question. By default, they describe the next bugs in the protocol's list,
+ * wrapping around.
+ */
 function distractors(
   { mistakes, others }: ProtocolExercises,
   own: ExerciseBug,

@@ -10,12 +10,13 @@ export interface SweepUrl extends ScenarioRef {
   /** Metrics to measure in addition to those in the scenario. */
   readonly metrics?: readonly string[];
   /**
-   * Number of runs per combination. Absent until the sweep has run, since a URL that includes it requests the results.
+   * Number of runs per combination. It is absent until the user starts the sweep, because opening a URL that includes
+   * it starts the runs.
    */
   readonly seeds?: number;
   /** Column name of the displayed metric, check or claim. */
   readonly show?: string;
-  /** Second metric to plot it against. */
+  /** Second metric, plotted against `show` in a trade-off chart. */
   readonly against?: string;
   /** Zero-based index of the selected combination. */
   readonly cell?: number;

@@ -25,7 +25,8 @@ export function openHistory(source: HistorySource): void {
 const SNIFF_BYTES = 1 << 16;
 
 /**
- * Matches the start of Lightcone files and of traces from other tools. Any other file is treated as a recorded history.
+ * Matches the start of a Lightcone file or of a trace in another tool's format. A file that does not match is treated
+ * as a recorded history.
  */
 const NON_HISTORY_PATTERN =
   /\blightcone(?:\.run\b|-path\b|"?\s*:)|(?:^|[{,])\s*"?(?:title|cluster|clients|services)"?\s*:|"(?:traceEvents|resourceSpans)"|^\[\s*\{[^}]*"ph"|\(\?<(?:event|host|clock)>|^time_us,/m;

@@ -19,8 +19,11 @@ export function termNamed(name: string): Term | undefined {
 }
 
 /**
- * Splits text at the first occurrence of each glossary term. Skips the terms in `known` and adds new ones to it. If the
- * surrounding `lesson` mentions streams, "partition" is ambiguous and matches only after "network" or "stream".
+ * Splits text into plain segments and glossary terms, marking only the first occurrence of each term. Terms in `known`
+ * are skipped, and newly found terms are added to it.
+ *
+ * If the text of the whole `lesson` mentions streams, a bare "partition" is ambiguous. Only "network partition" and
+ * "stream partition" then match.
  */
 export function findTerms(text: string, known: Set<Term>, lesson = text): Piece[] {
   const pieces: Piece[] = [];

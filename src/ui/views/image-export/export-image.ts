@@ -67,7 +67,10 @@ function diagrams(sides: readonly Side[], isPhone: boolean): Drawing[] {
   );
 }
 
-/** Returns the caption for two runs, whose names already appear in the image. */
+/**
+ * Returns the caption for an image of two compared runs. It omits their branch names and seeds, which already appear
+ * above each drawing.
+ */
 function comparisonCaption({ title }: RunInfo, timeUs: number): string {
   return `${title}, ${formatSeconds(timeUs)} s`;
 }

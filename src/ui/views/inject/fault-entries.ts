@@ -139,7 +139,10 @@ const HEAL_ENTRIES: readonly {
   },
 ];
 
-/** Returns the entries that heal a condition in `here`, each labeled with all the active conditions that it heals. */
+/**
+ * Returns the menu items that heal any of the network conditions in `here`. Healing applies to the whole network, so
+ * each label lists every condition in `inForce` that the item heals.
+ */
 function healChoices(here: ReadonlySet<Condition>, inForce: ReadonlySet<Condition>): FaultChoice[] {
   return HEAL_ENTRIES.filter(({ words }) => words.some(([kind]) => here.has(kind))).map(
     ({ yaml, words, label }) => {
@@ -180,7 +183,10 @@ export function linkFaults(
   ].filter((group) => group.length > 0);
 }
 
-/** Returns the faults for one in-flight message, scheduled after its send time. */
+/**
+ * Returns the faults for one in-flight message. They are scheduled at the playhead, but at least 1 µs after the message
+ * was sent.
+ */
 export function messageFaults(message: MessageNames, nowUs: number): FaultChoice[][] {
   const atUs = Math.max(nowUs, message.sentUs + 1);
   return [

@@ -45,7 +45,6 @@ export function FaultMenu(): ReactNode {
   );
 }
 
-/** Renders the menu items for one target. */
 function FaultItems({ target }: { readonly target: FaultTarget }): ReactNode {
   const names = runNow().info?.nodes.map((node) => node.name) ?? [];
   return (

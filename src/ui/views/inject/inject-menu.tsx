@@ -27,7 +27,7 @@ export function InjectMenu({ info }: { readonly info: RunInfo }): ReactNode {
       {label}
     </DropdownMenu.Item>
   );
-  // Open the second menu only after the first has closed, instead of restoring focus.
+  // Open the chosen target's fault menu only after this menu has closed, and do not return focus to the trigger button.
   const onClosed = (event: Event): void => {
     const target = next.current;
     next.current = undefined;

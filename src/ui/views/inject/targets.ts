@@ -25,7 +25,10 @@ function pairsOf(replicas: readonly number[]): Extract<FaultTarget, { kind: "lin
   );
 }
 
-/** Number of recent messages to examine. More are scanned than listed because some arrive too soon to be changed. */
+/**
+ * Number of recent in-flight messages to examine. This is more than are listed, because some arrive too soon to be
+ * dropped or delayed.
+ */
 const MAX_SCANNED_MESSAGES = 200;
 
 /** Returns the newest messages in flight at the playhead that can still be dropped or delayed. */

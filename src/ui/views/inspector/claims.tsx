@@ -8,8 +8,8 @@ import { VariantClaims } from "./variant-claims.tsx";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 /**
- * Shows the lesson's claims, checked against the current run. Claims written for other settings are marked as changed,
- * not false.
+ * Shows the lesson's claims, checked against the current run. If the user has changed the settings that a claim
+ * assumes, the claim is marked "changed" instead of true or false.
  */
 export function Claims({ claims }: Pick<RunReport, "claims">): ReactNode {
   const hasVariantClaims = useRun((state) => (state.info?.claimsElsewhere.length ?? 0) > 0);
@@ -60,7 +60,10 @@ function Failed({ failed }: { readonly failed: string | undefined }): ReactNode 
   return failed === undefined ? null : <span className="quiet"> Failed: {failed}.</span>;
 }
 
-/** Verdict labels for claims. A claim is a sentence, and "valid: it is not linearizable" would be ambiguous. */
+/**
+ * Verdict labels for claims. They use true and false, because a claim is a sentence and "valid: it is not linearizable"
+ * would be ambiguous.
+ */
 const TRUTH_LABELS: Readonly<Record<Verdict, string>> = {
   valid: "true",
   invalid: "false",

@@ -6,11 +6,11 @@ import { goToEvent } from "../../run/state/go-to.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow } from "../../run/state/run-store.ts";
 
-/** The log entry that the user is following through the run. */
+/** A replicated log entry whose append and commit the user is tracing through the run. */
 interface Trail {
   readonly entry: LogEntry;
   readonly state: EntryState;
-  /** The event that put the entry in `state`. The trail is shown while this event is selected. */
+  /** The event at which the entry reached `state`. The inspector describes the entry while this event is selected. */
   readonly event: number;
   /** The event at which the user picked the entry. Later lookups are relative to it. */
   readonly seenAt: number;

@@ -21,7 +21,10 @@ import { goToEntry, useEntryTrail } from "./entry-trail.ts";
 
 const ViolationStory = onDemand(async () => (await import("./violation-story.tsx")).ViolationStory);
 
-/** Shows an event. If the event ends a message that is still in flight at the playhead, shows the message instead. */
+/**
+ * Shows an event. If the event is the delivery or drop of a message that is still in flight at the playhead, shows that
+ * message instead.
+ */
 export function EventPanel({ event }: { readonly event: number }): ReactNode {
   const data = useRun((state) => state.data);
   const isInFlight = usePlayhead((state) => {
@@ -61,8 +64,8 @@ function EventDetails({ event }: { readonly event: number }): ReactNode {
 }
 
 /**
- * Explains the checks that this event violates. Their witnesses are the same or similar, so only the first is
- * explained.
+ * Lists the checks that this event violates. Only the first is explained, because their witnesses are the same or
+ * similar.
  */
 function EventViolations({ event }: { readonly event: number }): ReactNode {
   const checks = useRun((state) => state.judgement?.checks);

@@ -53,7 +53,7 @@ export function Inspector(): ReactNode {
 export function SelectionPanel(): ReactNode {
   const selection = useSelection((state) => state.selection);
   const hasServices = useRun((state) => state.data?.samples !== undefined);
-  // Build mode hides the node list because it shows systems, whose node counts are adjustable.
+  // The builder hides the node list, because there the user works with whole systems, whose node counts are adjustable.
   const isBuilding = useView((state) => state.isBuilding === true);
   const hasMarks = useBookmarks((state) => state.marks.length > 0);
   const panel = useRef<HTMLElement>(null);

@@ -77,8 +77,10 @@ function goToTimer(node: number, name: string, dueUs: number): void {
 /**
  * Returns the virtual time that the panel describes, in microseconds.
  *
- * A frame holds the state after the last event, which remains valid up to a paused playhead. During playback the frame
- * lags behind and its timers may have fired since, so the frame's own time is used.
+ * A frame is a snapshot of the state after the last event.
+ *
+ * - While paused, that state is still valid at the playhead, so this returns the playhead's time.
+ * - During playback, the frame lags behind and its timers may already have fired, so this returns the frame's own time.
  */
 function useShownTimeUs(): number {
   const frameUs = useRun((state) => state.frame?.timeUs ?? 0);

@@ -17,7 +17,10 @@ import { formatInteger } from "../../shared/format/time.ts";
 import { termColor } from "../../shared/components/term-color.ts";
 import { goToEntry } from "./entry-trail.ts";
 
-/** Shows a node just after the frame's event: its state, log, disk, clock, timers, and messages in flight. */
+/**
+ * Shows a node's state, log, disk, clock, timers, and messages in flight, as of the latest state snapshot from the
+ * engine.
+ */
 export function NodePanel({ node }: { readonly node: number }): ReactNode {
   const side = useSide();
   const name = useRun((state) => state.info?.nodes[node]?.name);
@@ -74,7 +77,10 @@ function InFlightMessages({ node }: { readonly node: number }): ReactNode {
 }
 
 const NONE: readonly never[] = [];
-/** With more peers than this, links are selected in the topology view or by the peer's name. */
+/**
+ * Maximum number of peers for which link buttons are listed. With more peers, the user selects a link in the topology
+ * view or by the peer's name.
+ */
 const MAX_LINKS = 24;
 
 function Links({ node }: { readonly node: number }): ReactNode {

@@ -25,7 +25,10 @@ export function describeUserChanges(
   return Array.from(new Set([...values, ...(isOtherSeed ? ["the seed"] : []), ...edits]));
 }
 
-/** Returns whether a run has a seed other than `ownSeed`, or a setting that `wanted` does not overwrite. */
+/**
+ * Returns whether a run would still differ from the original scenario after applying `wanted`: its seed is not
+ * `ownSeed`, or it overrides a setting that `wanted` does not include.
+ */
 export function hasOtherChanges(
   { set, seed }: Pick<RunInfo, "set" | "seed">,
   ownSeed: string,

@@ -39,8 +39,10 @@ export function VariantClaims(): ReactNode {
 type Settings = RunInfo["claimsElsewhere"][number]["set"];
 
 /**
- * Shows the scenario with these settings and no others. Normally that is a branch of the main run. If a link gave the main run
- * other settings or another seed, a branch would inherit them, so the scenario is reopened instead.
+ * Runs the original scenario with only the given settings changed.
+ *
+ * Normally, this creates a branch of the main run. However, a link may have given the main run another seed or other
+ * settings. A branch would inherit those, so the scenario is reopened instead.
  */
 export async function runWithSettings(set: Settings): Promise<void> {
   await showBranch(0);

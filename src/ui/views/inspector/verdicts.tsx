@@ -112,7 +112,7 @@ function ReportDetails({ judgement }: { readonly judgement: RunReport }): ReactN
   );
 }
 
-/** A longer list of untriggered settings starts collapsed. */
+/** The list of settings that the run never triggered starts collapsed if it is longer than this. */
 const MAX_EXPANDED_SETTINGS = 5;
 
 function Untriggered({ settings }: { readonly settings: NonNullable<RunReport["untriggered"]> }): ReactNode {

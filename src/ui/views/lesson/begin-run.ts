@@ -18,8 +18,10 @@ let requestedSpeed: number | undefined;
 /**
  * Starts playback at `view.from` and `view.speed`.
  *
- * During a lesson's opening, only the topology view is shown and the selection is deferred. If the user prefers reduced
- * motion, the run stays paused and an opening starts at its question.
+ * A lesson can begin with an opening: an introductory line and a question, with only the topology view visible. Nothing
+ * is selected until the opening ends.
+ *
+ * If the user prefers reduced motion, the run stays paused, and an opening skips ahead to its question.
  */
 export function beginRun(view: View, hasNavigatedAway: () => boolean): void {
   const fromUs = timeUs(view?.from) ?? 0;
@@ -58,11 +60,13 @@ function openingLine(view: View): string | undefined {
 }
 
 /**
- * Ends the opening with an answer or a skip. Reveals the lesson and panels, and resumes playback at the default speed.
+ * Ends the lesson's opening (its introductory line and question) with an answer or a skip. Reveals the lesson and the
+ * panels, and resumes playback at the default speed.
  */
 export function endOpening(answer: number | "skipped", selection: Selection): void {
   commitPrediction(answer, "");
-  // The opening has already requested the lesson panel, which includes this module.
+  // This import needs no additional download. The opening has already requested the lesson panel, whose bundle includes
+  // the module.
   void import("../common/save-answer.ts").then(
     ({ saveLessonAnswer }) => saveLessonAnswer(answer, ""),
     () => undefined,

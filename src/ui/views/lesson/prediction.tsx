@@ -13,8 +13,8 @@ import { narratedKinds, recentKeyEvents } from "../../run/data/key-events/recent
 import { goToEvent } from "../../run/state/go-to.ts";
 
 /**
- * Guides the user through predict, observe, explain. The question appears at its scheduled time, and the explanation
- * after the run has shown the answer.
+ * Guides the user through three steps: predict, observe, and explain. The question appears at its scheduled time. The
+ * explanation appears after the run has shown the answer.
  */
 export function PredictionForm(): ReactNode {
   const predict = useLesson((state) => state.predict);

@@ -20,8 +20,9 @@ const GAP = 8;
 /**
  * Lays out fault labels in one row if they all fit, and otherwise in two.
  *
- * With two rows, each fault first gets its first word, and labels are then expanded while space remains. Partitions
- * have the highest priority because they give context for the other faults, followed by the longest faults.
+ * With two rows, every label starts as just its first word. Labels are then expanded to their full text while space
+ * remains. Network partitions go first because they give context for the other faults. The rest follow, longest
+ * duration first.
  */
 export function faultLabels(
   marks: readonly FaultMark[],

@@ -15,7 +15,10 @@ export interface FaultMark {
   readonly isInstant: boolean;
   readonly byHand: boolean;
   readonly isMuted: boolean;
-  /** The entry's index in the scenario, and its YAML. Set only on the entry's first mark. */
+  /**
+   * Index of the fault's entry in the scenario's `faults` list, and the entry's YAML. If an entry produces several
+   * marks, only the first has these fields.
+   */
   readonly entry?: number;
   readonly yaml?: string;
 }
@@ -24,8 +27,8 @@ export interface FaultMark {
 const MAX_MARKS = 400;
 
 /**
- * Returns timeline marks for the scheduled faults, followed by faults known only from the run. Faults that took effect
- * span their duration. Future and disabled faults are single points.
+ * Returns a timeline mark for each scheduled fault, followed by marks for unscheduled faults that occurred during the
+ * run. A fault that took effect spans its duration. A future or disabled fault is a single point.
  */
 export function faultMarks(
   faults: readonly FaultInfo[],
@@ -56,8 +59,9 @@ export function faultMarks(
 }
 
 /**
- * Reduces the number of marks to draw without leaving gaps in the timeline. Among marks of one kind that start within a
- * few pixels of each other, keeps the one that ends last. The first `MAX_MARKS` entries always keep their handles.
+ * Reduces the number of marks to draw without leaving gaps in the timeline. If several marks of the same kind start
+ * within a few pixels of each other, only the mark that ends last is kept. Marks for the scenario's first `MAX_MARKS`
+ * fault entries are always kept, so that they can still be dragged.
  */
 export function thinMarks(marks: readonly FaultMark[], untilUs: number): readonly FaultMark[] {
   if (marks.length <= MAX_MARKS) return marks;

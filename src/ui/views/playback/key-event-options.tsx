@@ -14,7 +14,10 @@ const TITLES: Readonly<Record<KeyEventKind, string>> = {
   operation: "an operation is completed",
 };
 
-/** Options for which key events stepping stops at, and how playback treats them. */
+/**
+ * Options that select the kinds of key events at which stepping stops, and whether playback stops or slows down at key
+ * events.
+ */
 export function KeyEventOptions(): ReactNode {
   return (
     <>

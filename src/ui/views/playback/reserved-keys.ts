@@ -2,8 +2,9 @@ const REMOTE = ["PageUp", "PageDown"];
 const STEPS = ["ArrowLeft", "ArrowRight", "Home", "End"];
 
 /**
- * Playback keys that controls handle themselves, by selector. All other keys control playback even right after a button
- * click, because a presentation remote sends PageUp and PageDown regardless of focus.
+ * For each CSS selector, the keys that a matching focused control handles itself. All other keys control playback, even
+ * while a control has focus. This matters for a presentation remote, which sends PageUp and PageDown regardless of
+ * focus.
  */
 const RESERVED_KEYS: readonly (readonly [
   selector: string,

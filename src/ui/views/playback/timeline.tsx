@@ -98,8 +98,8 @@ interface ScrubberProps {
 /** An SVG that acts as a slider over virtual time. */
 function Scrubber({ untilUs, scrub, children }: ScrubberProps): ReactNode {
   const timeUs = usePlayhead((state) => Math.round(state.timeUs));
-  // After any key press, browsers also show the focus ring for clicks. Suppress it, because the playhead already gives
-  // feedback.
+  // Once the user has pressed any key, browsers show the focus ring after clicks too. Suppress the ring for clicks,
+  // because the moving playhead already gives feedback.
   const [isByPointer, setByPointer] = useState(false);
   return (
     <svg
@@ -191,7 +191,10 @@ function PlayheadMarker({ x, rows }: Pick<PartProps, "x" | "rows">): ReactNode {
 interface ScrubHandlers extends Readonly<
   Record<"onPointerDown" | "onPointerMove" | "onPointerUp" | "onPointerCancel", (event: PointerEvent) => void>
 > {
-  /** Registers a pressed marker's jump action, before the pointer event bubbles to the timeline. */
+  /**
+   * Registers the action that seeks to a pressed marker. A marker calls this before its pointer event bubbles up to the
+   * timeline.
+   */
   readonly offer: (jump: () => void) => void;
 }
 

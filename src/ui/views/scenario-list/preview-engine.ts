@@ -26,8 +26,8 @@ let queue: Promise<unknown> = Promise.resolve();
 const previewCache = new Map<string, PreviewRun | undefined>();
 
 /**
- * Acquires the shared preview worker and returns a release function. The worker computes previews sequentially and
- * stops when its last user releases it.
+ * Acquires the shared preview worker and returns a release function. The worker computes previews sequentially. It is
+ * reference-counted and stops on the last release.
  */
 export function acquirePreviewEngine(): () => void {
   users++;

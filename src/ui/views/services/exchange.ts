@@ -15,7 +15,7 @@ export interface Exchange {
   readonly refused: number;
   /** The part of `refused` that found the queue full. */
   readonly overflowed: number;
-  /** Successful responses that arrived after their request had ended, as counted by clients with a policy. */
+  /** Successful responses that arrived after their request had ended. Only clients with a call policy count them. */
   readonly late: number;
   readonly inTime: number;
   readonly hasTimeout: boolean;
@@ -38,8 +38,10 @@ export function rejectionCause({ refused, overflowed }: Exchange): string {
 }
 
 /**
- * Rounds the rates so that `first + again - heldBack = sent`. `heldBack` counts new requests that the client queued or rejected.
- * It is negative if the client sends requests that it queued earlier, or several requests for one operation.
+ * Rounds the rates so that `first + again - heldBack = sent`.
+ *
+ * `heldBack` counts new requests that the client queued or rejected instead of sending. It is negative if the client
+ * sends requests that it queued earlier, or sends several requests for one operation.
  */
 export function roundAttempts({
   first,
@@ -55,8 +57,11 @@ export function roundAttempts({
 }
 
 /**
- * Formats the rate of sent attempts, with its difference from the sum of new requests and retries. If a load balancer forwards
- * a different rate, formats that instead. Returns undefined if only new requests are sent.
+ * Formats the rate of sent attempts, such as `120 sent, 30 held back`. Any difference from the sum of new requests and
+ * retries is included.
+ *
+ * If a load balancer forwards a different rate, formats the forwarded rate instead. Returns undefined if only new
+ * requests are sent.
  */
 export function formatSent(exchange: Exchange, isWide: boolean): string | undefined {
   const forwarded = exchange.forwarded?.sent ?? exchange.sent;
@@ -116,8 +121,8 @@ export function exchangeOf(load: RunLoad, clients: CallGroup, row: number): Exch
 }
 
 /**
- * Estimates a load balancer's forwarded traffic from its own counters: the requests admitted while it has a server,
- * plus its retries.
+ * Estimates the traffic that a load balancer forwards, using its own counters. The estimate is the requests that it
+ * admitted while it had a healthy backend, plus its own retries.
  */
 function estimateForwarded(
   load: RunLoad,

@@ -21,8 +21,8 @@ import { clientLatencyBreakdown, residenceTimeBreakdown } from "./data/latency-b
 import "./group-panel.css";
 
 /**
- * Shows a system or client group at the playhead: the selected one, or else the first with load metrics. If `tools` are
- * given, they and the load sliders come before the metrics.
+ * Shows a system or client group at the playhead. This is the selected group, or else the first one with load metrics.
+ * If `tools` is provided, the load sliders and `tools` appear above the metrics.
  */
 export function GroupPanel({ tools }: { readonly tools?: ReactNode }): ReactNode {
   const now = useLoad();

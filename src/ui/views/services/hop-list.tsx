@@ -11,7 +11,8 @@ interface Props {
   readonly label: string;
   readonly hops: readonly HopInfo[];
   /**
-   * Whether the hops belong to different operations. If so, each shows its request and response instead of its latency.
+   * Whether the hops belong to different operations. If so, each hop shows its request and response instead of its
+   * latency.
    */
   readonly hasAsks: boolean;
   /** The selection to keep when a hop is clicked. */

@@ -16,7 +16,8 @@ interface Props extends LoadNow {
 }
 
 /**
- * Explains a service's state by listing recent faults and their effects, newest first. Clicking an entry seeks to it.
+ * Explains a service's state by listing recent faults and their effects, newest first. Clicking an entry seeks to its
+ * time.
  */
 export function IncidentList({ load, service, row, timeUs: nowUs }: Props): ReactNode {
   const data = useRun((state) => state.data);

@@ -49,7 +49,13 @@ export function incidentTimeline(
   return events.sort((a, b) => a.timeUs - b.timeUs);
 }
 
-/** Returns the faults of the latest incident, back to one that began while the service was healthy. */
+/**
+ * Returns the faults of the latest incident. Starts at the latest fault and includes the preceding fault as long as
+ * either of these holds:
+ *
+ * - The service still had a queue when the later fault began.
+ * - The gap between the two faults is less than `INCIDENT_GAP_US`.
+ */
 function lastFaults(
   load: RunLoad,
   data: RunData,
@@ -101,7 +107,10 @@ function overloadEvents(load: RunLoad, service: string, from: number, to: number
   const hasSlots = load.groups.some(({ name, kind }) => name === service && kind === "service");
   const level = (name: string, at: number): number => series.at(name, at) ?? 0;
   const growth = (name: string, at: number): number => series.between(name, at - MIN_SUSTAINED_SAMPLES, at);
-  /** Returns the first row from which a condition holds persistently, unless it already held before the faults. */
+  /**
+   * Returns the first sample from which a condition holds for `MIN_SUSTAINED_SAMPLES` in a row. Returns undefined if it
+   * never does, or if it already held before the faults.
+   */
   const since = (holds: (at: number) => boolean): number | undefined => {
     if (holds(from)) return undefined;
     for (let at = from + 1, lasts = 0; at <= to; at++) {
@@ -132,8 +141,8 @@ function overloadEvents(load: RunLoad, service: string, from: number, to: number
 }
 
 /**
- * Formats the median latency of a service's clients, with its time span and coverage, both at a row and before the
- * first fault. Returns undefined if no request succeeded.
+ * Formats the median latency of a service's clients at sample `row` and before the first fault. Each text includes the
+ * time span and the fraction of requests covered. Returns undefined if no request succeeded.
  */
 export function formatMedianLatencies(
   load: RunLoad,

@@ -21,10 +21,11 @@ interface Props {
 
 const STEPS = 75;
 /**
- * A limit more than this many times the load is left off the scale, because the load would be squeezed against zero.
+ * The slider's scale includes the estimated throughput limit only if that limit is at most this many times the peak
+ * load. A higher limit would squeeze the load against zero.
  */
 const MAX_LIMIT_RATIO = 10;
-/** Factor by which the scale extends beyond the limit. */
+/** Factor by which the slider's scale extends beyond the estimated throughput limit. */
 const SCALE_HEADROOM = 1.25;
 /** Debounce delay for keyboard changes to the slider. */
 const DEBOUNCE_MS = 600;
@@ -53,7 +54,7 @@ export function LoadDial({ load, clients, row }: Props): ReactNode {
   const hasRate = runNow().info?.nodes[clients.nodes[0]!]?.hasRate === true;
   if (!hasRate || !isPage) return null;
   const peakLoad = load.maxLoad(clients.name);
-  // Base the scale on the initial limit so that it does not change during a drag.
+  // Base the scale on the throughput limit at the start of the run, so that the scale does not change during a drag.
   const initial = limitAt(-1)?.perSecond ?? 0;
   const top = scaleTop(
     Math.max(2 * peakLoad, initial <= MAX_LIMIT_RATIO * peakLoad ? SCALE_HEADROOM * initial : 0),

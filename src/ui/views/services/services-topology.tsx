@@ -55,7 +55,7 @@ export function ServicesTopology({
   );
 }
 
-/** Shows the recovery verdict and its reason once the playhead has reached it. */
+/** Shows the recovery verdict and its reason, once the playhead has reached the time at which the verdict is known. */
 function Outcome(): ReactNode {
   const judgement = useRun((state) => state.judgement);
   const recovery = judgement?.recovery;

@@ -24,7 +24,7 @@ export function SaveRunForm({ state }: { readonly state: LinkState }): ReactNode
     void storeNamedRun(wanted, state, historyEntryState().unsaved).then((kept) => {
       setOutcome(kept.ok ? { kept: wanted } : { trouble: kept.error });
       if (kept.ok) setNames([...names, wanted]);
-      // Otherwise the field would switch to the next unused name.
+      // Pin the name. Otherwise the field would switch to the next unused name after saving.
       setTyped(wanted);
     });
   };

@@ -4,11 +4,13 @@ import { scenarioName } from "../../shared/catalog/scenarios.ts";
 type Branches = SavedRun["branches"];
 
 /**
- * Reduces a saved branch tree to the current run. A variation of a gallery lesson remains a branch of that lesson,
- * which preserves the lesson text. Any other run becomes a standalone scenario.
+ * Reduces a saved branch tree to the displayed run.
  *
- * Changes made after the question was written stay in separate branches. Merging them into the question's run would
- * grade it against an answer written for other settings.
+ * - A variation of a gallery lesson remains a branch of that lesson, which preserves the lesson text.
+ * - Any other run becomes a standalone scenario.
+ *
+ * Changes made after the lesson's question was written stay in separate branches. If they were merged into the
+ * question's run, answers would be graded against a solution written for other settings.
  */
 export function onlyShownBranch(run: SavedRun, info: RunInfo, hasGalleryLesson: boolean): SavedRun {
   if (run.shown === 0) return { ...run, branches: [] };
@@ -20,11 +22,11 @@ export function onlyShownBranch(run: SavedRun, info: RunInfo, hasGalleryLesson: 
   const after = pathTo(run, run.shown).slice(before.length);
   if (hasGalleryLesson && info.isLessonDetached !== true)
     return withPath(run, [...squashBranches(before), ...squashBranches(after)]);
-  // A gallery file name would reload that file's lesson.
+  // Rename the file if it has a gallery scenario's name, because opening it would load that scenario's lesson.
   const file = scenarioName(run.file) === undefined ? run.file : "scenario.yaml";
   const source = before.length === 0 ? {} : { text: base.text, seed: base.seed, set: [] };
-  // Do not merge these branches. A new title and a new setting in one branch would count as a new scenario with its own
-  // question.
+  // Do not merge these branches. If one branch changed both the title and a setting, it would count as a new scenario
+  // with its own question.
   return withPath({ ...run, file, ...source }, after);
 }
 

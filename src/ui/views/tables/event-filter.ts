@@ -14,8 +14,8 @@ export type EventFilter = (columns: Columns, record: number) => boolean;
 const NO_TEXTS: ReadonlyMap<number, string> = new Map();
 
 /**
- * Builds a filter, or returns undefined for an empty search. Each word is precomputed into small tables, so it costs
- * four lookups per record.
+ * Builds a filter, or returns undefined for an empty search. The nodes, tags, and kinds that match each word are
+ * precomputed, so a word costs four table lookups per record.
  *
  * @param texts - Descriptions of individual records, such as faults. Without them, only the record's columns are
  *   searched.

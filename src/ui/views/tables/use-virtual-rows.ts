@@ -10,7 +10,10 @@ export interface VirtualRows {
 }
 
 const OVERSCAN = 6;
-/** Browsers lose precision in elements taller than this. A longer list scrolls by less than one row height per row. */
+/**
+ * Maximum height of the scrolling list in pixels, because browsers lose precision in taller elements. For a longer
+ * list, scrolling is compressed: each row takes less than its height in scroll distance.
+ */
 export const MAX_SCROLL_HEIGHT = 12_000_000;
 
 /** Returns the visible range of a scrolling list with `count` rows of equal height. */

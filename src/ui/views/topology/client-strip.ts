@@ -93,7 +93,10 @@ interface LabelSpace {
   readonly above: number;
 }
 
-/** Returns the number of label lines that fit below each client. If any client has no space, all labels are omitted. */
+/**
+ * Returns the number of label lines that fit below each client. If any client has no space for a label, returns 0 for
+ * all clients.
+ */
 export function countLabelLines(
   points: readonly (Point | undefined)[],
   { side, height, line, above }: LabelSpace,

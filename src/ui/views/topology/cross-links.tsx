@@ -12,7 +12,10 @@ interface Props {
   /** Node radius, in pixels. */
   readonly radius: number;
   readonly conditions: readonly LinkFrame[];
-  /** Returns a node's partition side, or -1 if it has none. Links that cross a partition wall need no marker. */
+  /**
+   * Returns the index of a node's side in the network partition, or -1 if it is on no side. A link between two sides
+   * needs no marker, because the wall drawn between the sides already shows the fault.
+   */
   readonly sideOf: (node: number) => number;
 }
 
@@ -68,7 +71,8 @@ export interface Crossing {
 }
 
 /**
- * Returns the faulty links between groups, merged into one when all links from one group to another share the fault.
+ * Returns the faulty links between groups. If all links from one group to another have the same fault, they are merged
+ * into a single entry.
  */
 export function crossings(groups: readonly NodeGroup[], conditions: readonly LinkFrame[]): Crossing[] {
   const groupOf = new Map(groups.flatMap((group) => group.nodes.map((node) => [node, group] as const)));

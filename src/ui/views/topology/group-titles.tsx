@@ -14,12 +14,15 @@ interface Props {
   readonly layout: GroupLayout;
   readonly points: readonly Point[];
   readonly phases: readonly NodePhase[];
-  /** Frames by node ID, or undefined until the engine responds. */
+  /** Each node's state snapshot, by node ID, or undefined until the engine responds. */
   readonly frames: readonly Pick<NodeFrame, "brief">[] | undefined;
   /** Displayed names, by node ID. */
   readonly marks: readonly string[];
   readonly nodes: readonly NodeInfo[];
-  /** Whether a lesson question is pending. If so, majorities are hidden because they would reveal the answer. */
+  /**
+   * Whether a lesson question is pending. If so, titles do not say which side of a partition has a majority, because
+   * that would reveal the answer.
+   */
   readonly isAsked: boolean;
   readonly textSize: number;
   /** Opens a system's fault menu. If undefined, the titles are not interactive. */
@@ -32,8 +35,10 @@ const TITLE_GAP_PX = 10;
 const HIT = { width: 56, height: 24 };
 
 /**
- * Draws each group's name above it, followed by its size on this side of a partition, or by its leader if no node label
- * shows that.
+ * Draws each group's name above it. A system's name may be followed by a detail:
+ *
+ * - If a network partition splits the system, how many of its nodes are on this side.
+ * - Otherwise, its leader, unless the node labels already show the leader.
  */
 export function GroupTitles(props: Props): ReactNode {
   const { layout, points, phases, frames, marks, isAsked, textSize, onOpen } = props;

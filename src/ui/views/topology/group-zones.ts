@@ -1,8 +1,8 @@
 import { isSystem, type NodeGroup } from "../../run/data/groups.ts";
 
 /**
- * Divides the topology view among systems. Partition sides run from left to right, and each side has one cell per
- * system.
+ * Divides the topology view among systems. Each side of a network partition gets a zone (a rectangle), ordered from
+ * left to right. A zone has one cell per system.
  */
 
 /** The nodes of a group that are drawn together under its name. */
@@ -36,16 +36,21 @@ export interface Sides {
   readonly bridges: readonly number[];
 }
 
-/** Gap for the wall between two sides, in pixels. */
+/** Gap between the zones of two partition sides, in pixels. The wall that marks the partition is drawn in this gap. */
 const WALL_GAP_PX = 32;
 /** Added to each side's node count when dividing the width, so that a small side still has space for its names. */
 const BASE_WEIGHT = 8;
-/** Minimum fraction of the height for unpartitioned systems, which are drawn below the walls. */
+/**
+ * Minimum fraction of the height for the nodes that can reach more than one side of a partition. They are drawn below
+ * the sides.
+ */
 const MIN_BRIDGE_FRACTION = 0.4;
 
 /**
- * Returns a zone per side, from left to right, with widths weighted by node count. Bridge nodes get a zone below the
- * walls.
+ * Returns a zone (a rectangle of the view) for each side of the network partition, from left to right. Widths are
+ * weighted by node count.
+ *
+ * Nodes that can reach more than one side get an extra full-width zone, `under`, below the others.
  */
 export function zonesOf(
   groups: readonly NodeGroup[],
@@ -74,7 +79,10 @@ export function zonesOf(
   return { sides: zones, under: { ...under, cells: cellsOf(groups, bridges) } };
 }
 
-/** Assigns clients that reach every side to the zone that holds most of their system. */
+/**
+ * Moves each client that can reach every side of the partition into the zone that holds most nodes of the system that
+ * it calls.
+ */
 function withClients(groups: readonly NodeGroup[], { sides, bridges }: Sides): Sides {
   const all = sides.map((side) => [...side]);
   const under: number[] = [];

@@ -19,7 +19,8 @@ export function pointAlongLink(
 }
 
 /**
- * Returns the fraction of the path from `a` to `b` at which it meets the first wall, or undefined if it crosses none.
+ * Returns the fraction of the path from `a` to `b` at which it first meets a wall between the sides of a partition.
+ * Returns undefined if it crosses no wall.
  */
 export function fractionAtWall(
   a: Point,

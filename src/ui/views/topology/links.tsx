@@ -12,7 +12,10 @@ interface Props {
   readonly conditions: readonly LinkFrame[];
   /** Messages in flight. Needed only when not all links are drawn. */
   readonly messages: readonly Endpoints[] | undefined;
-  /** Returns a node's partition side, or -1 if it has none. The cut links of such a node are marked individually. */
+  /**
+   * Returns the index of a node's side in the network partition, or -1 if it is on no side. If a node is on no side,
+   * each of its cut links gets its own marker.
+   */
   readonly sideOf: (node: number) => number;
   readonly selected: string;
   readonly onOpen: (from: number, to: number, target: Element) => void;

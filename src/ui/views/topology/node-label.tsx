@@ -39,7 +39,7 @@ export const NodeLabel = memo(function NodeLabel(props: Props): ReactNode {
   const words = formatPhase(phase, isShort);
   const lines = words === "" ? wrapWords(brief ?? "", BRIEF_CHARS, BRIEF_LINES) : [words];
   const step = textSize * 1.2;
-  // A multiline label has no log strip, so its second line can use that space.
+  // A multiline label has no row of log entries below it, so its second line can use that space.
   const first = text - (side === "above" ? Math.max(0, lines.length - 2) : 0) * step;
   const stripX = anchor === "mid" ? -width / 2 : anchor === "end" ? x - width : x;
   return (

@@ -7,7 +7,7 @@ type Partition = readonly (readonly number[])[];
 export interface PartitionSides {
   /** Sets of replicas that reach each other but no other side. Without a partition, one set holds all replicas. */
   readonly sides: readonly (readonly number[])[];
-  /** Replicas that reach several sides and belong to none. */
+  /** Bridges: replicas that can reach several sides and belong to none of them. */
   readonly bridges: readonly number[];
 }
 
@@ -19,7 +19,10 @@ function isCut(a: number, b: number, partitions: readonly Partition[]): boolean 
   });
 }
 
-/** Groups the replicas into sides and bridges. */
+/**
+ * Groups the replicas into the sides of the active network partitions. A replica that can reach two nodes that cannot
+ * reach each other is a bridge and belongs to no side.
+ */
 export function partitionSides(
   replicas: readonly number[],
   partitions: readonly Partition[],
@@ -43,7 +46,10 @@ export function partitionSides(
   return sides.size < 2 ? { sides: [replicas], bridges: [] } : { sides: [...sides.values()], bridges };
 }
 
-/** Returns the bridges that every node of a side can reach. They count toward that side's majority. */
+/**
+ * Returns the bridges (replicas that can reach several sides) that every node of `side` can reach. They count toward
+ * that side's majority.
+ */
 export function bridgesOf(
   side: readonly number[],
   bridges: readonly number[],
@@ -53,8 +59,8 @@ export function bridgesOf(
 }
 
 /**
- * Splits clients into those on the first side and those on other sides, by the first active partition that names each
- * client.
+ * Splits clients into those on the first side of the network partition and those on its other sides. If several active
+ * partitions name a client, the first of them decides.
  */
 export function clientSides(
   clients: readonly number[],

@@ -12,7 +12,7 @@ export interface SideCount {
   /** Number of replicas on the side, and how many of them are up. */
   readonly own: number;
   readonly ownUp: number;
-  /** Names of the bridges that are up. */
+  /** Names of the running replicas that this side can reach but that belong to no side (bridges). */
   readonly bridges: readonly string[];
   /** Number of replicas in the cluster. */
   readonly total: number;
@@ -21,7 +21,7 @@ export interface SideCount {
 
 export const NO_MAJORITY = "no majority";
 
-/** More bridges than this are counted instead of named. */
+/** Maximum number of bridges that a caption names. Any more are shown as a count. */
 const MAX_NAMED_BRIDGES = 2;
 
 export function formatSideCaption({ own, ownUp, bridges, total, needsMajority }: SideCount): SideCaption {

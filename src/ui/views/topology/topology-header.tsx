@@ -80,7 +80,7 @@ function LatestKeyEvent(): ReactNode {
       <span className="quiet">{formatSeconds(moment.timeUs)}</span> {withoutLongList(moment.text)}
     </>
   );
-  // Playhead event numbers refer to the primary run, so only its events are links.
+  // Only the main run's key events are links, because the playhead's event numbers do not apply to the compared run.
   const isPage = run.getState === useRun.getState;
   return (
     <p className={`last-moment ${moment.kind === "violation" ? "broken" : ""}`}>

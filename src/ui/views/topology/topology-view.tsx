@@ -73,7 +73,10 @@ const QueuedMessages = onDemandWithoutSuspense(
   async () => (await import("./queued-messages.tsx")).QueuedMessages,
 );
 
-/** Draws the topology of the run in the enclosing stores, without the header. */
+/**
+ * Draws the topology view without its header. During a comparison, it draws the run (A or B) that the React context
+ * provides.
+ */
 export function TopologyDrawing(props: DrawingProps): ReactNode {
   return props.data.samples === undefined ? <ClusterDrawing {...props} /> : <ServicesStage {...props} />;
 }
@@ -198,7 +201,7 @@ export function ClusterDrawing({
       )}
       <Walls
         layout={layout}
-        // While the user draws a partition, its own captions appear here.
+        // While the user is drawing a partition, the drawing tool shows its own caption in this space.
         words={isPhone || isPartitioning || groups.length > 0 ? [] : words}
         width={width}
         height={height}

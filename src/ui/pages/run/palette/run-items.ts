@@ -25,8 +25,8 @@ import type { PaletteItem } from "./item.ts";
 import { parseTypedPosition } from "./position.ts";
 
 /**
- * Limits on the items per kind, which keep the search fast enough for every keystroke. Only the most recently played
- * items are included, and rare kinds have the higher limit.
+ * Maximum number of palette items per kind, so that the search is fast enough to run on every keystroke. The most
+ * recently played items are kept. Rare kinds of events use the higher limit.
  */
 const MAX_NOTABLE_ITEMS = 2_000;
 const MAX_ORDINARY_ITEMS = 500;

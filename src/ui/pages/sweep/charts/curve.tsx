@@ -32,7 +32,9 @@ interface Props {
 const RIGHT = 24;
 /** Minimum gap between two x-axis labels, in pixels. */
 const MIN_LABEL_GAP = 12;
-/** Maximum number of values for which a missing point is labeled with a word instead of a dash. */
+/**
+ * If the x-axis has at most this many values, a missing point is labeled "none". Otherwise, it is labeled with a dash.
+ */
 const MAX_WORD_LABELS = 8;
 
 /** Plots a measure against one parameter, with a 95% confidence band for the mean. */
@@ -157,7 +159,7 @@ export function estimateScale(
   const means = estimates.flatMap(({ value }) => value ?? []);
   const tops = [...estimates.map(({ high }) => high), ...deciles].flatMap((end) => end ?? []);
   const high = isProportionScale ? 1 : Math.max(0, ...means, ...tops);
-  // Ignore the lower confidence bounds, which may be below the possible range.
+  // Ignore the lower confidence bounds, which can be impossible values such as a negative latency.
   const low = Math.min(0, ...means);
   return linearScale([low, high === low ? low + 1 : high], range);
 }

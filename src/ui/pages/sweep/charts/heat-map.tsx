@@ -14,7 +14,7 @@ interface Props {
   readonly measure: Measure;
   readonly units: PreparedSweep["units"];
   readonly scale: HeatScale;
-  /** Value index of each parameter after the first two. */
+  /** For each parameter after the first two, the index of the value that is held fixed in this heat map. */
   readonly rest: readonly number[];
   readonly selected: number;
   readonly onSelect: (cell: number) => void;

@@ -15,8 +15,8 @@ import { createUniqueKeys } from "../../../shared/components/unique-keys.ts";
 type MapProps = Parameters<typeof HeatMap>[0];
 
 /**
- * Renders one heat map for two parameters. For more, renders small multiples with a common scale, one per combination
- * of the remaining values.
+ * Renders one heat map if two parameters vary. If more vary, renders one heat map for each combination of the remaining
+ * parameters, all with the same color scale.
  */
 export function HeatMaps(props: Omit<MapProps, "scale" | "rest">): ReactNode {
   const { vary, runs, measure, units } = props;
@@ -50,7 +50,6 @@ export function HeatMaps(props: Omit<MapProps, "scale" | "rest">): ReactNode {
   );
 }
 
-/** Renders the legend of the color scale. */
 function HeatLegend({ scale, measure, units }: Pick<MapProps, "scale" | "measure" | "units">): ReactNode {
   if (!scale.bounds.every(Number.isFinite)) return null;
   const isFlat = scale.bounds[0] === scale.bounds.at(-1);

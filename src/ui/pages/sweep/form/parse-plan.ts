@@ -4,7 +4,10 @@ import type { Settings } from "../../../shared/navigation/route.ts";
 
 /** Maximum number of runs in the browser. Larger sweeps have too many rows and require the command line. */
 export const MAX_SWEEP_RUNS = 100_000;
-/** Maximum number of parameters that the charts can show. With more, run a sensitivity analysis first. */
+/**
+ * Maximum number of varied parameters that the charts can show. With more parameters, the user must sample them or
+ * narrow them down with a sensitivity analysis.
+ */
 export const MAX_VARIED_PARAMS = 4;
 const MAX_SCREENED_PARAMS = 12;
 

@@ -8,7 +8,7 @@ interface Props {
   readonly vary: Settings;
 }
 
-/** States the duration of an experiment's runs, unless it is one of the varied settings. */
+/** Shows the simulated duration of each run, unless the experiment varies the duration. */
 export function RunLength({ document, vary }: Props): ReactNode {
   const untilUs = fixedDurationUs(
     document,

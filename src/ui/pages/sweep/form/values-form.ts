@@ -13,7 +13,10 @@ export type ValuesForm =
 
 const SERIES = /^(linear|log)\s*\(\s*(.*?)\s*\.\.\s*(.*?)\s*,\s*(\d*)\s*\)$/s;
 
-/** Converts text in the syntax of `parseValueList` to form state. Anything other than a single series becomes a list. */
+/**
+ * Converts text in the syntax of `parseValueList` to form state. A single series, such as `linear(1..10, 5)`, becomes a
+ * `linear` or `log` form. Any other text becomes a `list` form.
+ */
 export function toValuesForm(text: string): ValuesForm {
   const [, kind, low = "", high = "", count = ""] = SERIES.exec(text.trim()) ?? [];
   return kind === "linear" || kind === "log" ? { kind, low, high, count } : { kind: "list", text };
@@ -67,7 +70,10 @@ export function initialParamValues({
   return `${isWide ? "log" : "linear"}(${low}..${high}, 5)`;
 }
 
-/** Returns a number of values that gives integer steps, or 2 if no small count does. */
+/**
+ * Returns how many evenly spaced values to use so that all of them are integers. `steps` is the width of the range.
+ * Falls back to 2, the two bounds.
+ */
 function countForIntegerSteps(steps: number): number {
   return [5, 4, 6, 7, 8, 3].find((count) => steps % (count - 1) === 0) ?? 2;
 }

@@ -16,7 +16,10 @@ interface Props {
   readonly name: string;
   readonly text: string;
   readonly values: Result<readonly string[], string>;
-  /** Whether values are sampled, in which case a series stands for its whole range. */
+  /**
+   * Whether the sweep samples values at random or quasi-random points. If so, a series such as `linear(1..10, 5)` means
+   * any value from 1 to 10.
+   */
   readonly isSampled: boolean;
   readonly params: readonly Param[];
   /** ID of the `datalist` of suggested names. */

@@ -44,7 +44,7 @@ export const INITIAL_OPTIMIZATION_STATE: OptimizationState = {
 const REQUIRED_PROBABILITY = 0.95;
 export const MAX_RUNS_PER_COMBINATION = 400;
 
-/** Searches for the cheapest combination that keeps an objective: the same runs as `lightcone optimize`. */
+/** Searches for the cheapest combination that meets the constraint. Performs the same runs as `lightcone optimize`. */
 export async function runOptimization(
   pool: WorkerPool,
   document: SweepSource,

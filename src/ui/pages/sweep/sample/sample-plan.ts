@@ -27,7 +27,10 @@ export function parseSamplePlan(text: string): SamplePlan | undefined {
     : undefined;
 }
 
-/** Parses each varied parameter as a range or a list. For sampling, a series stands for its whole range. */
+/**
+ * Parses each varied parameter as a range or a list. For sampling, a series such as `linear(1..10, 5)` means any value
+ * from 1 to 10.
+ */
 export function parseVariedFactors(vary: Settings): readonly Result<Factor, string>[] {
   return parseEachParam(toFactorTexts(vary), parseFactorValues);
 }

@@ -15,14 +15,17 @@ import { parseVariedFactors, parseSamplePlan } from "./sample-plan.ts";
 interface Planned {
   /** Undefined if the plan is invalid, too large, or still pending. */
   readonly variations?: Variations;
-  /** The reason the scenario rejects the bounds of a range. */
+  /** Error message, set if sampling failed, for example because the scenario rejects a bound of a range. */
   readonly error?: string;
 }
 
 interface VariationsState extends Planned {
   /** Whether the result is still being computed. */
   readonly isPending: boolean;
-  /** Caches variations that were already computed for the next inputs. */
+  /**
+   * Stores `variations` as the result for `vary` and `sample`, so that they are not computed again when the hook is
+   * called with those inputs.
+   */
   readonly accept: (vary: Settings, sample: string | undefined, variations: Variations) => void;
 }
 

@@ -20,7 +20,7 @@ interface Props {
   readonly units: SensitivityState["units"];
 }
 
-/** Shows how much each setting changes a metric, which settings interact, and what limits these results. */
+/** Shows how much each setting changes a metric, which settings interact, and any caveats about the results. */
 export function Effects({ factors, result, metric, units }: Props): ReactNode {
   const measure: Measure = { kind: "metric", name: metric };
   const format = (value: number): string => formatMeasureValue(value, measure, units);

@@ -5,8 +5,10 @@ import { formatClientOperation, type Operation } from "../operations.ts";
 import type { Note } from "../progress.ts";
 
 /**
- * A key event at which playback can stop. Kind `role` is any role change other than becoming leader. Kind `told` is an
- * event that a program announces.
+ * A notable event at which playback can stop, such as an election or a fault.
+ *
+ * - Kind `role` is any role change other than becoming leader.
+ * - Kind `told` is an event that a node's program explicitly announces.
  */
 export interface KeyEvent {
   readonly event: number;
@@ -28,8 +30,8 @@ export const KEY_EVENT_KINDS = [
 export type KeyEventKind = (typeof KEY_EVENT_KINDS)[number];
 
 /**
- * Kinds of key events that are narrated. Commits and completions are too frequent to narrate, but playback can stop at
- * them.
+ * Kinds of key events that are narrated. Commits and operation completions are too frequent to narrate, but playback
+ * can still stop at them.
  */
 export const NARRATED_KINDS: readonly KeyEventKind[] = ["leader", "role", "told", "fault", "violation"];
 
@@ -51,7 +53,10 @@ export class KeyEventIndex {
     commit: new KeyEventLane(),
     operation: new KeyEventLane(),
   };
-  /** Interned texts of notes and violations. A lane's `value` is an index into this array. */
+  /**
+   * Interned texts of notes and violations. For those kinds of key events, `KeyEventLane.value` is an index into this
+   * array.
+   */
   readonly #texts: string[] = [];
   readonly #textIds = new Map<string, number>();
   readonly #nameOf: (node: number) => string;
@@ -117,7 +122,10 @@ export class KeyEventIndex {
     return { event: lane.event[rank]!, timeUs: lane.timeUs[rank]!, node, kind, text };
   }
 
-  /** Returns the index of the committed entry or completed operation for the key event with the given rank. */
+  /**
+   * For the key event with the given rank, returns the log index that was committed or the index of the operation that
+   * completed.
+   */
   valueAt(kind: "commit" | "operation", rank: number): number {
     return this.#lanes[kind].value[rank]!;
   }
@@ -202,7 +210,10 @@ function formatRoleChange(role: string, leads: boolean): string {
   return `becomes ${/^[aeiou]/.test(role) ? "an" : "a"} ${role}`;
 }
 
-/** Roles that are really states of a resource manager in two-phase commit, so they take no article. */
+/**
+ * Two-phase commit reports a resource manager's state as its role. These roles are adjectives, so the text is "is
+ * prepared" rather than "becomes a prepared".
+ */
 const STATE_ROLES: readonly string[] = ["working", "prepared", "committed", "aborted"];
 
 /** Verb phrases for Paxos proposers, which are not elected leaders. */

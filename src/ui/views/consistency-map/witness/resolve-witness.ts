@@ -94,8 +94,8 @@ interface Related {
 }
 
 /**
- * Keeps, for each operation, only the real-time edge from the predecessor that completed last, which implies the
- * others.
+ * Drops redundant real-time edges. For each operation, keeps only the edge from the predecessor that completed last,
+ * because that edge implies the others.
  */
 function dropImpliedRelations(
   relations: readonly Related[],

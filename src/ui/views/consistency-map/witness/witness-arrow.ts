@@ -48,7 +48,8 @@ interface Viewport {
 export function arrow(from: PlacedBar, to: PlacedBar, { textSize, width }: Viewport): Arrow {
   if (from.y === to.y) return arcWithinRow(from, to, textSize);
   const edge = (from.y < to.y ? 1 : -1) * (BAR_HEIGHT / 2);
-  // Directly below the upper row, because the lower row has labels above it.
+  // Put the arrow's label directly below the upper row, because the space above the lower row holds that row's bar
+  // labels.
   const middle = Math.min(from.y, to.y) + BAR_HEIGHT / 2 + textSize + 1;
   // Labels are above the bars, so a downward arrow enters at a bar's left end and an upward arrow leaves from there.
   const outX = Math.max(from.x + 4, Math.min(from.x + from.width - 5, to.x - ARROWHEAD_LENGTH));
@@ -98,7 +99,10 @@ export function arrow(from: PlacedBar, to: PlacedBar, { textSize, width }: Viewp
   };
 }
 
-/** Returns a downward arc to a bar that starts no later. It joins the left ends to avoid the label. */
+/**
+ * Returns an arc down to a bar that starts no later than `from`. The arc joins the bars' left ends to avoid the lower
+ * bar's label.
+ */
 function arcToTheLeft(from: PlacedBar, to: PlacedBar, base: number): Arrow {
   const bend = Math.min(from.x, to.x) - ARROWHEAD_LENGTH;
   return {

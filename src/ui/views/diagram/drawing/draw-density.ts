@@ -81,7 +81,10 @@ function drawFlows(scene: Scene, { density, edges, widthPx, share }: Columns, fa
   }
 }
 
-/** Returns a flow's opacity. Patterned fills are mostly transparent, so they get a higher one. */
+/**
+ * Returns the opacity of the shading for a family's message traffic. Patterned fills are mostly transparent already, so
+ * they get a higher opacity.
+ */
 function weightOf(family: Family, step: number): number {
   const isSolid = family === "append" || family === "other";
   return (isSolid ? 0.04 : 0.25) + (isSolid ? 0.34 : 0.5) * (step / STEPS);

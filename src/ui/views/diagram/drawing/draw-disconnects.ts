@@ -3,8 +3,9 @@ import { densityOpacity } from "./draw-density.ts";
 import type { Scene } from "../scene.ts";
 
 /**
- * Draws disconnects as a bar across the lane of the notified node, with a dotted line from the peer that closed the
- * connection. There is no line if the node detected it locally, through a refused connection or a timeout.
+ * Draws each disconnect as a bar across the lane of the notified node, with a dotted line from the peer that closed the
+ * connection. The line is omitted if the node detected the disconnect itself, through a refused connection or a
+ * timeout.
  */
 export function drawDisconnects(scene: Scene): void {
   const strength = 1 - densityOpacity(scene);

@@ -11,9 +11,12 @@ const STOPS: readonly string[] = ["crash", "pause"];
 const BAND = 4;
 
 /**
- * Draws faults. Partitions are walls between lanes. Other lasting faults, such as delays, packet loss and link cuts,
- * are bands over the affected lanes, or along the top edge if they name no node. A dashed line marks the start of every
- * fault.
+ * Draws faults:
+ *
+ * - A partition is a hatched strip (a "wall") between the lanes of its sides.
+ * - Any other lasting fault, such as a delay, packet loss, or a link cut, is a band above the affected lanes. If it
+ *   names no node, the band runs along the top edge.
+ * - A dashed line marks the start of every fault.
  */
 export function drawFaults(scene: Scene): void {
   const spans = visibleFaults(scene);

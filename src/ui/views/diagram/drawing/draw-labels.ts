@@ -187,7 +187,7 @@ function putLabel(
   context.fillText(text, left, plot.top - 7);
 }
 
-/** Space to the right of the plot, in ems. */
+/** Width available for a node's role label to the right of the plot, in ems. */
 const ROLE_WIDTH_EM = 9.4;
 const PHONE_ROLE_WIDTH_EM = 5.8;
 

@@ -6,8 +6,8 @@ const LANE_OFFSET = 6;
 const CROSS = 2.5;
 
 /**
- * Draws dropped messages in the zoomed-out view. An isolated column gets a cross. Adjacent columns get ticks whose
- * length grows with the count.
+ * Draws dropped messages in the zoomed-out view. A time column with drops gets a cross if there is room. If nearby
+ * columns also have drops, each gets a tick whose length grows with the count.
  */
 export function drawLosses(scene: Scene, density: Density, edges: Float64Array, opacity: number): void {
   const { context, palette, lanes } = scene;

@@ -8,14 +8,14 @@ import type { Scene } from "../scene.ts";
 import { seenX } from "../scene.ts";
 
 /**
- * Maximum number of messages drawn that are still in flight at the window's right edge. The most recently sent take
- * priority.
+ * Limit on how many of the messages still in flight at the window's right edge are drawn. The most recently sent
+ * messages take priority.
  */
 const MAX_IN_FLIGHT = 400;
 
 /**
- * Messages drawn per batch. Paths that cover a large area are slow to fill, but each batch must set the canvas state
- * for each style.
+ * Number of messages drawn per batch. This is a trade-off: a large batch makes paths that are slow to fill, but every
+ * additional batch has to set the canvas state again for each style.
  */
 const BATCH_SIZE = 128;
 
@@ -117,8 +117,8 @@ interface Point {
 }
 
 /**
- * Returns the end of a message's line. A dropped message ends at the partition wall or just short of its destination
- * lane.
+ * Returns the end point of a message's line. A dropped message ends just short of its destination lane, or at the strip
+ * that marks the network partition that blocked it.
  */
 function endOf(scene: Scene, flight: Flight, y0: number, y1: number): { x: number; y: number } {
   const x0 = scene.x(flight.sentUs);
@@ -149,7 +149,10 @@ interface Wall {
 
 const walls = new WeakMap<Scene, readonly Wall[]>();
 
-/** Returns the partition walls that a visible message may hit. Cached per render. */
+/**
+ * Returns the walls (the strips drawn between the sides of a network partition) that a visible message may hit. Cached
+ * per render.
+ */
 function wallsOf(scene: Scene): readonly Wall[] {
   let known = walls.get(scene);
   if (known === undefined) {

@@ -14,7 +14,10 @@ const HEIGHT = 9;
 const RING = 3;
 /** With more visible operations than this, a lane shows counts per time column. */
 const MAX_OPERATIONS = 160;
-/** Number of operations to scan past one that ends before the window, since a client may have several in flight. */
+/**
+ * The backward search for visible operations continues this far past an operation that ends before the window. A client
+ * may have several operations in flight, so an earlier one may still overlap the window.
+ */
 const LOOK_BACK = 32;
 
 /** Draws client operations as bars: solid for ok, hollow for fail, dashed for unknown. */
@@ -85,8 +88,8 @@ function drawOperation(
 }
 
 /**
- * Draws an operation's bar. Left of the playhead it shows the outcome known at the playhead; right of it, the latest
- * played outcome. Returns the outcome to use in the label.
+ * Draws an operation's bar and returns the outcome to use in its label. The part left of the playhead shows the outcome
+ * known at the playhead. The part to the right shows the outcome at the furthest time played.
  */
 function drawBar(
   scene: Scene,

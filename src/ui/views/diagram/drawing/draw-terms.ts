@@ -3,15 +3,15 @@ import { coneParts, visiblePhases } from "../visible-phases.ts";
 import { font, seenX, type Scene } from "../scene.ts";
 
 const HEIGHT = 2;
-/** Reduced so that roles stay more prominent than terms. */
+/** Opacity of the term strips. It is below 1 so that roles stay more prominent than terms. */
 const OPACITY = 0.8;
 /** Minimum lane heights, in pixels, for drawing term strips and term numbers. */
 const MIN_LANE_HEIGHT = 14;
 const MIN_NUMBERED_LANE_HEIGHT = 30;
 
 /**
- * Draws a node's terms as a strip below its lane. Colors repeat every five terms, and a notch and number mark the start
- * of each.
+ * Draws a node's election terms as a colored strip below its lane. Colors repeat every five terms. A notch and the term
+ * number mark the start of each term.
  */
 export function drawTerms(scene: Scene, lane: Lane): void {
   if (lane.height < MIN_LANE_HEIGHT) return;

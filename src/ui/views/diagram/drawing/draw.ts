@@ -71,7 +71,7 @@ function drawTimerEvents(scene: Scene): void {
   }
 }
 
-/** Fades the part that was played but lies after the playhead. */
+/** Fades the part of the diagram after the playhead, which has content if the user has rewound. */
 function drawUnplayed(scene: Scene): void {
   const { context, palette, plot } = scene;
   const x = Math.max(plot.left, scene.x(scene.nowUs));

@@ -104,7 +104,10 @@ const COMPUTED: Choices = [
   ["vector", "vector"],
 ];
 
-/** Choices when nodes record their own timestamps. Computed ones are not offered because they could contradict them. */
+/**
+ * Choices for a run whose nodes record their own timestamps. Computed Lamport and vector timestamps are not offered,
+ * because they could contradict the recorded values.
+ */
 const OWN: Choices = [
   ["own", "node timestamps"],
   ["none", "no timestamps"],

@@ -9,9 +9,13 @@ import { hasWord, searchWords, tokensOf } from "../../tables/search-words.ts";
 const BATCH_SIZE = 500;
 
 /**
- * Incremental search over a run. Matches events whose node, message, timer or kind contains every query word, as well
- * as faults and operation invocations whose text does. Events are matched by class, so counting and navigation stay
- * fast with millions of events. Operations are searched in batches.
+ * Incremental search over a run. An item matches if it contains every query word:
+ *
+ * - for an event, in the name of its node, message, timer, or kind
+ * - for a fault or an operation invocation, in its text
+ *
+ * Events are matched per class (see `EventClasses`), so counting and navigation stay fast with millions of events.
+ * Operations are searched in batches.
  */
 export class Search {
   readonly #data: RunData;
@@ -21,7 +25,10 @@ export class Search {
   readonly #classFilter: EventFilter | undefined;
   readonly #filter: EventFilter | undefined;
   #isWanted = new Uint8Array(0);
-  /** Sorted event indexes of the faults and operations that match although their class does not. */
+  /**
+   * Sorted event indexes of the faults and operations that match by their text. Excludes events that already match by
+   * class.
+   */
   readonly #faults: number[] = [];
   readonly #operations: number[] = [];
   #seenFaults = 0;

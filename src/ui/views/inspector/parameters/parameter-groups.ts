@@ -115,8 +115,11 @@ function choicesOf(
 }
 
 /**
- * Returns a slider range. A quantity spans three orders of magnitude around its current value, a count starts at its
- * minimum, and a probability starts at 0.
+ * Returns the range of a setting's slider:
+ *
+ * - A probability starts at 0.
+ * - A count starts at its minimum.
+ * - A quantity with a unit spans three orders of magnitude around its current value.
  */
 function rangeOf(schema: JsonSchema, value: string): readonly [string, string] | undefined {
   const { title = "", type } = schema;

@@ -18,7 +18,8 @@ export function ParameterSettings(): ReactNode {
   );
   const isSealed = useIsUnsolvedExercise();
   useEffect(loadScenarioSchema, []);
-  // Defer parsing until the schema has loaded. Playback restarts a slow first render, which would then never commit.
+  // Do not parse the scenario until the schema has loaded. Parsing would slow down the first render, and playback
+  // updates would keep restarting that render before React could commit it.
   const data = useMemo(() => root && parseScenarioText(text), [root, text]);
   const groups = useMemo(
     () =>

@@ -20,8 +20,10 @@ export interface Chart {
   extend(computedUs: number): void;
   rows(): readonly LoadRow[];
   /**
-   * Returns each row's values at a sample, by row ID. Rates and peaks cover `RATE_WINDOW_US`, like rates elsewhere in the UI.
-   * Gauges are unknown if the sample is stale.
+   * Returns the values of each chart row at one metrics sample, keyed by row ID. `row` is the index of that sample.
+   *
+   * Rates and peaks cover `RATE_WINDOW_US`, like rates elsewhere in the UI. If the sample is stale, gauges are shown as
+   * unknown.
    */
   valuesAt(row: number, isStale?: boolean): RowValues;
 }
@@ -84,7 +86,8 @@ function createBinnedChart<T>(
       }
     },
     rows: () => rowsOf(all, { byBin: peaks, isReplicated }),
-    // The set of rows depends on the whole run, so append the sample to the existing bins.
+    // Which chart rows exist depends on all the data so far. Append the sample to the existing bins, so that the result
+    // has the same rows as the chart.
     valuesAt: (row, isStale = false) => {
       const rows = rowsOf([...all, at(row, RATE_WINDOW_US)], {
         byBin: [...peaks, peaksAt(row, RATE_WINDOW_US)],

@@ -92,7 +92,7 @@ const Cells = memo(
       add(bin, top, grid.failed[bin]!);
       for (const [row, count] of grid.answers[bin]!) add(bin, yOf(row), count);
     }
-    // A color is identified by its index.
+    // The index is a stable key, because each index always stands for the same color.
     // oxlint-disable-next-line react/no-array-index-key
     return paths.map((path, step) => <path key={step} className={`heat-${step}`} d={path} />);
   },

@@ -15,7 +15,10 @@ interface Props extends PlotArea {
   readonly values: RowValues;
 }
 
-/** Height of two lines of labels plus the gap to the next row. Large text shrinks to fit it. */
+/**
+ * Height of a chart row in ems: two lines of labels plus the gap to the next row. The font shrinks if the rows are
+ * shorter than this.
+ */
 const ROW_HEIGHT_EM = 2.8;
 const MIN_TEXT_SIZE = 12;
 

@@ -25,8 +25,8 @@ export interface LoadRow {
   /** Upper bound of the scale. Default: the largest value. */
   readonly top?: number;
   /**
-   * Whether the value is misleading without its qualifier. If so, narrow screens show the qualifier instead of the
-   * title.
+   * Whether the primary value is misleading without the secondary text from `says`, such as a peak or the fraction of
+   * requests covered. If so, narrow screens show that text instead of the title.
    */
   readonly isQualified?: boolean;
   /** Whether the primary value is a gauge reading rather than a rate. */
@@ -157,7 +157,8 @@ export function loadRowsOf(
       title: "attempts",
       detail: "per request",
       shapes: [{ look: "line", values: attempts }],
-      // Completed requests lag behind a stall; the ratio of all attempts to first attempts does not.
+      // Show two ratios. Attempts per completed request lags behind a stall, because stalled requests have not
+      // completed yet. The ratio of all attempts to first attempts reacts immediately.
       says: (bin) => [
         attempts[bin] === undefined ? "none completed" : `${attempts[bin].toFixed(1)} if completed`,
         first[bin]! > 0 ? `${(offered[bin]! / first[bin]!).toFixed(1)} sent per new` : "",

@@ -4,7 +4,10 @@ import type { ServiceLoad } from "../data/run-load.ts";
 import type { Box } from "../graph/graph-layout.ts";
 import type { LoadNow } from "../data/use-load.ts";
 
-/** Beyond these limits, replicas are merged into rows and slots into cells. */
+/**
+ * Limits on the drawing. With more replicas than `MAX_ROWS`, several share a row. With more concurrency slots than
+ * `MAX_CELLS`, several share a cell.
+ */
 const MAX_ROWS = 6;
 const MAX_CELLS = 16;
 /** Fraction of the width used for the queue. */
@@ -17,10 +20,11 @@ interface RowsProps extends LoadNow {
 }
 
 /**
- * Draws one row per replica, with a bar for its queue relative to capacity and a cell for each slot.
+ * Draws one row per replica, with a bar that shows how full its queue is and a cell for each concurrency slot.
  *
- * A replica that receives no traffic has a small cross, and one that is down is crossed out entirely. A row with a
- * stale sample is an empty frame.
+ * - A replica that a load balancer has taken out of rotation has a small cross.
+ * - A replica that is down is crossed out entirely.
+ * - A replica whose status has changed since the last sample is an empty frame.
  */
 export function ServiceRows({ group, load, row, timeUs, box, now }: RowsProps): ReactNode {
   const waiting = mergeReplicaRows(load.levels("queued", group.nodes, row));

@@ -17,7 +17,10 @@ export function formatAlertLabel({ alert }: Firing): string {
 
 /** Evaluates each client group's error budget burn rate alerts as samples arrive. */
 export class Alerts {
-  /** Firings in chronological order. An alert is active while it is active for any group. */
+  /**
+   * The intervals during which alerts fired, in chronological order. An alert counts as firing while it fires for any
+   * client group.
+   */
   firings: readonly Firing[] = [];
   readonly #groups: readonly {
     series: GroupSeries;

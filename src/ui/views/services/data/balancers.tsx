@@ -14,10 +14,11 @@ interface Props {
 }
 
 /**
- * Position of the load balancer as a fraction of the request path, between the labels for new and arriving requests.
+ * Position of the load balancer as a fraction of the length of the request path. It lies between the path's two rate
+ * labels.
  */
 const BALANCER_POSITION = 0.52;
-/** Minimum path length, in characters, at which the name is shown. */
+/** The load balancer's name is shown only if the request path is wider than this many characters. */
 const MIN_PATH_CHARS = 52;
 
 /** Returns the position of the load balancer between clients and the system that they call. */

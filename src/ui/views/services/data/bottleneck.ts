@@ -2,7 +2,7 @@ import { percentile } from "../../../../base/index.ts";
 import type { CallGroup } from "./call-graph.ts";
 import { RATE_WINDOW_US, type RunLoad } from "./run-load.ts";
 
-/** The service that saturates first as the load on a system grows. */
+/** The bottleneck: the service that saturates first as the load on a system grows. */
 export interface ThroughputLimit {
   readonly service: string;
   /** Request rate to the system at which the service saturates. */
@@ -12,12 +12,17 @@ export interface ThroughputLimit {
 /** Interval between estimates. */
 const ESTIMATE_INTERVAL_US = 1_000_000;
 
-/** A system that completes less than this fraction of its requests is not propagating its full load downstream. */
+/**
+ * A service that completes less than this fraction of its requests is holding back load, so its dependencies see too
+ * few calls per request.
+ */
 const MIN_COMPLETION_RATIO = 0.9;
 
 /**
- * Estimates the maximum throughput of a system and its dependencies, in the configuration at a sample row. Capacity is
- * expressed in requests to the system, so a service called by one request in ten supports ten times its own capacity.
+ * Estimates the maximum throughput of a system and its dependencies, given the faults and slot counts at sample `row`.
+ *
+ * The result is in requests to `system`. For example, a dependency that only one request in ten calls supports ten
+ * times its own capacity.
  *
  * @returns Undefined if a dependency has no estimate, if load comes from more than one source, or if the bottleneck may
  *   be something other than concurrency slots.
@@ -41,7 +46,8 @@ export function estimateThroughputLimit(
     const upstream = reached.filter(({ name }) => name !== service && callers.has(name));
     const measured = measurements(load, system, service, upstream, windows);
     if (measured.length === 0) return undefined;
-    // The service's own label shows the capacity over the period, so the limit uses it too.
+    // Prefer the capacity measured over the whole period between faults. The service's label in the topology view shows
+    // that value, and the two should agree.
     const capacity = load.periodCapacity(service, row);
     const estimates = measured
       .map((one) => (capacity ?? one.capacity) / one.callsPerRequest)
@@ -53,7 +59,8 @@ export function estimateThroughputLimit(
 }
 
 /**
- * Returns whether a system's limit applies at a row. It does not while the system or a dependency is unevenly loaded.
+ * Returns whether the result of `estimateThroughputLimit` applies at sample `row`. It does not while the replicas of
+ * the system or of a dependency are unevenly loaded.
  */
 export function limitApplies(load: RunLoad, system: string, row: number): boolean {
   return !reachableFrom(load, system).some(
@@ -64,13 +71,16 @@ export function limitApplies(load: RunLoad, system: string, row: number): boolea
 /** An averaging window that ends at a sample row. */
 type Window = readonly [row: number, meanUs: number];
 
-/** Returns the windows that have the same configuration as a row. No window spans the start or end of a fault. */
+/**
+ * Returns the averaging windows that have the same faults and slot counts as sample `row`. No window spans the start or
+ * end of a fault.
+ */
 function comparableWindows(load: RunLoad, row: number): Window[] {
   const configuration = load.configurationAt(row);
   const windows: Window[] = [];
   for (let timeUs = ESTIMATE_INTERVAL_US; timeUs <= load.sampledUs; timeUs += ESTIMATE_INTERVAL_US) {
     const end = load.rowAt(timeUs);
-    // Late in a long run, samples are more than a second apart.
+    // Skip a second that has no new sample. Late in a long run, samples are more than a second apart.
     if (end === load.rowAt(timeUs - ESTIMATE_INTERVAL_US)) continue;
     const meanUs = Math.min(RATE_WINDOW_US, load.timeAt(end) - load.periodAt(load.timeAt(end))[0]);
     if (meanUs >= ESTIMATE_INTERVAL_US && load.configurationAt(end) === configuration)
@@ -85,10 +95,10 @@ interface Measurement {
 }
 
 /**
- * Measures a service's capacity and calls per request in each window.
+ * For each window, measures a service's capacity and how often it is called per request to `system`.
  *
- * Retries inflate calls per request, so windows with retries are used only as a fallback. An `upstream` system that
- * queues or rejects requests deflates the ratio, so those windows are skipped.
+ * - Retries inflate the calls per request, so windows with retries are used only if there are no others.
+ * - An `upstream` system that queues or rejects requests deflates the calls per request, so such windows are skipped.
  */
 function measurements(
   load: RunLoad,
@@ -103,7 +113,7 @@ function measurements(
     const [offered, systemOffered] = [rate(service, "offered"), rate(system, "offered")];
     const capacity = load.slotCapacity(service, row, meanUs);
     if (capacity === undefined || offered === 0 || systemOffered === 0) continue;
-    // Only services can hold back load. A cache forwards every request that it needs to.
+    // Only a service can hold back load. A cache always forwards the requests that it cannot answer itself.
     const isHeldBack = upstream.some(
       ({ name, kind }) =>
         kind === "service" && rate(name, "served") < MIN_COMPLETION_RATIO * rate(name, "offered"),

@@ -5,8 +5,8 @@ import type { RunInfo } from "../../../../session/index.ts";
 export interface CallGroup {
   readonly name: string;
   /**
-   * Services, caches, queues, and streams report load metrics. A `balancer` sits between other groups. A `store` is any
-   * other system.
+   * The kind of group. Services, caches, queues, and streams report load metrics. A `load-balancer` sits between other
+   * groups. A `store` is any other system.
    */
   readonly kind: "clients" | "service" | "cache" | "queue" | "stream" | "load-balancer" | "store";
   /** Node IDs in ascending order. */
@@ -28,7 +28,8 @@ export function callGraphOf({ nodes, calls, measures }: RunInfo): readonly CallG
     if (known === undefined) members.set(name, [id]);
     else known.push(id);
   }
-  // A store does not count arrivals, although it has a backlog and delayed requests.
+  // Identify services by their `arrived` counter. Other measures would not work, because a store also reports a backlog
+  // and delayed requests.
   const measured = new Set(measures.filter(({ name }) => name === "arrived").map(({ node }) => node));
   const kindOf = (id: number): CallGroup["kind"] => {
     const { kind, program } = nodes[id]!;
@@ -69,7 +70,7 @@ const CLIENTS = "clients";
 /** Programs that have a dedicated visualization. */
 const SPECIALIZED_KINDS = ["load-balancer", "cache", "queue", "stream"] as const;
 
-/** Returns whether a group reports load metrics, and so has charts and a narrative. */
+/** Returns whether a group reports load metrics. Only such groups have charts and an incident timeline. */
 export function isMeasured({ kind }: CallGroup): boolean {
   return kind !== "clients" && kind !== "load-balancer" && kind !== "store";
 }
@@ -78,8 +79,12 @@ export function isMeasured({ kind }: CallGroup): boolean {
 export const MAX_SHOWN_GROUPS = 60;
 
 /**
- * Returns at most `MAX_SHOWN_GROUPS` groups, in their original order. The selected group and the systems that it calls
- * have priority. Systems then fill at least half of the limit, and their clients fill the rest.
+ * Returns at most `MAX_SHOWN_GROUPS` groups, in their original order. Groups are chosen by priority:
+ *
+ * 1. The selected group and the systems that it calls.
+ * 2. Other systems, up to half of the limit.
+ * 3. The callers of the selected group, then the clients of the chosen systems.
+ * 4. Any remaining groups.
  */
 export function abridgeGroups(groups: readonly CallGroup[], selected: string): readonly CallGroup[] {
   if (groups.length <= MAX_SHOWN_GROUPS) return groups;

@@ -13,7 +13,10 @@ export function formatCovered(fraction: number): string {
 /** Latencies of a client group's successful requests, binned by completion time. */
 export class Latencies {
   readonly #tookUs = new Map<number, number[]>();
-  /** The start of each unfinished update, by id. Its reads and compare-and-sets are one request, as in the metrics. */
+  /**
+   * Start time of each unfinished read-modify-write update, by ID. All reads and compare-and-sets of an update count as
+   * one request, as they do in the metrics.
+   */
   readonly #updateStartsUs = new Map<number, number>();
 
   /** Records an operation of the group. Calls must be in order of completion. */

@@ -7,7 +7,7 @@ export interface LatencyComponent {
   readonly us: number;
 }
 
-/** Clients measure each as `queue-time` and so on. */
+/** Names of the latency components. Clients report each one as the measure `<name>-time`, such as `queue-time`. */
 export const LATENCY_COMPONENTS = ["queue", "pool-wait", "service", "store", "network", "backoff", "retry"];
 
 /**
@@ -31,10 +31,10 @@ export function clientLatencyBreakdown(
 }
 
 /**
- * Breaks down the mean time in a service, including for requests that their clients have abandoned.
+ * Breaks down the mean time that requests spend in a service, including requests that their clients have abandoned.
  *
- * By Little's law, each component is its mean number of requests divided by the departure rate. The result is therefore
- * empty while a backlog grows or drains.
+ * By Little's law, the time in each stage is the mean number of requests in that stage divided by the departure rate.
+ * The law holds only in a steady state, so the result is empty while a backlog grows or drains.
  */
 export function residenceTimeBreakdown(
   load: RunLoad,
@@ -47,10 +47,12 @@ export function residenceTimeBreakdown(
   const slotRate =
     (load.rate(name, "time in slots", row) ?? 0) - (load.rate(name, "time in checks", row) ?? 0);
   const slotUs = (slotRate / 1e6) * usPerRequest;
-  // Slot time is exact, but queue lengths are sampled, so they are used only to split the remaining time.
+  // The time spent in concurrency slots is measured exactly. Queue lengths are only sampled, so they are used just to
+  // split the remaining time between queueing and non-blocking calls.
   const restUs = staysUs - slotUs;
   const [sampled, waiting] = [load.meanOf(name, "in flight", row), load.meanOf(name, "queue-length", row)];
-  // The samples cannot split it if they miss the exact mean, as can happen with a periodic workload.
+  // Do not split the remaining time if the sampled mean of requests in flight is far from the exact mean. That can
+  // happen with a periodic workload.
   const isUnknown = calls.length > 0 && Math.max(sampled / inside, inside / sampled) > MAX_SAMPLING_FACTOR;
   const hasFreeCalls =
     !isUnknown && calls.length > 0 && sampled > waiting + load.meanOf(name, "active", row) + 1e-9;

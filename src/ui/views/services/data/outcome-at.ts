@@ -2,8 +2,8 @@ import { formatRecovery } from "../../../../metrics/index.ts";
 import type { RunReport } from "../../../../session/index.ts";
 
 /**
- * Delay after the fault ends before a negative or inconclusive verdict appears. It appears at the end of the run if
- * that is earlier.
+ * Delay from the end of the fault until a negative or inconclusive recovery verdict is shown. If the run ends sooner,
+ * the verdict is shown at its end.
  */
 const REVEAL_DELAY_US = 5_000_000;
 
@@ -17,7 +17,8 @@ export function outcomeAt(
   if (recovery.kind === "recovered") {
     if (timeUs < (recovery.lastRecoveryUs ?? recovery.faultEndUs + recovery.recoveryTimeUs)) return undefined;
     if (recovery.isWithoutEffect) return "unknown";
-    // The summary marks a recovery as degraded if a harmful fault repeats, earlier requests never complete, or a system stays saturated.
+    // A degraded recovery is not shown as valid. The summary marks a recovery as degraded if a harmful fault repeats,
+    // earlier requests never complete, or a system stays saturated.
     const { title } = formatRecovery(recovery);
     const conclusion = [summary, ...summary.others].find((one) => one.title === title);
     return conclusion?.status === "degraded" ? "inapplicable" : "valid";

@@ -11,7 +11,7 @@ export function phaseAt({ nodes }: RunData, node: number, timeUs: number): NodeP
 export const isActiveLeader = (phase: NodePhase | undefined): boolean =>
   phase !== undefined && phase.status === "up" && isLeadingRole(phase.role);
 
-/** The state at a given time of a system that reports no load metrics. */
+/** The state of a store (a system that reports no load metrics) at a given time. */
 interface SystemState {
   readonly phases: readonly (NodePhase | undefined)[];
   /** ID of the leader, if any. */

@@ -54,12 +54,15 @@ export function queueLoad(
   };
 }
 
-/** A capacity at least this many times the longest queue is too large to be a useful scale. */
+/**
+ * If a queue's capacity is at least this many times its longest length so far, the capacity is not used as the scale of
+ * the drawing.
+ */
 const MAX_CAPACITY_RATIO = 100;
 
 /**
- * Returns the queue length at full scale: the capacity if it is a useful scale, or else the longest queue so far,
- * rounded up.
+ * Returns the queue length that fills the drawing. This is the queue's capacity, unless the queue is unbounded or its
+ * capacity dwarfs `longest`. In those cases, it is `longest` rounded up.
  */
 export function queueFullScale(
   { room }: Pick<QueueLoad, "room">,

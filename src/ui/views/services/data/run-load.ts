@@ -23,13 +23,20 @@ export const NO_COUNTS = ["no current counts", "no counts"] as const;
 const MAX_LITTLE_ERROR = 0.05;
 
 /**
- * Completions per busy slot required for a capacity estimate. Partially completed requests then bias it by at most 10%.
+ * Minimum number of completed requests per busy concurrency slot for a capacity estimate. With this many, requests that
+ * are still in progress bias the estimate by at most 10%.
  */
 const MIN_COMPLETIONS_PER_SLOT = 10;
-/** Counters of the work that has occupied a slot and therefore contributes to "time in slots". */
+/**
+ * The counters of completed work that occupied a concurrency slot. All of this work contributes to the "time in slots"
+ * measure.
+ */
 const COMPLETIONS = ["served", "failed", "checked"];
 
-/** Number of samples near a row that must agree with their period's capacity estimate, within three standard errors. */
+/**
+ * Number of samples near the queried time that `periodCapacity` uses to validate its estimate. They must agree with the
+ * estimate within three standard errors.
+ */
 const COMPARED_SAMPLES = 30;
 
 /** Utilization at or above which a capacity estimate is a measured throughput rather than an extrapolation. */
@@ -98,8 +105,8 @@ export interface ClientLoad {
 }
 
 /**
- * Computes the load on a run's systems at any time from the engine's samples. Query cost is independent of the number
- * of requests.
+ * Computes the load on a run's systems at any time from the engine's periodic samples. Throughout this class, a "row"
+ * is the index of a sample. Query cost is independent of the number of requests.
  */
 export class RunLoad {
   readonly groups: readonly CallGroup[];
@@ -122,7 +129,7 @@ export class RunLoad {
   #rows = 0;
   #operations = 0;
   #begun: { readonly system: string; readonly row: number; readonly perSecond: number } | undefined;
-  /** The number of samples, history entries and faults that `extend` has processed. */
+  /** Total number of samples, history entries, and faults at the last call to `extend`. Used to detect new data. */
   #processed = -1;
 
   constructor(info: RunInfo, data: RunData) {
@@ -295,7 +302,8 @@ export class RunLoad {
 
   service(group: string, row: number, meanUs = RATE_WINDOW_US): ServiceLoad {
     const rate = (measure: string): number => this.rate(group, measure, row, meanUs) ?? 0;
-    // Sizes apply before the first sample too, so they are read from row 0 or later.
+    // Slot counts and queue limits also apply before the first sample (row -1), so they are read from row 0 in that
+    // case.
     const level = (measure: string, at = row): number => this.#series.get(group)?.at(measure, at) ?? 0;
     const [served, failed, slots] = [rate("served"), rate("failed"), level("slots", Math.max(0, row))];
     const expired = rate("expired");
@@ -343,7 +351,7 @@ export class RunLoad {
       repeated: rate("resent"),
       sent: rate("attempts"),
       completedAttempts: rate("completed attempts"),
-      // The load is set before the first sample is taken.
+      // The target load also applies before the first sample (row -1), so read it from row 0 in that case.
       load: series?.at("load", Math.max(0, row)) ?? 0,
     };
   }
@@ -358,7 +366,8 @@ export class RunLoad {
 
   /** Returns a gauge's maximum at any single node over the `spanUs` ending at a row, including between samples. */
   peakOf(measure: ChartedGauge, nodes: readonly number[], row: number, spanUs: number): number {
-    // A tracked interval excludes the events at its end, which the sample includes.
+    // The peak that the engine tracks for an interval excludes events at the very end of that interval. The sample
+    // itself includes them, so start from its value.
     let peak = Math.max(0, ...this.levels(measure, nodes, row));
     for (let at = this.rowAt(this.timeAt(row) - spanUs) + 1; at <= row; at++)
       peak = Math.max(peak, ...this.levels(`peak ${measure}`, nodes, at));
@@ -399,11 +408,12 @@ export class RunLoad {
   }
 
   /**
-   * Returns whether any of `nodes` has a different status at `timeUs` than at the last sample, which invalidates that
-   * sample's gauges.
+   * Returns whether any of `nodes` has a different status (up, paused, or down) at `timeUs` than at the last sample. If
+   * so, that sample's gauges are out of date.
    */
   isStale(nodes: readonly number[], timeUs: number): boolean {
-    // Times before the first sample use the sizes of the first sample.
+    // For a time before the first sample, compare with the first sample, because its slot counts and queue limits are
+    // the ones shown.
     const sampleUs = this.timeAt(Math.max(0, this.rowAt(timeUs)));
     return nodes.some((node) => this.statusOf(node, sampleUs) !== this.statusOf(node, timeUs));
   }
@@ -425,9 +435,10 @@ export class RunLoad {
   }
 
   /**
-   * Returns whether one replica gets more work per slot than the others, either just before a row or over the enclosing
-   * period between faults. Unless the split adapts, that replica saturates before the service reaches its total
-   * capacity.
+   * Returns whether one replica gets more work per concurrency slot than the others. Unless traffic is rebalanced, that
+   * replica saturates before the service reaches its total capacity.
+   *
+   * Checks both the last `RATE_WINDOW_US` before `row` and the whole period between faults that contains `row`.
    */
   isUnevenlyLoaded(group: string, row: number): boolean {
     const { nodes } = this.group(group)!;
@@ -436,7 +447,8 @@ export class RunLoad {
     const [fromUs, toUs] = this.periodAt(timeUs);
     const [from, to] = [this.rowAt(fromUs), this.rowAt(toUs)];
     const running = nodes.filter((node) => this.statusOf(node, timeUs) === "up");
-    // Requests to stopped replicas do not load the others.
+    // Traffic that keeps going to stopped replicas also counts as uneven, because the running replicas do not receive
+    // it.
     const offered = sum(this.#growth("offered", running, from, to));
     return (
       offered < (1 - MAX_IMBALANCE) * this.series(group).between("offered", from, to) ||
@@ -455,7 +467,10 @@ export class RunLoad {
     return [fromUs, toUs];
   }
 
-  /** Returns a key that is equal at two rows if the same faults and reconfigurations apply and the services have the same slots. */
+  /**
+   * Returns a key for the configuration at sample `row`. Two rows have the same key if the same faults and
+   * reconfigurations are in effect and all services have the same number of slots.
+   */
   configurationAt(row: number): string {
     const timeUs = this.timeAt(row);
     const faults = this.#data.faults.spans.filter(
@@ -474,7 +489,10 @@ export class RunLoad {
     return this.levels(measure, nodes, to).map((value, index) => value - before[index]!);
   }
 
-  /** Compares the demand of replicas between two rows: requests offered × mean time in a slot ÷ slots. */
+  /**
+   * Returns whether any replica's demand between two rows is significantly above the mean. Demand is requests offered ×
+   * mean time in a slot ÷ number of slots.
+   */
   #isUneven(nodes: readonly number[], from: number, to: number): boolean {
     const growth = (measure: string): number[] => this.#growth(measure, nodes, from, to);
     const [offered, slotUs] = [growth("offered"), growth("time in slots")];
@@ -490,14 +508,17 @@ export class RunLoad {
   }
 
   /**
-   * Estimates capacity from completions per unit of slot time.
+   * Estimates a service's capacity in requests per second: its number of concurrency slots times the completions per
+   * second that one busy slot achieves.
    *
-   * Requests in progress at the edges of the window distort that ratio, so the window doubles until they are
-   * negligible. The estimate is discarded if the last `meanUs` contradict it. Currently paused replicas are excluded,
-   * as is the time that the others spent paused.
+   * - The estimate from `periodCapacity` is used if there is one.
+   * - Otherwise, the estimate comes from a window that ends at `row` and is initially `meanUs` long. Requests in
+   *   progress at the window's edges distort the rate, so the window doubles until they are negligible.
+   * - If that estimate is inconsistent with the completions in the initial window, the result is undefined.
+   * - Replicas that are paused at `row` are excluded, as is any time that the others spent paused.
    *
-   * If `extrapolates` is false or the service has another bottleneck, there is an estimate only while the slots are
-   * saturated.
+   * If `extrapolates` is false or the service has a bottleneck other than its slots, there is an estimate only while
+   * the slots are saturated.
    */
   #capacity(group: string, row: number, meanUs: number, extrapolates: boolean): number | undefined {
     if (!this.#series.has(group)) return undefined;
@@ -540,11 +561,14 @@ export class RunLoad {
   }
 
   /**
-   * Returns a service's capacity over the period between faults that contains a row. This has far less sampling error
-   * than a short window.
+   * Returns a service's capacity, measured over the whole period between faults that contains sample `row`. This has
+   * far less sampling error than a short window.
    *
-   * @returns Undefined if the service's speed depends on its load, the period has too few completions, or the samples
-   *   near the row disagree with it, as when the request mix changes.
+   * Returns undefined in these cases:
+   *
+   * - The service's speed depends on its load.
+   * - The period has too few completions.
+   * - The samples near `row` disagree with the estimate, as when the request mix changes.
    */
   periodCapacity(group: string, row: number): number | undefined {
     const { nodes } = this.group(group)!;
@@ -581,8 +605,8 @@ export class RunLoad {
   }
 
   /**
-   * Returns the slot time that requests held on paused nodes between two rows. If a pause contains no sample, the
-   * number of busy slots comes from the preceding sample.
+   * Returns the total time between two rows for which requests occupied concurrency slots on paused nodes. If no sample
+   * falls within a pause, the number of busy slots is taken from the preceding sample.
    */
   #pausedSlotUs(nodes: readonly number[], from: number, to: number): number {
     const [fromUs, toUs] = [this.timeAt(from), this.timeAt(to)];

@@ -19,8 +19,8 @@ export interface ServicePoint {
   /** Fraction of completed requests that succeeded. The percentiles cover only those. */
   readonly coverage: number | undefined;
   /**
-   * Mean time in the service of the requests that left it. Set only if requests completed but no client latency is
-   * known.
+   * Mean time that departing requests spent in the service. It is a fallback for the latency percentiles, set only if
+   * the service completed requests but no client latency is known.
    */
   readonly stays: number | undefined;
   /** Mean number of attempts per completed request. It never exceeds the policy's limit. */

@@ -8,13 +8,16 @@ export interface LoadNow {
   /** Row of the last sample at or before the playhead. */
   readonly row: number;
   /**
-   * A time at which all nodes have the same status as at the playhead. It changes only on a new sample, status, or
-   * role.
+   * Time of the latest sample, status change, or role change at or before the playhead. All nodes have the same status
+   * then as at the playhead.
    */
   readonly timeUs: number;
 }
 
-/** Returns the load of this side's run at the playhead, or undefined if no run is open. */
+/**
+ * Returns the load at the playhead, or undefined if no run is open. During a comparison, this is for the run (A or B)
+ * that the calling component shows.
+ */
 export function useLoad(): LoadNow | undefined {
   const info = useRun((state) => state.info);
   const data = useRun((state) => state.data);
@@ -24,7 +27,7 @@ export function useLoad(): LoadNow | undefined {
   usePlayhead(changedUs);
   // Also update when the simulation catches up with the playhead.
   useRun(changedUs);
-  // Capacity estimates also use the samples after the playhead.
+  // Also update when the run finishes, because capacity estimates use the samples after the playhead too.
   useRun((state) => state.done);
   const timeUs = changedUs();
   return load === undefined ? undefined : { load, row: load.rowAt(timeUs), timeUs };

@@ -8,7 +8,7 @@ interface Props {
   readonly box: Box;
 }
 
-/** In pixels. */
+/** Maximum radius of the ring, in pixels. */
 const MAX_RADIUS = 16;
 
 /** Draws the hit ratio as a partially filled ring. The outgoing line represents misses. */

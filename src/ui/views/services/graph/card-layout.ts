@@ -38,7 +38,7 @@ const MIN_HEIGHT = 4.1;
 const MAX_HEIGHT = 8;
 const MAX_BAR_HEIGHT = 3;
 const CARD_GAP = 2;
-/** Space for edges routed under a band of cards. */
+/** Space for the edges that are routed under a band (a horizontal row of card columns). */
 const CHANNEL = 0.8;
 /** The number of parallel lanes for edges, and the spacing between them. */
 const LANES = 3;
@@ -47,7 +47,10 @@ const LANE = 0.17;
 const SIZES = [1, 0.9, 0.8, 0.7];
 const MAX_BANDS = 6;
 
-/** Lays out cards with callers to the left of their callees, wrapping into further bands if needed. */
+/**
+ * Lays out cards in columns, with callers to the left of their callees. Columns that do not fit the width wrap into
+ * further horizontal bands, like lines of text.
+ */
 export function layoutCards(groups: readonly CallGroup[], viewport: GraphViewport): CardLayout {
   const edges = edgesOf(groups);
   const layerOf = layersOf(

@@ -18,8 +18,8 @@ interface Props {
 }
 
 /**
- * Draws the request and response flows between clients and a system. Width shows the rate, and texture shows whether a
- * client is still waiting.
+ * Draws the request and response flows between clients and a system. A flow's width shows its rate. Its fill shows
+ * whether a client is still waiting for those requests.
  */
 export function ClientLoop({ place, target, flows, scale, textSize }: Props): ReactNode {
   const widths = widthsOf(flows, scale, balancerX(place.box));
@@ -45,7 +45,7 @@ export function ClientLoop({ place, target, flows, scale, textSize }: Props): Re
   );
 }
 
-/** In pixels. */
+/** Width in pixels below which a flow of rejections or errors is drawn without an outline. */
 const NARROW = 8;
 
 /** Converts rates to widths, with a minimum that keeps any nonzero flow visible. */

@@ -11,14 +11,17 @@ export interface Box {
 export interface ClientLoopLayout {
   readonly clients: CallGroup;
   readonly target: string;
-  /** Extends from the left edge to the system's gate, between the upper and lower labels. */
+  /**
+   * The area for the flows. It extends from the left edge of the drawing to the system's entrance, and lies between the
+   * upper and lower labels.
+   */
   readonly box: Box;
 }
 
 /** Layout of the clients on the left, the system that they call, and its backing store. */
 export interface CallLoopLayout {
   readonly loop: ClientLoopLayout;
-  /** Bounding boxes by system name. A store's box encloses its ring. */
+  /** Bounding boxes by system name. A store's box encloses the ring of its nodes. */
   readonly systems: ReadonlyMap<string, Box>;
   /** A system that does not fit in the drawing and is shown as a line of text instead. */
   readonly listed: CallGroup | undefined;
@@ -32,7 +35,10 @@ export interface GraphViewport {
   readonly textSize: number;
 }
 
-/** Space for a loop and its labels, and for a store and the labels below its ring, as multiples of the font size. */
+/**
+ * Sizes as multiples of the font size: the minimum width of the request-response loop with its labels, and the space
+ * for a store and the labels below it.
+ */
 const MIN_LOOP_WIDTH = 17;
 const STORE_WIDTH = 6.6;
 const STORE_LABEL_HEIGHT = 5.2;

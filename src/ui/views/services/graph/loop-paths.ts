@@ -52,11 +52,11 @@ const CORNER = 20;
 const CROSS_SPACING = 13;
 
 /**
- * Computes the SVG paths of the request and response flows.
+ * Computes the SVG paths of the request and response flows, which form a loop:
  *
- * Requests enter at the top left, and rejected ones turn back at the gate. Responses leave the system's far end at
- * `exitX`, descend from `exitY`, and return along the bottom. At the clients, some exit and others loop around as
- * retries.
+ * 1. Requests enter at the top left and flow right. Rejected requests turn back at the system's entrance.
+ * 2. Responses leave the system's far end at `exitX`, descend from `exitY`, and return along the bottom.
+ * 3. At the clients, some responses exit to the left and others loop around as retries.
  */
 export function loopPaths(
   { x0, y0, x1, y1 }: Box,

@@ -10,7 +10,7 @@ interface Props {
   readonly isCalling?: boolean;
 }
 
-/** In pixels. */
+/** Maximum radius of a node's circle, in pixels. */
 const MAX_RADIUS = 6;
 
 /** Draws a system's nodes in a row. A `leader` is filled, and an `out` node is crossed out. */

@@ -11,12 +11,12 @@ interface Props {
   readonly box: Box;
 }
 
-/** In pixels. */
+/** Maximum height of a lane, in pixels. */
 const MAX_LANE_HEIGHT = 18;
 
 /**
- * Draws queued messages as bars between rails, with consumers to the right. A bounded queue's rails are closed on the
- * left.
+ * Draws queued messages as bars between two horizontal lines. Consumers are to the right. A bounded queue is closed on
+ * the left by a vertical line.
  */
 export function QueueRails({ lanes, full, isBound, box: { x0, x1, y0, y1 } }: Props): ReactNode {
   const pitch = Math.min(MAX_LANE_HEIGHT, (y1 - y0) / lanes.length);

@@ -18,7 +18,10 @@ interface Props extends LoadNow {
   readonly textSize: number;
 }
 
-/** Draws a service: its gate, and one row per replica with a queue bar and a cell for each slot. */
+/**
+ * Draws a service: a gate that represents its capacity, and one row per replica with a queue bar and a cell for each
+ * concurrency slot.
+ */
 export function ServiceMark({ group, load, row, timeUs, box, scale, textSize: size }: Props): ReactNode {
   const now = load.service(group.name, row);
   const { waiting, busy, slots } = now;
@@ -79,8 +82,9 @@ export function ServiceMark({ group, load, row, timeUs, box, scale, textSize: si
 }
 
 /**
- * Draws a gate whose opening is the service's capacity on the scale of the flows, so excess traffic visibly turns back.
- * It is fully open for a working service of unknown capacity.
+ * Draws a gate at the service's entrance. The height of its opening is the service's capacity, on the same scale as the
+ * flow widths, so excess traffic visibly turns back. If the capacity is unknown but the service is completing requests,
+ * the gate is fully open.
  */
 function Gate({ box: { x0, y0, y1 }, opening }: { readonly box: Box; readonly opening: number }): ReactNode {
   const to = Math.min(y1 + 4, Math.max(y0 + 4, y0 + opening));

@@ -7,8 +7,9 @@ import { useTopologyEdit, type RelativePosition } from "./edit-store.ts";
 import { describeReferences } from "../describe-references.ts";
 
 /**
- * Cluster edits made in the topology view. Each changes the scenario text, which reruns if it is still valid. A node
- * that is referenced, such as by a fault or a claim, cannot be removed, and the error lists the references.
+ * Cluster edits made in the topology view. Each edit changes the scenario text, and the scenario reruns if it is still
+ * valid. A node cannot be removed while a fault, a claim, or another setting refers to it. The error then lists those
+ * references.
  */
 
 /** Adds a node. `system` selects the system if the run has several. */

@@ -24,8 +24,8 @@ interface Area {
 const CLEARANCE = 10;
 
 /**
- * Applies the scenario's custom node positions to a layout. They are ignored while a partition splits the cluster into
- * sides.
+ * Applies the scenario's custom node positions to a layout. The positions are ignored while a network partition splits
+ * the cluster into sides.
  */
 export function withPositions(
   layout: TopologyLayout,
@@ -75,8 +75,8 @@ function areaOf(node: number, layout: TopologyLayout, { width, height, clients }
 const SIDES: readonly LabelSide[] = ["left", "right", "above", "below"];
 
 /**
- * Chooses a label side that covers no node and stays within the view, preferring the side that faces away from the
- * other nodes.
+ * Chooses on which side of a node to put its label. The label should cover no other node and stay within the view.
+ * Among such sides, the one that faces away from the other nodes is preferred.
  */
 function sideOf(
   node: number,

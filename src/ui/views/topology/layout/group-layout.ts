@@ -109,7 +109,8 @@ function findBestLayout(zones: readonly Zone[], input: GroupInput): Placed {
     ...candidatesByRadius(max, MIN_RADIUS + 1, { label: 0, rows: Infinity }),
   ];
   for (const candidate of candidates) {
-    // These labels have no space for names, so names must fit inside the nodes.
+    // Labels in this layout have no space for node names, so skip a candidate whose nodes are too small to contain
+    // their names.
     if (candidate.label > 0 && nameSizeOf(candidate.radius, input.nameLetters) === undefined) continue;
     const placed = placeZones(zones, candidate, input, false);
     if (placed !== undefined) return placed;

@@ -76,7 +76,10 @@ export function layoutWithStackedLabels(
   return overlaps && !must ? undefined : { points, labelSides };
 }
 
-/** Returns how far an outermost column must shift outward for its labels to clear the wall. */
+/**
+ * Returns how far to shift the leftmost or rightmost column outward, so that its labels do not overlap the wall drawn
+ * between the sides of a partition.
+ */
 function awayFromWall(ring: readonly Point[], column: Column, edges: Edges, labelWidth: number): number {
   const hasLeft = edges.x0 > column.x0;
   const hasRight = edges.x1 < column.x1;

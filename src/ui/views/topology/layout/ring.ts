@@ -39,8 +39,8 @@ export function evenAngles(count: number, rx: number, ry: number, samples = SAMP
 }
 
 /**
- * Returns the maximum node radius for a large cluster. It is only about a third of the node spacing because the flat
- * ellipse curves sharply at its ends.
+ * Returns the maximum node radius for a large cluster. The radius is only about a third of the distance between nodes,
+ * because nodes come closer together at the sharply curved ends of the ellipse.
  */
 export function largeClusterRadius({ nodes, x0, x1 }: Column, height: number): number {
   if (nodes.length <= LARGE_CLUSTER_SIZE) return Infinity;

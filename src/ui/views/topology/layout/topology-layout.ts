@@ -17,7 +17,10 @@ export interface Point {
 
 export type LabelSide = "left" | "right" | "above" | "below";
 
-/** A vertical band between two sides of a partition. It extends down from the top and stops above any bridge nodes. */
+/**
+ * A vertical band that separates two sides of a network partition. It extends down from the top and ends above any
+ * bridge nodes (nodes that can reach more than one side).
+ */
 export interface Wall {
   readonly x: number;
   readonly halfWidth: number;
@@ -37,7 +40,9 @@ export interface TopologyLayout {
   /** Label side by node ID, chosen to avoid the node's links. */
   readonly labelSides: readonly LabelSide[];
   readonly walls: readonly Wall[];
-  /** The partition sides, from left to right. */
+  /**
+   * One column per side of the network partition, from left to right. Without a partition, there is a single column.
+   */
   readonly columns: readonly Column[];
   /** Number of caption lines below the drawing. It is 0 unless there is a partition. */
   readonly footLines: number;
@@ -57,9 +62,15 @@ export interface TopologyInput {
   readonly clients: readonly number[];
   /** Sets of replicas that can reach each other. Without a partition, there is one set. */
   readonly sides: readonly (readonly number[])[];
-  /** Replicas that can reach more than one side. They are drawn below the wall. */
+  /**
+   * Bridge nodes: replicas that can reach more than one side of the partition. They are drawn below the wall that
+   * separates the sides.
+   */
   readonly bridges: readonly number[];
-  /** Clients that a partition put on the first side or on another side. The rest alternate between left and right. */
+  /**
+   * Clients that the network partition assigns to its first side (drawn on the left) or to any other side (drawn on the
+   * right). All other clients alternate between left and right.
+   */
   readonly clientsOf: { readonly first: ReadonlySet<number>; readonly others: ReadonlySet<number> };
   readonly width: number;
   readonly height: number;
@@ -72,13 +83,18 @@ export interface TopologyInput {
 
 /** Height of a caption line below a partitioned drawing, as a multiple of the font size. */
 export const FOOT_LINE = 1.35;
-/** Label widths as multiples of the font size: long, short, and the candidates to try for labels that include names. */
+/**
+ * Label widths, as multiples of the font size. `NAME_WIDTHS` lists the widths to try if labels must include node names.
+ */
 const LONG_LABEL = 7.8;
 const SHORT_LABEL = 5;
 const NAME_WIDTHS = [12, 11, 10, 9, LONG_LABEL, 6.5];
 /** Height of the name line in a label, as a multiple of the font size. */
 export const NAME_LINE = 1.25;
-/** Width of a side's one-line caption as a multiple of the font size, without and with bridge names. */
+/**
+ * Width of the one-line caption below a partition side, as a multiple of the font size. The larger width applies if the
+ * caption also names nodes that can reach several sides.
+ */
 const FOOT_WIDTH = 13;
 const FOOT_WIDTH_NAMED = 18;
 
@@ -162,12 +178,18 @@ function put({ nodes }: Column, found: Placement, placement: Placement): void {
   });
 }
 
-/** More bridge nodes than this form their own ring. */
+/**
+ * Maximum number of bridge nodes (nodes that can reach more than one side of a partition) drawn in a row. Any more form
+ * a ring.
+ */
 const MAX_BRIDGES_IN_ROW = 3;
-/** Fraction of the height that the wall occupies above a ring of bridge nodes. */
+/** Fraction of the height taken by the partition's wall when a ring of bridge nodes is drawn below it. */
 const WALL_FRACTION = 0.3;
 
-/** Lays out bridge nodes below the wall: in a row with labels underneath, or in a ring if there are many. */
+/**
+ * Lays out the bridge nodes (nodes that can reach more than one side of a partition) below the wall that separates the
+ * sides. A few form a row with labels underneath, and more form a ring.
+ */
 function layoutBridges(
   column: Column,
   constraints: RingConstraints,
@@ -193,7 +215,10 @@ function layoutBridges(
   };
 }
 
-/** Returns a column per side, with widths weighted by node count, and a middle column for any bridge nodes. */
+/**
+ * Returns a column for each side of the network partition, with widths weighted by node count. Nodes that can reach
+ * more than one side get an extra column in the middle.
+ */
 function columnsOf(
   sides: readonly (readonly number[])[],
   bridges: readonly number[],
@@ -252,7 +277,7 @@ function placeClients(
   });
 }
 
-/** Returns a wall midway between each pair of adjacent columns. */
+/** Returns the walls that mark a network partition, one midway between each pair of adjacent columns. */
 function wallsBetween(columns: readonly Column[], isPhone: boolean, y1: number): Wall[] {
   return columns.slice(1).map(({ x0 }, index) => ({
     x: (columns[index]!.x1 + x0) / 2,
