@@ -91,7 +91,7 @@ export function measureDownQueue(accounting: QueueAccounting, nowUs: number): re
     interrupted,
     "queue-length": storedUs.length - dropped,
     due,
-    room: options.maxLength === Infinity ? 0 : options.maxLength,
+    limit: options.maxLength === Infinity ? 0 : options.maxLength,
     "dead-letters": deadLetters,
     age,
     "unacknowledged age": Math.max(0, age - options.deliveryDelay),

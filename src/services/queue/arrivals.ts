@@ -30,7 +30,7 @@ function acceptMessage(state: QueueState, sender: Sender, ctx: Context): void {
   if (state.waiting < maxLength) {
     storeNew(state, sender, ctx);
   } else if (overflow === "drop-oldest") {
-    drop(state, state.byAge[0]!.place, "room", ctx);
+    drop(state, state.byAge[0]!.place, "overflow", ctx);
     storeNew(state, sender, ctx);
   } else if (overflow === "block") {
     state.triggered.backpressure = true;
@@ -39,7 +39,7 @@ function acceptMessage(state: QueueState, sender: Sender, ctx: Context): void {
     state.counts.refused++;
     respond(sender.client, sender.request, { outcome: "fail", error: "rejected" }, ctx);
   } else {
-    state.triggered.room = true;
+    state.triggered.overflow = true;
     state.counts.dropped++;
     acknowledge(state, sender, ctx);
   }

@@ -97,7 +97,7 @@ function isOlder(one: Pick<Message, "id">, other: Pick<Message, "id">): boolean 
 }
 
 /** Drops a waiting message because its TTL expired or the queue is full. */
-export function drop(state: QueueState, handle: number, cause: "ttl" | "room", ctx: Context): void {
+export function drop(state: QueueState, handle: number, cause: "ttl" | "overflow", ctx: Context): void {
   state.triggered[cause] = true;
   if (state.messages.at[handle]!.wasRemoved !== true) state.counts.dropped++;
   removeWaiting(state, handle, ctx);

@@ -143,10 +143,10 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
   forwards: ["tenant", "priority"],
   untriggeredOptions({ triggered, counts: { refused, deduplicated } }, neverFired) {
     const noOverflow =
-      refused === 0 && triggered.backpressure !== true && triggered.room !== true && "no overflow";
+      refused === 0 && triggered.backpressure !== true && triggered.overflow !== true && "no overflow";
     const noRedelivery = triggered.redelivery !== true && "no unexpired message requeued";
     // The requeue position can also matter in an overflow, which may drop a message based on its position.
-    const noChoice = triggered.order !== true && triggered.room !== true;
+    const noChoice = triggered.order !== true && triggered.overflow !== true;
     const noRejected = noChoice || triggered["requeue.rejected"] !== true;
     const noExpired = noChoice || triggered["requeue.expired"] !== true;
     const sameOrder = "same delivery order as the default, `original`";

@@ -76,7 +76,7 @@ export interface QueueState extends SyncedSteps<Sender> {
       | "perKey"
       | "order"
       | "ttl"
-      | "room"
+      | "overflow"
       | "backpressure"
       | "redelivery"
       | "deliveries"

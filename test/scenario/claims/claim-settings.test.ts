@@ -46,6 +46,6 @@ describe("a claim with settings", () => {
   it("rejects an unknown parameter and suggests the nearest name", () => {
     const wrong = `  - { description: "x", with: { laod: 100/s }, expect: "metric(operations) > 30" }`;
     const parsed = parseScenario(text(wrong), "claims.yaml");
-    expect(parsed.ok ? [] : parsed.error).toMatchObject([{ line: 8, column: 25, nearest: "load" }]);
+    expect(parsed.ok ? [] : parsed.error).toMatchObject([{ line: 8, column: 33, nearest: "load" }]);
   });
 });
