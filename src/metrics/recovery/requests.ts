@@ -811,9 +811,9 @@ function checkLatency(
   const { faultEndUs, endUs, isLasting, hasLastingFault, isLoadRaised } = evidence;
   const settledUs = settledLimitUs(bins, evidence);
   const backloggedUs = settledUs + MIN_OVERDUE_US;
-  // Skip the comparison with the baseline if it has too few requests, or if the load was raised: a higher load has a
-  // higher normal latency, and the backlog checks show whether it is stable. Only measure when the slow requests from a
-  // draining backlog end.
+  // Skip the comparison with the baseline if it has too few requests, or if the load was raised and no fault persists.
+  // A higher load has a higher normal latency, and the backlog checks show whether it is stable. In these cases, latency
+  // counts as normal from the time at which the slow requests of a draining backlog end.
   if ((isLoadRaised && !hasLastingFault) || baseline.succeeded < (hasLastingFault ? 1 : MIN_REQUESTS)) {
     const drainedUs = (settledUs < Infinity ? settledUs : sparseLimitUs(stream, evidence)) + MIN_OVERDUE_US;
     return {

@@ -95,8 +95,9 @@ export class Samples {
   #taken: AppendList<Sample> = createAppendList();
   /** The next sample's `before` values, held while the events at that sample's time run. */
   #before: Float64Array | undefined;
-  /** The next sample's `offGrid` measurement, once it has been taken, and the time at which it is due, µs. */
+  /** The extra backlog measurement before the next regular sample. Undefined until it is taken. */
   #offGrid: OffGridSample | undefined;
+  /** When that measurement is due, µs. */
   #offGridUs: number;
   readonly #offGridReaders: readonly ((nowUs: number) => number)[];
   /** For each node, the indexes of its sampled measures. */

@@ -935,7 +935,7 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
   }
   if (stop !== undefined && later.kind === recovery.kind) return withdrawUnchecked(initial, recovery, stop);
   const horizon = formatHorizon(cluster, latest.endUs);
-  // A lookahead that stopped early leaves longer runs untested.
+  // Whether the continued run ended before the longest duration in `LOOKAHEAD_FACTORS`.
   const stoppedEarly = latest.endUs < LOOKAHEAD_FACTORS.at(-1)! * initial.endUs;
   if (recovery.kind === "recovered" && later.kind === "recovered") {
     // The absence of successful requests is not evidence of health, unless a load change explains it.

@@ -6,7 +6,7 @@ import { LessonPanel } from "../../views/lesson/on-demand.tsx";
 import type { HiddenPart } from "../../run/state/view-store.ts";
 import { onDemand, onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 
-// Views other than the first load when they are selected.
+// These views are loaded when they are first shown.
 const EventsTable = onDemand(async () => (await import("../../views/tables/events-table.tsx")).EventsTable);
 const HistoryTable = onDemand(
   async () => (await import("../../views/tables/history-table.tsx")).HistoryTable,

@@ -139,7 +139,7 @@ export function unsettle(keepRecords: number, wantedUs: number): void {
   });
 }
 
-/** Resolves the event at the playhead's time after the simulation has advanced. */
+/** Moves a provisional playhead to the last event at or before its time. Call it after the simulation advances. */
 export function settle(): void {
   const { data, computedUs, done } = runNow();
   const { isUnsettled, timeUs } = playheadNow();
