@@ -12,7 +12,7 @@ export type { ScenarioDocument } from "./schema/scenario-schema.ts";
 export { divergeUs, type SeededScenario } from "./run/diverge.ts";
 export { moveFault, setFaultDisabled, removeFault, replaceFault } from "./edit/edit-faults.ts";
 export { ENGINE } from "./engine.ts";
-export type { RoleCount, StateCondition } from "./schema/model-check-schema.ts";
+export { parseStateCondition, type StateCondition } from "./validate/state-condition.ts";
 export { toOperation } from "./compile/fault-plan.ts";
 export { formatFlowYaml } from "./edit/flow-text.ts";
 export { hasInstantFsync } from "./compile/manual-scheduling.ts";
@@ -33,7 +33,14 @@ export {
 export { faultMessagePairs } from "./run/fault-coverage.ts";
 export type { Metric, Unit } from "./metrics/metric.ts";
 export { knownMetric, metricNames } from "./metrics/metric-names.ts";
-export { isBooleanMetric, maxOfMetric, unitOfMetric } from "./metrics/metric-request.ts";
+export {
+  argumentsToClauses,
+  isBooleanMetric,
+  maxOfMetric,
+  metricNameOf,
+  nearestMetric,
+  unitOfMetric,
+} from "./metrics/metric-request.ts";
 export { hasTimeout, policyPresets, type CallPolicy } from "../rpc/index.ts";
 export { RandomStreams, type RandomStream } from "../kernel/index.ts";
 export { loadLazyModules } from "./parse/load-lazy-modules.ts";
@@ -75,7 +82,11 @@ export {
   type RunOptions,
   type RunResult,
 } from "./run/run.ts";
-export { unwrapMetric } from "./claims/parse-expression.ts";
+export { splitClauses, validateClauses } from "./expressions/clauses.ts";
+export { evaluate, type Environment } from "./expressions/evaluate.ts";
+export { literalNumber, referencesIn, type Expression, type Operation } from "./expressions/expression.ts";
+export { parseError, parseExpression } from "./expressions/parse-expression.ts";
+export { errorInFlag, type TextDiagnostic } from "./parse/diagnostic.ts";
 export { delayClaim, isOpenEnded, limitsCount } from "./claims/delay-claim.ts";
 export {
   DEADLINE_ADVICE,

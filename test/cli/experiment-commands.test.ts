@@ -121,7 +121,7 @@ it.each([
   ],
   [
     ["optimize", "small.yaml", "--vary", "loss=0,1", "--minimize", "loss + los", "--constraint", "elected"],
-    "did you mean loss?",
+    '--minimize:1:8: "los" does not vary\n  did you mean "loss"?',
   ],
 ])("rejects %j", async (args, problem) => {
   write("small.yaml", small);

@@ -17,9 +17,12 @@ import { RandomStreams } from "../../src/kernel/index.ts";
 const numbers = (count: number): string[] => Array.from({ length: count }, (_, index) => String(index + 1));
 const cost = (text: string): Cost => {
   const read = parseCost(text, ["replicas", "slots"]);
-  if (!read.ok) throw new Error(read.error);
+  if (!read.ok) throw new Error(read.error.problem);
   return read.value;
 };
+
+/** A measured cost, which the fake runs below report. */
+const PRICE: Cost = { kind: "metric", metric: "price" };
 
 const plan: OptimizePlan = {
   points: combinationsOf([
@@ -65,7 +68,7 @@ describe("the search for the cheapest setting", () => {
   });
 
   it("supports a cost that is measured by the runs", () => {
-    const { best } = search({ cost: cost("price") }, (replicas, slots) => (replicas + slots >= 9 ? 1 : 0));
+    const { best } = search({ cost: PRICE }, (replicas, slots) => (replicas + slots >= 9 ? 1 : 0));
     expect(best).toMatchObject({ cost: 8, verdict: "holds" });
   });
 
@@ -73,7 +76,7 @@ describe("the search for the cheapest setting", () => {
     // The mean costs are 10 and 11. The first varies by ±8, so its first four runs often cost more.
     const winners = numbers(40).map((trial) => {
       const points = combinationsOf([["slots", ["1", "2"]]]);
-      const cheapest = new Optimizer({ ...plan, points, cost: cost("price") });
+      const cheapest = new Optimizer({ ...plan, points, cost: PRICE });
       for (let jobs = cheapest.next(); jobs.length > 0; jobs = cheapest.next())
         cheapest.take(
           jobs.map(({ seed, set }) => {
@@ -93,7 +96,7 @@ describe("the search for the cheapest setting", () => {
   ])("with equal mean costs that vary by ±%d of the mean, the result is %s", (spread, kind) => {
     // No number of runs separates equal means. The search ends once neither can be more than 1% cheaper.
     const points = combinationsOf([["slots", ["1", "2"]]]);
-    const cheapest = new Optimizer({ ...plan, points, cost: cost("price") });
+    const cheapest = new Optimizer({ ...plan, points, cost: PRICE });
     for (let jobs = cheapest.next(); jobs.length > 0; jobs = cheapest.next())
       cheapest.take(
         jobs.map(({ seed, set }) => {
@@ -105,7 +108,7 @@ describe("the search for the cheapest setting", () => {
   });
 
   it("counts the runs that give no cost", () => {
-    const cheapest = new Optimizer({ ...plan, points: [[]], cost: cost("price") });
+    const cheapest = new Optimizer({ ...plan, points: [[]], cost: PRICE });
     for (let jobs = cheapest.next(); jobs.length > 0; jobs = cheapest.next())
       cheapest.take(
         jobs.map(({ seed }) => {
@@ -152,23 +155,56 @@ describe("the search for the cheapest setting", () => {
   });
 });
 
-it.each(["-1*work", "-work", "work*2", "1/work", "slots - work", "slots-work"])(
-  "explains the syntax of a cost for %s",
-  (text) => {
-    const read = parseCost(text, ["work", "slots"]);
-    expect(!read.ok && read.error).toContain('nonnegative weight in front, such as "3*work"');
-  },
-);
+const SETTING = [
+  ["work", "4"],
+  ["slots", "10"],
+  ["s", "5"],
+  ["max-size", "7"],
+  ["services.api.replicas", "3"],
+  ["faults[0].for", "500ms"],
+] as const;
+const VARIED = SETTING.map(([path]) => path);
+
+it.each([
+  ["8*services.api.replicas+slots", 34],
+  [" 0.5 * faults[0].for + max-size ", 7.25],
+  ["-work", -4],
+  ["work*2 + 1", 9],
+  ["1/work", 0.25],
+  ["10 / s", 2],
+  ["slots/work", 2.5],
+  ["slots - work - max-size", -1],
+  ["services.api.replicas * (slots + 2)", 36],
+  ["1 / (work - 4)", Number.NaN],
+  ["0 / (work - 4)", Number.NaN],
+])("evaluates the cost %s as %d", (text, expected) => {
+  const read = parseCost(text, VARIED);
+  expect(read.ok && read.value.kind === "known" && read.value.of(SETTING)).toBe(expected);
+});
+
+it.each([
+  ["replicas", 0, '"replicas" requires its full path', "services.api.replicas"],
+  ["2*slot", 2, '"slot" does not vary', "slots"],
+  ["work + faults[1].for", 7, '"faults[1].for" does not vary', "faults[0].for"],
+  ["slots-work", 0, 'unknown name "slots-work"; subtraction requires spaces around "-"', "slots - work"],
+  ["latncy p99 of c1", 0, '"latncy p99" is neither a varied parameter nor a metric', "latency p99"],
+  ["work + latency p99", 7, "a metric must be the whole cost, not part of a formula", undefined],
+  ["2 * metric(messages)", 4, "a metric must be the whole cost, not part of a formula", undefined],
+  ["work > 2", 0, "a cost must be a number, but found a boolean", undefined],
+  ["work + 5ms", 5, "a number and a duration cannot be combined with +", undefined],
+  ["5", 0, "a cost must depend on a varied parameter or a metric", undefined],
+  ["work +", 6, "unexpected end of the cost", undefined],
+])("rejects the cost %s", (text, offset, problem, nearest) => {
+  const read = parseCost(text, VARIED);
+  expect(!read.ok && [read.error.offset, read.error.problem, read.error.nearest]).toEqual([
+    offset,
+    problem,
+    nearest,
+  ]);
+});
 
 it("parses cost formulas and metrics", () => {
-  expect(parseCost("concurrency", ["services.s.concurrency"])).toEqual({
-    ok: false,
-    error: '"concurrency" requires its full path; did you mean services.s.concurrency?',
-  });
-  expect(parseCost("2*replica", ["replicas"])).toEqual({
-    ok: false,
-    error: '"replica" does not vary; did you mean replicas?',
-  });
+  expect(parseCost("messages", ["messages"])).toMatchObject({ value: { kind: "known" } });
   expect(parseCost("messages", ["replicas"])).toEqual({
     ok: true,
     value: { kind: "metric", metric: "messages" },
@@ -247,7 +283,7 @@ describe("a cost that is known only within bounds", () => {
 
   function searchWith(first: (seed: number) => Bounded, second: Bounded): OptimizeResult {
     const points = combinationsOf([["replicas", numbers(2)]]);
-    const cheapest = new Optimizer({ ...plan, points, cost: cost("price") });
+    const cheapest = new Optimizer({ ...plan, points, cost: PRICE });
     for (let jobs = cheapest.next(); jobs.length > 0; jobs = cheapest.next())
       cheapest.take(
         jobs.map(({ seed, set }) => {

@@ -3,7 +3,8 @@ import {
   hasInstantFsync,
   toOperation,
   type Scenario,
-  type StateCondition,
+  parseStateCondition,
+  systemsOf,
   type Verdict,
 } from "../../scenario/index.ts";
 import { NO_BOUNDS, type Bounds } from "./bounds.ts";
@@ -87,14 +88,16 @@ export class ModelChecker {
     const { always = [], sometimes = [], eventually = [] } = scenario.document.modelCheck ?? {};
     const conditionsByKind = Object.entries({ always, sometimes, eventually }) as [
       ConditionKind,
-      readonly StateCondition[],
+      readonly string[],
     ][];
     this.#properties = [
       ...this.search.past.watches.map(({ name }) => createProperty("invariant", name)),
       ...conditionsByKind.flatMap(([kind, conditions]) =>
-        conditions.map((condition) => {
-          const property = createProperty(kind, condition.text);
-          this.#conditions.set(property, new Condition(this.search, condition));
+        conditions.map((text) => {
+          const condition = parseStateCondition(text, systemsOf(scenario.document));
+          if (!condition.ok) throw new Error(`the scenario was not validated: ${condition.error.problem}`);
+          const property = createProperty(kind, text);
+          this.#conditions.set(property, new Condition(this.search, condition.value));
           return property;
         }),
       ),

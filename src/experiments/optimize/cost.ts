@@ -8,15 +8,21 @@ import {
   parseRate,
   type Result,
 } from "../../base/index.ts";
-import { knownMetric, unwrapMetric } from "../../scenario/index.ts";
+import {
+  argumentsToClauses,
+  evaluate,
+  knownMetric,
+  metricNameOf,
+  nearestMetric,
+  parseError,
+  parseExpression,
+  referencesIn,
+  type TextDiagnostic,
+} from "../../scenario/index.ts";
 import type { Cost } from "./optimize.ts";
 
-const TERM = /^(?:(\d+(?:\.\d+)?)\s*\*\s*)?(.+)$/;
-/**
- * Matches multiplication, division or a minus sign. A hyphen inside a word does not match, because it is part of a
- * metric name.
- */
-const UNSUPPORTED_OPERATOR = /[*/]|(?:^|\s)-/;
+/** What a name or call in a cost refers to. */
+type Term = { readonly parameter: string } | { readonly metric: string; readonly offset: number };
 
 /** Quantity parsers, each with the factor that converts the engine's unit to the cost unit. */
 const UNITS = [
@@ -26,40 +32,80 @@ const UNITS = [
   [parseBytes, 1],
 ] as const;
 
+const METRIC_IN_FORMULA = "a metric must be the whole cost, not part of a formula";
+
 /**
- * Parses a cost: a weighted sum of varied parameters, such as `replicas` or `3*replicas + concurrency`, or a metric
- * with or without `metric(…)`. Returns a sentence on error.
+ * Parses a cost: a formula of varied parameters, such as `3*replicas + concurrency`, or one metric with or without
+ * `metric(…)`. The clauses of a metric are validated later, against the scenario.
  *
  * Durations are measured in seconds, rates per second, sizes in bytes, and percentages as fractions. Any other
- * non-numeric value makes the cost NaN.
+ * non-numeric value, or a division by zero, makes the cost NaN.
  */
-export function parseCost(text: string, varied: readonly string[]): Result<Cost, string> {
-  const terms = text.split("+").map((part) => {
-    const [, weight = "1", name = ""] = TERM.exec(part.trim()) ?? [];
-    return { weight: Number(weight), name: name.trim() };
+export function parseCost(text: string, varied: readonly string[]): Result<Cost, TextDiagnostic> {
+  if (!varied.includes(text.trim()) && knownMetric(metricNameOf(text)) !== undefined)
+    return ok({ kind: "metric", metric: text.trim() });
+  const examples = [`3*${varied[0] ?? "replicas"}`, "metric(in-flight mean)"];
+  const parsed = parseExpression<Term>(text, {
+    noun: "cost",
+    result: "number",
+    examples,
+    names: varied,
+    resolveName(token) {
+      if (varied.includes(token.text)) return { parameter: token.text };
+      throw unknownParameter(token, varied, token.text === text.trim());
+    },
+    resolveCall(token) {
+      if (token.name !== "metric")
+        throw parseError(`unknown function "${token.name}"`, token, ["metric"], token.name);
+      const metric = argumentsToClauses(token).trim().replaceAll(/\s+/g, " ");
+      return { kind: "number", target: { metric, offset: token.offset } };
+    },
   });
-  const unknown = terms.find(({ name }) => !varied.includes(name));
-  if (unknown === undefined)
-    return ok({
-      kind: "known",
-      of: (set) => terms.reduce((sum, { weight, name }) => sum + weight * numberOf(set, name), 0),
+  if (!parsed.ok) return parsed;
+  const { value: formula } = parsed;
+  const terms = referencesIn(formula);
+  if (terms.length === 0)
+    return err({
+      problem: "a cost must depend on a varied parameter or a metric",
+      offset: 0,
+      accepted: examples,
     });
-  if (
-    UNSUPPORTED_OPERATOR.test(unknown.name) ||
-    unknown.name.split("-").every((name) => varied.includes(name))
-  )
-    return err(
-      `cannot read "${text.trim()}". A cost is one metric, or a sum of parameters that vary, each with an optional ` +
-        `nonnegative weight in front, such as "3*${varied[0] ?? "replicas"}"; subtraction and division are not supported`,
-    );
-  const paths = varied.filter((path) => path.endsWith(`.${unknown.name}`));
-  if (paths.length > 0 && knownMetric(unknown.name) === undefined)
-    return err(`"${unknown.name}" requires its full path; did you mean ${paths.join(" or ")}?`);
-  if (terms.length === 1 && unknown.weight === 1)
-    return ok({ kind: "metric", metric: unwrapMetric(text).trim() });
-  const near = nearestName(unknown.name, varied);
-  const hint = near === undefined ? `; these vary: ${varied.join(", ")}` : `; did you mean ${near}?`;
-  return err(`"${unknown.name}" does not vary${hint}`);
+  const measured = terms.find((term) => "metric" in term);
+  if (measured !== undefined)
+    return formula.is === "reference"
+      ? ok({ kind: "metric", metric: measured.metric })
+      : err({ problem: METRIC_IN_FORMULA, offset: measured.offset, found: measured.metric });
+  return ok({
+    kind: "known",
+    of(set) {
+      const cost = evaluate(formula, {
+        read: ({ target }) => ("parameter" in target ? numberOf(set, target.parameter) : undefined),
+      });
+      return typeof cost === "number" && Number.isFinite(cost) ? cost : Number.NaN;
+    },
+  });
+}
+
+function unknownParameter(
+  token: { readonly text: string; readonly offset: number },
+  varied: readonly string[],
+  isWholeCost: boolean,
+): Error {
+  const { text } = token;
+  const name = metricNameOf(text);
+  if (knownMetric(name) !== undefined) return parseError(METRIC_IN_FORMULA, token, [], text);
+  const paths = varied.filter((path) => path.endsWith(`.${text}`));
+  if (paths.length > 0) return parseError(`"${text}" requires its full path`, token, paths, text, paths[0]);
+  const nearest = nearestName(text, varied);
+  return isWholeCost
+    ? parseError(
+        `"${name}" is neither a varied parameter nor a metric`,
+        token,
+        [...varied, "a metric"],
+        name,
+        nearest ?? nearestMetric(name),
+      )
+    : parseError(`"${text}" does not vary`, token, varied, text, nearest);
 }
 
 function numberOf(set: readonly (readonly [string, string])[], name: string): number {

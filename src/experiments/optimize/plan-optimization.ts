@@ -1,5 +1,5 @@
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
-import { isBooleanMetric } from "../../scenario/index.ts";
+import { errorInFlag, isBooleanMetric } from "../../scenario/index.ts";
 import { CONFIDENCE } from "../experiment.ts";
 import { placeOf } from "../sweep/plan-sweep.ts";
 import {
@@ -51,7 +51,7 @@ export function planOptimization(
     options.minimize,
     vary.map(([path]) => path),
   );
-  if (!cost.ok) return err([problemOf("--minimize", cost.error)]);
+  if (!cost.ok) return err([errorInFlag("--minimize", cost.error)]);
   const points = combinationsOf(vary);
   const { value: price } = cost;
   const odd = price.kind === "known" ? points.find((point) => Number.isNaN(price.of(point))) : undefined;

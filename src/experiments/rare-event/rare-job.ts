@@ -1,6 +1,6 @@
 import { err, formatDuration, ok, type InputError, type Result } from "../../base/index.ts";
 import type { ClusterSpec } from "../../runtime/index.ts";
-import { compile, dataOf, type Scenario } from "../../scenario/index.ts";
+import { compile, dataOf, errorInFlag, type Scenario } from "../../scenario/index.ts";
 import { formatScenarioYaml } from "../fuzz/format-scenario.ts";
 import { withoutLesson } from "../fuzz/fuzz-target.ts";
 import { findScheduledChange, findTemporaryLoad } from "../steady-state/stationarity.ts";
@@ -85,7 +85,7 @@ export function prepareRare(
   const spec = compile(scenario);
   const { gauge, baseline, threshold, splits } = question;
   const watched = parseWatchedGauge(gauge, spec.nodes);
-  if (!watched.ok) return err([{ file: "--gauge", line: 0, column: 0, problem: watched.error }]);
+  if (!watched.ok) return err([errorInFlag("--gauge", watched.error)]);
   return ok({
     source,
     question,

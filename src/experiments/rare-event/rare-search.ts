@@ -177,9 +177,9 @@ export class RareSearch {
    * measure at a single node, because such a metric cannot sum several.
    */
   #alternative(): string {
-    const { measures, nodes } = this.#prepared.plan.watched;
-    const metric = `time-until ${measures.join(" + ")}`;
-    return nodes.length === 1 && findMetric(metric) !== undefined
+    const { expression, nodes } = this.#prepared.plan.watched;
+    const metric = expression.is === "reference" ? `time-until ${expression.target}` : undefined;
+    return nodes.length === 1 && metric !== undefined && findMetric(metric) !== undefined
       ? `measure the time until a periodic sample shows the level instead, as in \`lightcone run FILE --precision 10% --metric "${metric} >= ${this.#prepared.plan.threshold} of ${nodes[0]!}"\``
       : "remove its scheduled changes";
   }

@@ -1,66 +1,117 @@
-import { err, nearestName, ok, type Result } from "../../base/index.ts";
-import { measureNode, type Cluster, type ClusterSpec, type Node } from "../../runtime/index.ts";
+import { err, ok, type Result } from "../../base/index.ts";
+import { measureNode, type Cluster, type ClusterSpec } from "../../runtime/index.ts";
+import {
+  evaluate,
+  literalNumber,
+  parseError,
+  parseExpression,
+  referencesIn,
+  splitClauses,
+  validateClauses,
+  type Environment,
+  type Expression,
+  type Operation,
+  type TextDiagnostic,
+} from "../../scenario/index.ts";
 
-/** The gauge that a rare-event search tracks: a sum of measures over some nodes. */
+/** The gauge that a rare-event search tracks: a weighted sum of measures, added up over some nodes. */
 export interface WatchedGauge {
-  /** Measure names. */
-  readonly measures: readonly string[];
+  /** The value at one node. A measure that the node does not have counts as 0. */
+  readonly expression: Expression<string>;
   /** Node names. */
   readonly nodes: readonly string[];
 }
 
 type Nodes = ClusterSpec["nodes"];
 
+const KEYWORDS = { of: "a system or node" };
+const EXAMPLES = ["queue-length", "queue-length + 2*active of orders"];
+
 /**
- * Parses a gauge expression such as `queue-length` or `queue-length + active of orders`. Each measure is summed over
- * the system or node named after `of`, or else over all nodes that have it. Returns a sentence on error.
+ * Parses a gauge such as `queue-length + active of orders`. Each measure is summed over the named systems and nodes, or
+ * over all nodes that have it.
  */
-export function parseWatchedGauge(text: string, nodes: Nodes): Result<WatchedGauge, string> {
-  const [, wanted = "", owner] = /^(.*?)(?:\s+of\s+(\S+))?$/.exec(text.trim()) ?? [];
-  const measures = wanted.split("+").map((name) => name.trim());
+export function parseWatchedGauge(text: string, nodes: Nodes): Result<WatchedGauge, TextDiagnostic> {
+  const { subject, clauses } = splitClauses(text, KEYWORDS);
+  const malformed = validateClauses(clauses, KEYWORDS);
+  if (malformed !== undefined) return err(malformed);
   const replicas = nodes.filter(({ kind }) => kind === "replica");
-  const owners = Array.from(new Set(replicas.flatMap(({ name, group }) => [group ?? name, name])));
-  if (owner !== undefined && !owners.includes(owner))
-    return err(formatUnknownName("system or node", owner, owners));
-  const named = replicas.filter(
-    ({ name, group }) => owner === undefined || name === owner || group === owner,
+  const accepted = Array.from(new Set(replicas.flatMap(({ name, group }) => [group ?? name, name])));
+  const owners = clauses[0]?.values;
+  const unknown = owners?.find((owner) => !accepted.includes(owner.text));
+  if (unknown !== undefined) {
+    const { text: found, offset } = unknown;
+    return err({ problem: `unknown system or node "${found}"`, offset, found, accepted });
+  }
+  const selected = replicas.filter(
+    ({ name, group }) => owners?.some((owner) => owner.text === name || owner.text === group) ?? true,
   );
-  const gaugesOf = ({ program }: Nodes[number]): string[] =>
-    Object.entries(program.measures ?? {}).flatMap(([name, { kind }]) => (kind === "gauge" ? [name] : []));
-  const known = Array.from(new Set(named.flatMap(gaugesOf)));
-  const unknownMeasure = measures.find((name) => !known.includes(name));
-  if (unknownMeasure !== undefined) return err(formatUnknownName("gauge", unknownMeasure, known));
-  const measuredNodes = named.filter((node) => measures.some((name) => gaugesOf(node).includes(name)));
-  return ok({ measures, nodes: measuredNodes.map(({ name }) => name) });
+  const names = Array.from(new Set(selected.flatMap(gaugesOf)));
+  const parsed = parseExpression(subject, {
+    noun: "gauge",
+    result: "number",
+    examples: EXAMPLES,
+    names,
+    resolveName(token) {
+      if (names.includes(token.text)) return token.text;
+      const hint = names.length === 0 ? "; these nodes have no gauges" : "";
+      throw parseError(`unknown gauge "${token.text}"${hint}`, token, names, token.text);
+    },
+    validateArithmetic: (operation) =>
+      isWeightedSum(operation)
+        ? undefined
+        : "gauges can only be added, or multiplied by a positive integer, because the search counts levels up from 0",
+  });
+  if (!parsed.ok) return parsed;
+  const measures = referencesIn(parsed.value);
+  if (measures.length === 0)
+    return err({ problem: "expected a gauge, but found a number", offset: 0, accepted: names });
+  const measured = selected.filter((node) => gaugesOf(node).some((name) => measures.includes(name)));
+  return ok({ expression: parsed.value, nodes: measured.map(({ name }) => name) });
 }
 
-function formatUnknownName(what: string, name: string, known: readonly string[]): string {
-  if (known.length === 0) return `there is no ${what} here`;
-  const near = nearestName(name, known);
-  return `there is no ${what} "${name}"; ${near === undefined ? `there are ${known.join(", ")}` : `did you mean ${near}?`}`;
+function gaugesOf({ program }: Pick<Nodes[number], "program">): string[] {
+  return Object.entries(program.measures ?? {}).flatMap(([name, { kind }]) =>
+    kind === "gauge" ? [name] : [],
+  );
+}
+
+/** Returns whether an operation on weighted sums of gauges, or on numbers, gives a weighted sum. */
+function isWeightedSum(operation: Operation<string>): boolean {
+  if (operation.is !== "binary") return false;
+  const numbers = [operation.left, operation.right].flatMap((operand) => literalNumber(operand) ?? []);
+  if (operation.operator === "+") return numbers.length === 0;
+  return (
+    operation.operator === "*" && numbers.length === 1 && Number.isInteger(numbers[0]) && numbers[0]! > 0
+  );
 }
 
 /** Returns a function that reads the gauge's current value from a cluster. */
-export function createGaugeReader(cluster: Cluster, { measures, nodes }: WatchedGauge): () => number {
+export function createGaugeReader(cluster: Cluster, { expression, nodes }: WatchedGauge): () => number {
+  let values: ArrayLike<number> = [];
   const watched = cluster.nodes
     .filter(({ name }) => nodes.includes(name))
-    .map((node) => ({
-      node,
-      columns: measures.flatMap((name) =>
-        node.program.measures![name]?.kind === "gauge"
-          ? [Object.keys(node.program.measures!).indexOf(name)]
-          : [],
-      ),
-    }));
-  const levelOf = (node: Node, columns: readonly number[]): number => {
-    const values = measureNode(node, cluster.nowUs);
-    let sum = 0;
-    for (const column of columns) sum += values[column]!;
-    return sum;
-  };
+    .map((node) => {
+      const measures = node.program.measures!;
+      const columns = new Map(
+        referencesIn(expression)
+          .filter((name) => measures[name]?.kind === "gauge")
+          .map((name) => [name, Object.keys(measures).indexOf(name)]),
+      );
+      const environment: Environment<string> = {
+        read({ target }) {
+          const column = columns.get(target);
+          return column === undefined ? 0 : values[column];
+        },
+      };
+      return { node, environment };
+    });
   return () => {
     let sum = 0;
-    for (const { node, columns } of watched) sum += levelOf(node, columns);
+    for (const { node, environment } of watched) {
+      values = measureNode(node, cluster.nowUs);
+      sum += evaluate(expression, environment) as number;
+    }
     return sum;
   };
 }

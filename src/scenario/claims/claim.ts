@@ -2,9 +2,10 @@ import { err, ok, type Result } from "../../base/index.ts";
 import type { Verdict } from "../scenario.ts";
 import type { SettingText } from "../settings/settings.ts";
 import type { TextDiagnostic } from "../parse/diagnostic.ts";
-import type { Expression } from "./expression.ts";
-import { parseExpression } from "./parse-expression.ts";
-import type { KnownNames } from "./functions.ts";
+import type { Expression } from "../expressions/expression.ts";
+import { parseExpression } from "../expressions/parse-expression.ts";
+import { claimScope } from "./claim-scope.ts";
+import type { Call, KnownNames } from "./functions.ts";
 
 /** A claim that applies to a run with overridden settings. */
 export interface VariantClaim {
@@ -16,7 +17,7 @@ export interface VariantClaim {
 export interface Claim {
   readonly description: string;
   readonly expect: string;
-  readonly expression: Expression;
+  readonly expression: Expression<Call>;
   /**
    * Set if the scenario differs from the one that the claim was written for. A run then tests `expect`, but
    * `description` may no longer apply.
@@ -48,6 +49,6 @@ export function parseClaim(
   expect: string,
   known: KnownNames,
 ): Result<Claim, TextDiagnostic> {
-  const expression = parseExpression(expect, known);
+  const expression = parseExpression(expect, claimScope(known));
   return expression.ok ? ok({ description, expect, expression: expression.value }) : err(expression.error);
 }

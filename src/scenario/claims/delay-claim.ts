@@ -1,9 +1,9 @@
 import { FRACTION_METRICS } from "../metrics/known-metrics.ts";
 import { knownMetric } from "../metrics/metric-names.ts";
 import type { MetricRequest } from "../metrics/metric-request.ts";
-import { callsIn } from "./calls-in.ts";
+import { referencesIn, type Expression } from "../expressions/expression.ts";
 import type { Claim } from "./claim.ts";
-import type { Call, Expression } from "./expression.ts";
+import type { Call } from "./functions.ts";
 
 /**
  * Returns a claim whose metrics start `delayUs` later. Metrics with an explicit end, metrics without a time span and recovery metrics
@@ -19,7 +19,7 @@ export function delayClaim(claim: Claim, delayUs: number): Claim {
  * - It uses no total over the whole run, because such a total would grow with the duration.
  */
 export function isOpenEnded({ expression }: Claim): boolean {
-  const calls = callsIn(expression);
+  const calls = referencesIn(expression);
   const isTotal = ({ name, metric, times }: Call): boolean =>
     metric === undefined ? name === "count" && times.to === undefined : !knownMetric(metric.name)!.hasWindow;
   return calls.some(({ metric }) => metric !== undefined && isDelayed(metric)) && !calls.some(isTotal);
@@ -29,7 +29,7 @@ export function isOpenEnded({ expression }: Claim): boolean {
  * Returns whether a claim puts a positive upper limit on a count, such as "at most 5". A longer run can exceed such a
  * limit without any change in the rate.
  */
-export function limitsCount(expression: Expression, isNegated = false): boolean {
+export function limitsCount(expression: Expression<Call>, isNegated = false): boolean {
   if (expression.is === "not") return limitsCount(expression.of, !isNegated);
   if (expression.is !== "binary") return false;
   if (expression.operator === "and" || expression.operator === "or")
@@ -56,12 +56,12 @@ interface Linear {
 /**
  * Converts an expression to a weighted sum of counts plus a constant. Returns undefined if it does not have that form.
  */
-function toLinear(expression: Expression): Linear | undefined {
+function toLinear(expression: Expression<Call>): Linear | undefined {
   switch (expression.is) {
     case "literal":
       return typeof expression.value === "number" ? { weights: [], constant: expression.value } : undefined;
-    case "call":
-      return isCount(expression.call) ? { weights: [1], constant: 0 } : undefined;
+    case "reference":
+      return isCount(expression.target) ? { weights: [1], constant: 0 } : undefined;
     case "not":
       return undefined;
     case "negate": {
@@ -112,7 +112,7 @@ function isDelayed({ name, toUs }: MetricRequest): boolean {
   return toUs === undefined && hasWindow && !readsRecovery;
 }
 
-function delay(expression: Expression, delayUs: number): Expression {
+function delay(expression: Expression<Call>, delayUs: number): Expression<Call> {
   switch (expression.is) {
     case "literal":
       return expression;
@@ -125,13 +125,13 @@ function delay(expression: Expression, delayUs: number): Expression {
         left: delay(expression.left, delayUs),
         right: delay(expression.right, delayUs),
       };
-    case "call": {
-      const { call } = expression;
+    case "reference": {
+      const { target: call } = expression;
       const { metric } = call;
       if (metric === undefined || !isDelayed(metric)) return expression;
       return {
         ...expression,
-        call: { ...call, metric: { ...metric, fromUs: (metric.fromUs ?? 0) + delayUs } },
+        target: { ...call, metric: { ...metric, fromUs: (metric.fromUs ?? 0) + delayUs } },
       };
     }
   }

@@ -1,8 +1,22 @@
 import { isCandidateRole, isLeadingRole } from "../../base/index.ts";
 import type { Unit } from "../metrics/metric.ts";
 import { knownMetric, metricNames } from "../metrics/metric-names.ts";
-import type { MetricNames } from "../metrics/metric-request.ts";
-import type { Kind, TimeName } from "./expression.ts";
+import type { MetricNames, MetricRequest } from "../metrics/metric-request.ts";
+import type { Kind } from "../expressions/expression.ts";
+
+/** A call to a claim function, which queries the result of the run. */
+export interface Call {
+  readonly name: string;
+  /** The source text, for reporting the call's result. */
+  readonly text: string;
+  readonly args: readonly string[];
+  /** The `at`, `from` and `to` arguments, in microseconds. */
+  readonly times: Readonly<Partial<Record<TimeName, number>>>;
+  /** Set only for `metric(…)`. */
+  readonly metric?: MetricRequest;
+}
+
+export type TimeName = "at" | "from" | "to";
 
 /** The names and times that an expression may use. */
 export interface KnownNames extends MetricNames {

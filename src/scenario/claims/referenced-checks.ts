@@ -1,4 +1,4 @@
-import { callsIn } from "./calls-in.ts";
+import { referencesIn } from "../expressions/expression.ts";
 import type { Claim } from "./claim.ts";
 import { claimFunctions } from "./functions.ts";
 
@@ -8,6 +8,6 @@ import { claimFunctions } from "./functions.ts";
  */
 export function checksReferencedBy(claims: readonly Claim[]): string[] {
   return claims
-    .flatMap(({ expression }) => callsIn(expression))
+    .flatMap(({ expression }) => referencesIn(expression))
     .flatMap(({ name, args }) => args.filter((_, index) => claimFunctions[name]!.args[index] === "check"));
 }

@@ -1,9 +1,9 @@
 import type { ClusterSpec, Recording } from "../../runtime/index.ts";
 import { RunMetrics } from "../../metrics/index.ts";
 import { CONVERGENCE } from "../evaluate/checks.ts";
-import { callsIn } from "../claims/calls-in.ts";
+import { referencesIn } from "../expressions/expression.ts";
 import { checksReferencedBy } from "../claims/referenced-checks.ts";
-import type { Call } from "../claims/expression.ts";
+import type { Call } from "../claims/functions.ts";
 import { partOfRequest, usesTally } from "../metrics/compute-metric.ts";
 import { requiresHistory, type MetricRequest } from "../metrics/metric-request.ts";
 import { requestedMetrics } from "./requested-metrics.ts";
@@ -60,7 +60,7 @@ export function needsHistory(scenario: Scenario): boolean {
 }
 
 function callsOf({ claims }: Scenario): Call[] {
-  return claims.flatMap(({ expression }) => callsIn(expression));
+  return claims.flatMap(({ expression }) => referencesIn(expression));
 }
 
 /**

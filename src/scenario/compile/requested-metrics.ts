@@ -1,12 +1,12 @@
 import type { TrackedGauge } from "../../runtime/index.ts";
-import { callsIn } from "../claims/calls-in.ts";
+import { referencesIn } from "../expressions/expression.ts";
 import type { MetricRequest } from "../metrics/metric-request.ts";
 import { knownMetric, rangeOf, TRACKED_MEASURES } from "../metrics/metric-names.ts";
 import type { Scenario } from "../scenario.ts";
 
 /** Returns the metrics that a scenario reports or uses in its claims. */
 export function requestedMetrics({ metrics, claims }: Scenario): readonly MetricRequest[] {
-  const calls = claims.flatMap(({ expression }) => callsIn(expression));
+  const calls = claims.flatMap(({ expression }) => referencesIn(expression));
   return [...metrics, ...calls.flatMap(({ metric }) => (metric === undefined ? [] : [metric]))];
 }
 

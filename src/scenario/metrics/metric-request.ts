@@ -1,4 +1,7 @@
 import { err, formatDuration, nearestName, ok, parseDuration, type Result } from "../../base/index.ts";
+import { splitClauses, validateClauses, type Clause, type Word } from "../expressions/clauses.ts";
+import { parseError } from "../expressions/parse-expression.ts";
+import type { CallToken } from "../expressions/tokens.ts";
 import { migrateMetricName } from "../migrate/v1-names.ts";
 import { findMeant } from "../parse/schema-diagnostics.ts";
 import type { TextDiagnostic } from "../parse/diagnostic.ts";
@@ -54,29 +57,34 @@ const KEYS = {
   "<=": "atMost",
 } as const;
 const CLAUSES: readonly string[] = Object.keys(KEYS);
-const FOLLOWED_BY: Readonly<Record<string, string>> = { of: "a node", fromUs: "a time", toUs: "a time" };
+const KEYWORDS = {
+  of: "a node",
+  from: "a time",
+  to: "a time",
+  number: "a number",
+  ">=": "a number",
+  "<=": "a number",
+} satisfies Record<keyof typeof KEYS, string>;
 
 /** A mutable request that is filled in as its clauses are parsed. */
 type Draft = { -readonly [key in keyof MetricRequest]: MetricRequest[key] };
 
 const LEVEL_METRICS = metricNames.filter((name) => knownMetric(name)!.hasLevel);
 
-interface Word {
-  readonly text: string;
-  readonly offset: number;
-}
-
 /**
  * Parses a request such as `latency p99 of c1 from 2s to 6s`. Clauses may appear in any order, each at most once. Error
  * offsets are relative to the start of `text`.
  */
 export function parseMetric(text: string, names: MetricNames): Result<MetricRequest, TextDiagnostic> {
-  const { name, clauses } = splitClauses(text);
+  const name = metricNameOf(text);
   const metric = knownMetric(name);
   if (metric === undefined) return err(unknownMetric(name));
+  const { clauses } = splitClauses(text, KEYWORDS);
+  const malformed = validateClauses(clauses, KEYWORDS);
+  if (malformed !== undefined) return err(malformed);
   const request: Draft = { name };
-  for (const [word, ...values] of clauses) {
-    const problem = parseClause(request, word!, values, names);
+  for (const clause of clauses) {
+    const problem = parseClause(request, clause, names);
     if (problem !== undefined) return err(problem);
   }
   const problem = checkRequest(request, names.untilUs);
@@ -87,12 +95,15 @@ export function parseMetric(text: string, names: MetricNames): Result<MetricRequ
   return ok(request);
 }
 
-function unknownMetric(name: string): TextDiagnostic {
+/** Returns the metric that an unknown name most likely refers to. */
+export function nearestMetric(name: string): string | undefined {
   const renamed = migrateMetricName(name);
-  const nearest =
-    renamed === name
-      ? (findMeant(name, (known) => knownMetric(known) !== undefined) ?? nearestName(name, metricNames))
-      : renamed;
+  if (renamed !== name) return renamed;
+  return findMeant(name, (known) => knownMetric(known) !== undefined) ?? nearestName(name, metricNames);
+}
+
+function unknownMetric(name: string): TextDiagnostic {
+  const nearest = nearestMetric(name);
   return {
     problem: `unknown metric "${name}"${nearest === undefined ? ": see the list of metrics in docs/scenario-format.md" : ""}`,
     offset: 0,
@@ -103,7 +114,7 @@ function unknownMetric(name: string): TextDiagnostic {
 
 /** Returns the unit to print after a metric's value. `text` must be a valid request. */
 export function unitOfMetric(text: string): Exclude<Unit, "1 or 0"> {
-  const { unit } = knownMetric(splitClauses(text).name)!;
+  const { unit } = knownMetric(metricNameOf(text))!;
   return unit === "1 or 0" ? "" : unit;
 }
 
@@ -112,42 +123,54 @@ export function unitOfMetric(text: string): Exclude<Unit, "1 or 0"> {
  * unknown metric.
  */
 export function isBooleanMetric(text: string): boolean {
-  return knownMetric(splitClauses(text).name)?.unit === "1 or 0";
+  return knownMetric(metricNameOf(text))?.unit === "1 or 0";
 }
 
 /** Returns the maximum possible value of a metric. The minimum is always 0. */
 export function maxOfMetric(text: string): number {
-  return isBooleanMetric(text) || FRACTION_METRICS.includes(splitClauses(text).name) ? 1 : Infinity;
+  return isBooleanMetric(text) || FRACTION_METRICS.includes(metricNameOf(text)) ? 1 : Infinity;
 }
 
+/** Returns the metric's name in a request, without the clauses. */
+export function metricNameOf(text: string): string {
+  return splitClauses(text, KEYWORDS).subject.trim().replaceAll(/\s+/g, " ");
+}
+
+/** Maps the named arguments of `metric(…)` to the keywords of the equivalent clauses. */
+const CLAUSE_OF: Readonly<Record<string, string>> = {
+  client: "of",
+  node: "of",
+  from: "from",
+  to: "to",
+  number: "number",
+};
+
 /**
- * Splits a request into the metric's name and its clauses, each starting with its keyword. The word after a keyword is
- * always a value, even if it is also a keyword.
+ * Rewrites named arguments as clauses, such as `availability, client=c1` to `availability of c1`. Pads with spaces so
+ * that the values keep their offsets for error messages. Throws a `parseError` for an unknown argument.
  */
-function splitClauses(text: string): { readonly name: string; readonly clauses: readonly Word[][] } {
-  const name: string[] = [];
-  const clauses: Word[][] = [];
-  for (const { 0: word, index: offset } of text.matchAll(/\S+/g)) {
-    const last = clauses.at(-1);
-    if (CLAUSES.includes(word) && name.length > 0 && last?.length !== 1)
-      clauses.push([{ text: word, offset }]);
-    else if (last === undefined) name.push(word);
-    else last.push({ text: word, offset });
-  }
-  return { name: name.join(" "), clauses };
+export function argumentsToClauses({ inside, insideOffset }: CallToken): string {
+  return inside.replaceAll(/["',]/g, " ").replaceAll(/(\s*)(\w+)(\s*=)/g, (all, before, name, _, at) => {
+    const clause = Object.hasOwn(CLAUSE_OF, name as string) ? CLAUSE_OF[name as string]! : undefined;
+    const offset = insideOffset + Number(at) + String(before).length;
+    if (clause === undefined)
+      throw parseError(
+        `unknown argument "${String(name)}"`,
+        { offset },
+        Object.keys(CLAUSE_OF).map((one) => `${one}=`),
+        String(name),
+      );
+    return `${" ".repeat(String(before).length)}${clause}`.padEnd(all.length);
+  });
 }
 
 function parseClause(
   request: Draft,
-  { text: clause, offset }: Word,
-  values: readonly Word[],
+  { keyword, values }: Clause,
   names: MetricNames,
 ): TextDiagnostic | undefined {
-  const key = KEYS[clause as keyof typeof KEYS];
-  if (request[key] !== undefined) return { problem: `"${clause}" is given twice`, offset };
-  const [first, second] = values;
-  if (first === undefined)
-    return { problem: `"${clause}" must be followed by ${FOLLOWED_BY[key] ?? "a number"}`, offset };
+  const key = KEYS[keyword.text as keyof typeof KEYS];
+  const [first, second] = [values[0]!, values[1]];
   if (key === "of") {
     request.of = values.flatMap(({ text }) => resolveNodes(text, knownMetric(request.name)!.scope, names));
     return checkNodes(request.name, values, names);

@@ -44,6 +44,19 @@ export function diagnosticInText(path: Path, problem: TextDiagnostic): Diagnosti
     : { path, ...problem, names: accepted };
 }
 
+/** Converts an error in the value of a command-line flag, such as `--gauge`, to an input error. */
+export function errorInFlag(flag: string, { offset, nearest, ...details }: TextDiagnostic): InputError {
+  const { found, accepted = [] } = details;
+  const suggestion = nearest ?? (found === undefined ? undefined : nearestName(found, accepted));
+  return {
+    file: flag,
+    line: 1,
+    column: offset + 1,
+    ...details,
+    ...(suggestion !== undefined && { nearest: suggestion }),
+  };
+}
+
 /** Returns a diagnostic for an unknown name. */
 export function unknownAt(path: Path, what: string, found: string, accepted: Iterable<string>): Diagnostic {
   const names = [...accepted];

@@ -4,7 +4,7 @@ import { Trace, type TraceLevel } from "../../kernel/index.ts";
 import type { Coverage, Recovery } from "../../metrics/index.ts";
 import { findExceededLimit, nextLimitCheck } from "./limits.ts";
 import type { CheckResult } from "../evaluate/checks.ts";
-import { callsIn } from "../claims/calls-in.ts";
+import { referencesIn } from "../expressions/expression.ts";
 import type { ClaimResult } from "../claims/claim.ts";
 import { compile, withPlan } from "../compile/compile.ts";
 import { ENGINE } from "../engine.ts";
@@ -202,7 +202,7 @@ function shouldRecordHistory(scenario: Scenario, record: RunOptions["record"]): 
  */
 function traceLevel({ claims }: Scenario, requested: TraceLevel = "off"): TraceLevel {
   const countsNotes = claims.some(({ expression }) =>
-    callsIn(expression).some(({ name }) => name === "count"),
+    referencesIn(expression).some(({ name }) => name === "count"),
   );
   return requested === "off" && countsNotes ? "summary" : requested;
 }

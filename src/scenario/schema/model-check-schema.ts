@@ -1,49 +1,11 @@
 import * as z from "zod";
 import { wholeNumber } from "../../runtime/index.ts";
 import type { workloads } from "../../workloads/index.ts";
+import { STATE_CONDITION_EXAMPLES } from "../validate/state-condition.ts";
 import { operationSchemaFor } from "./fault-schema.ts";
 
-/** A comparison between a constant and the number of live nodes that have one of `roles`. */
-export interface RoleCount {
-  readonly roles: readonly string[];
-  readonly sign: "==" | "!=" | "<=" | ">=" | "<" | ">";
-  readonly count: number;
-}
-
-/** A predicate on a cluster state: the conjunction of `counts`. */
-export interface StateCondition {
-  readonly text: string;
-  readonly counts: readonly RoleCount[];
-}
-
-const COUNT = /^([a-z-]+(?:\s*\+\s*[a-z-]+)*)\s*(==|!=|<=|>=|<|>)\s*(\d{1,6})$/;
-const FORMS = ["leader <= 1", "committed + aborted == 3", "leader == 1 and candidate == 0"];
-
-const condition = z
-  .string()
-  .transform((text, context): StateCondition => {
-    const found = text.split(/\s+and\s+/).map((part) => COUNT.exec(part.trim()));
-    const counts = found.flatMap((match) =>
-      match === null
-        ? []
-        : [
-            {
-              roles: match[1]!.split(/\s*\+\s*/),
-              sign: match[2] as RoleCount["sign"],
-              count: Number(match[3]),
-            },
-          ],
-    );
-    if (counts.length === found.length) return { text, counts };
-    const params = { found: JSON.stringify(text), accepted: FORMS };
-    context.addIssue({
-      code: "custom",
-      message: "a condition must compare the number of nodes in a role",
-      params,
-    });
-    return z.NEVER;
-  })
-  .meta({ title: "a condition", forms: FORMS });
+/** Conditions are parsed after the schema is applied, when the roles are known. See `parseStateCondition`. */
+const condition = z.string().meta({ title: "a condition", forms: STATE_CONDITION_EXAMPLES });
 
 const conditions = z.array(condition).default([]);
 

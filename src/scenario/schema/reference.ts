@@ -255,9 +255,8 @@ function claimsPart(): string[] {
   return [
     "## Claim expressions",
     "",
-    "A claim is an expression that evaluates to true or false for a finished run. Numbers have units (`50ms`, `20/s`, `5%`), and values of the same type are",
-    "compared with `==  !=  <  <=  >  >=`. Expressions can also use `+ - * /`, `and`, `or`, `not` and parentheses. `none` represents",
-    "a missing value. A claim that depends on an unknown verdict is unknown.",
+    "A claim is an [expression](expressions.md) that evaluates to true or false for a finished run. `none` represents a missing value.",
+    "A claim that depends on an unknown verdict is unknown.",
     "",
     "A comparison with a metric that has no value is unknown, except for `== none` and `!= none`. `not`, `and` and `or` use three-valued",
     "logic: `not unknown` is unknown, `false and unknown` is false, and `true or unknown` is true.",

@@ -5,6 +5,7 @@ import { checkFaults } from "./faults.ts";
 import { checkNetwork } from "./network.ts";
 import { checkNodeLists, checkNodeNames, checkOptions } from "./nodes.ts";
 import { checkProgram } from "./program.ts";
+import { parseStateCondition } from "./state-condition.ts";
 import { checkSystems } from "./systems.ts";
 import { checkNamesOf, expandChecks } from "../evaluate/checks.ts";
 import { validateClaims } from "../claims/validate-claims.ts";
@@ -13,7 +14,7 @@ import type { KnownNames } from "../claims/functions.ts";
 import { groupsWithDefaultChecks } from "../evaluate/default-checks.ts";
 import { parseMetric, requiresHistory, type MetricNames } from "../metrics/metric-request.ts";
 import { hasPath, parsePath, type Path } from "../parse/source-location.ts";
-import { diagnosticInText, unknownAt, type Diagnostic } from "../parse/diagnostic.ts";
+import { diagnosticInText, type Diagnostic } from "../parse/diagnostic.ts";
 import { nodesOf, type Nodes, type Sections } from "../parse/parsed-sections.ts";
 import { regionMembers } from "../compile/regions.ts";
 import type { RequestedMetric } from "../scenario.ts";
@@ -209,26 +210,23 @@ function checkLesson(
   return { problems: [{ path: ["lesson"], problem: "the lesson cannot be read", found: lesson }] };
 }
 
-/** Reports unknown roles in conditions, and symmetry or operations that no program supports. */
+/** Reports invalid conditions, and symmetry or operations that no program supports. */
 function validateModelCheck({ modelCheck }: Sections, { systems }: Nodes): Diagnostic[] {
   if (modelCheck === undefined || systems.length === 0) return [];
-  const known = new Set(systems.flatMap(({ program }) => program.roles ?? []));
-  const roles = (["always", "sometimes", "eventually"] as const).flatMap((key) =>
-    modelCheck[key].flatMap(({ counts }, index) =>
-      counts
-        .flatMap((count) => count.roles)
-        .filter((role) => !known.has(role))
-        .map((role) => unknownAt(["modelCheck", key, index], "role", role, known)),
-    ),
+  const problems = (["always", "sometimes", "eventually"] as const).flatMap((key) =>
+    modelCheck[key].flatMap((text, index) => {
+      const condition = parseStateCondition(text, systems);
+      return condition.ok ? [] : [diagnosticInText(["modelCheck", key, index], condition.error)];
+    }),
   );
   if (modelCheck.symmetry && !systems.some(({ program }) => program.permute !== undefined)) {
     const problem = "symmetry requires a program with interchangeable nodes";
-    roles.push({ path: ["modelCheck", "symmetry"], problem, accepted: ["false"] });
+    problems.push({ path: ["modelCheck", "symmetry"], problem, accepted: ["false"] });
   }
   const hasServer = systems.some(({ program }) => "Response" in program.messages);
-  if (hasServer || modelCheck.operations.length === 0) return roles;
+  if (hasServer || modelCheck.operations.length === 0) return problems;
   const problem = "operations require a program that serves clients";
-  return [...roles, { path: ["modelCheck", "operations"], problem, accepted: ["no operations"] }];
+  return [...problems, { path: ["modelCheck", "operations"], problem, accepted: ["no operations"] }];
 }
 
 /** Reports clients that send session tokens to a store that ignores them and can return stale data. */

@@ -1,6 +1,8 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import { startRun } from "../../../src/experiments/rare-event/flux.ts";
 import {
+  createGaugeReader,
   prepareRare,
   type PreparedRare,
   type RareEstimate,
@@ -244,12 +246,35 @@ describe("rare events", () => {
   });
 
   it.each([
-    ["queue-lenght of s", 'no gauge "queue-lenght"; did you mean queue-length?'],
-    ["arrived of s", 'no gauge "arrived"'],
-    ["active of t", 'no system or node "t"'],
-  ])("rejects %s", (gauge, problem) => {
+    ["queue-lenght of s", 1, 'unknown gauge "queue-lenght"', "queue-length"],
+    ["active + waiting for cpi", 10, 'unknown gauge "waiting for cpi"', "waiting for cpu"],
+    ["arrived of s", 1, 'unknown gauge "arrived"', undefined],
+    ["active of ss", 11, 'unknown system or node "ss"', "s"],
+    ["active of s + slots of s", 21, '"of" is given twice', undefined],
+    ["slots - active", 7, "gauges can only be added", undefined],
+    ["active / 2", 8, "gauges can only be added", undefined],
+    ["0.5 * active", 5, "gauges can only be added", undefined],
+    ["active * slots", 8, "gauges can only be added", undefined],
+    ["active + 1", 8, "gauges can only be added", undefined],
+    ["active > 1", 1, "a gauge must be a number", undefined],
+    ["3", 1, "expected a gauge", undefined],
+  ])("rejects %s", (gauge, column, problem, nearest) => {
     const prepared = prepareRare(source, { ...question, gauge });
-    expect(prepared.ok ? "" : prepared.error[0]!.problem).toContain(problem);
+    const [error] = prepared.ok ? [] : prepared.error;
+    expect([error?.file, error?.column, error?.nearest]).toEqual(["--gauge", column, nearest]);
+    expect(error?.problem).toContain(problem);
+  });
+
+  it("evaluates weights, parentheses and names with spaces", () => {
+    const { spec, plan } = prepare(source, question);
+    const { cluster, levelOf } = startRun(spec, plan, "1");
+    while (levelOf() < 3) cluster.step();
+    const read = (gauge: string): number =>
+      createGaugeReader(cluster, prepare(source, { ...question, gauge }).plan.watched)();
+    // The service has one slot, so two of the three requests are queued.
+    expect(["in flight", "3*queue-length + active of s", "(in flight+active) * 2"].map(read)).toEqual([
+      3, 7, 8,
+    ]);
   });
 });
 

@@ -53,7 +53,10 @@ export async function runOptimization(
 ): Promise<string | undefined> {
   const names = vary.map(([path]) => path);
   const price = parseCost(cost, names);
-  if (!price.ok) return `Cost: ${price.error}`;
+  if (!price.ok) {
+    const { problem, offset, nearest } = price.error;
+    return `Cost: ${problem} (column ${offset + 1}).${nearest === undefined ? "" : ` Did you mean "${nearest}"?`}`;
+  }
   const points = combinationsOf(vary);
   const { value } = price;
   const invalidPoint =

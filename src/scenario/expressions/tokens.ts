@@ -5,6 +5,8 @@ import type { TextDiagnostic } from "../parse/diagnostic.ts";
 export type Token = { readonly offset: number; readonly text: string } & (
   | { readonly is: "number"; readonly kind: "number" | "duration" | "rate"; readonly value: number }
   | { readonly is: "word" }
+  /** A variable. It is not necessarily one of the known names. */
+  | { readonly is: "name" }
   | { readonly is: "text"; readonly value: string }
   | { readonly is: "symbol" }
   /** A call, `name(…)`. The text between the parentheses is parsed later, according to the function. */
@@ -12,22 +14,42 @@ export type Token = { readonly offset: number; readonly text: string } & (
   | { readonly is: "end" }
 );
 
+export type CallToken = Extract<Token, { is: "call" }>;
+
+/** The part of a `NameScope` that the tokenizer needs. */
+export interface Lexicon {
+  /** What the expression is called in error messages, such as "claim". */
+  readonly noun: string;
+  /**
+   * The variables. A name may contain any characters, as in `faults[0].for` or `in flight`, and the longest match wins.
+   * If there is no list, a bare word is a literal, such as `valid` or `n1`.
+   */
+  readonly names?: readonly string[];
+}
+
+const LOGICAL_OPERATORS = ["and", "or", "not"];
+const KEYWORDS = [...LOGICAL_OPERATORS, "true", "false"];
+
 const SPACE = /\s*/y;
 const CALL = /([A-Za-z][A-Za-z0-9-]*)\s*\(/y;
 const NUMBER =
   /(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?(?:%|\s*\/\s*[a-zµ]+(?![a-zµ]|\s*\()|[a-zµ]+(?![A-Za-z0-9(]))?/y;
 const WORD = /[A-Za-z][A-Za-z0-9_/-]*/y;
+const NAME_CHARACTER = /[\w.[\]-]/y;
+const UNKNOWN_NAME = /[\w.[\]-]+(?: +(?!(?:and|or|not)\b)[A-Za-z][\w.[\]-]*)*/y;
+/** A number and a division sign. They start a rate, unless a variable follows. */
+const DIVIDEND = /((?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?)\s*\/\s*/y;
 const TEXT = /"([^"]*)"|'([^']*)'/y;
 const SYMBOL = /==|!=|<=|>=|[<>()+\-*/]/y;
 
 /** Splits an expression into tokens. The last token is always `end`. */
-export function tokenize(source: string): Result<readonly Token[], TextDiagnostic> {
+export function tokenize(source: string, lexicon: Lexicon): Result<readonly Token[], TextDiagnostic> {
   const tokens: Token[] = [];
   let offset = 0;
   for (;;) {
     offset += matchAt(SPACE, source, offset)?.[0].length ?? 0;
     if (offset >= source.length) break;
-    const token = readToken(source, offset);
+    const token = readToken(source, offset, lexicon);
     if (!token.ok) return token;
     tokens.push(token.value);
     offset += token.value.text.length;
@@ -35,21 +57,36 @@ export function tokenize(source: string): Result<readonly Token[], TextDiagnosti
   return ok([...tokens, { is: "end", offset: source.length, text: "" }]);
 }
 
-function readToken(source: string, offset: number): Result<Token, TextDiagnostic> {
+function readToken(source: string, offset: number, { noun, names }: Lexicon): Result<Token, TextDiagnostic> {
   const call = matchAt(CALL, source, offset);
-  if (call !== undefined && !["and", "or", "not"].includes(call[1]!))
+  if (call !== undefined && !LOGICAL_OPERATORS.includes(call[1]!))
     return readCall(source, offset, call[1]!, offset + call[0].length);
+  const name = matchName(source, offset, names);
+  if (name !== undefined) return ok({ is: "name", offset, text: name });
+  const dividend = matchAt(DIVIDEND, source, offset);
+  if (dividend !== undefined && matchName(source, offset + dividend[0].length, names) !== undefined)
+    return readNumber(dividend[1]!, offset);
   const number = matchAt(NUMBER, source, offset);
   if (number !== undefined) return readNumber(number[0], offset);
   const text = matchAt(TEXT, source, offset);
   if (text !== undefined) return ok({ is: "text", offset, text: text[0], value: text[1] ?? text[2] ?? "" });
   const word = matchAt(WORD, source, offset);
+  if (word !== undefined && names !== undefined && !KEYWORDS.includes(word[0]))
+    return ok({ is: "name", offset, text: matchAt(UNKNOWN_NAME, source, offset)![0] });
   if (word !== undefined) return ok({ is: "word", offset, text: word[0] });
   const symbol = matchAt(SYMBOL, source, offset);
   if (symbol !== undefined) return ok({ is: "symbol", offset, text: symbol[0] });
   const found = source[offset]!;
   const accepted = found === "=" ? { accepted: ["=="] } : {};
-  return err({ problem: `"${found}" is not allowed in a claim`, offset, ...accepted });
+  return err({ problem: `"${found}" is not allowed in a ${noun}`, offset, ...accepted });
+}
+
+/** Returns the longest of `names` that occurs at `offset` and is not the prefix of another word. */
+function matchName(source: string, offset: number, names: readonly string[] = []): string | undefined {
+  return names
+    .filter((name) => name !== "" && source.startsWith(name, offset))
+    .filter((name) => matchAt(NAME_CHARACTER, source, offset + name.length) === undefined)
+    .sort((one, other) => other.length - one.length)[0];
 }
 
 function readCall(

@@ -13,7 +13,7 @@ export const MISSING: Interval = { low: -Infinity, high: Infinity, isNone: true 
 type Arithmetic = "+" | "-" | "*" | "/";
 type Comparison = Exclude<Operator, Arithmetic | "and" | "or">;
 
-const ARITHMETIC: Readonly<Record<Arithmetic, (left: number, right: number) => number>> = {
+export const ARITHMETIC: Readonly<Record<Arithmetic, (left: number, right: number) => number>> = {
   "+": (left, right) => left + right,
   "-": (left, right) => left - right,
   "*": (left, right) => left * right,

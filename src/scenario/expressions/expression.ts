@@ -1,0 +1,66 @@
+/**
+ * The type of an expression's value. Only values of the same kind can be compared. `word` is a literal such as `leader`
+ * or `n1`, which takes the kind of the value that it is compared with.
+ */
+export type Kind =
+  | "boolean"
+  | "verdict"
+  | "number"
+  | "duration"
+  | "rate"
+  | "node"
+  | "role"
+  | "outcome"
+  | "value"
+  | "word";
+
+export type Operator = "or" | "and" | "==" | "!=" | "<" | "<=" | ">" | ">=" | "+" | "-" | "*" | "/";
+
+/**
+ * A parsed and type-checked expression, as plain data. Durations are in microseconds, and rates are per microsecond.
+ *
+ * @typeParam Target - What a name or function call refers to, as resolved by the expression's `NameScope`.
+ */
+export type Expression<Target> =
+  | { readonly is: "literal"; readonly kind: Kind; readonly value: boolean | number | string | null }
+  | Reference<Target>
+  | Operation<Target>;
+
+/** A name or a function call. */
+export interface Reference<Target> {
+  readonly is: "reference";
+  readonly kind: Kind;
+  readonly target: Target;
+}
+
+export type Operation<Target> =
+  | { readonly is: "not" | "negate"; readonly kind: Kind; readonly of: Expression<Target> }
+  | {
+      readonly is: "binary";
+      readonly kind: Kind;
+      readonly operator: Operator;
+      readonly left: Expression<Target>;
+      readonly right: Expression<Target>;
+      /** The source text. Set only for comparisons. */
+      readonly text?: string;
+    };
+
+/** Returns the targets of the names and function calls in an expression, from left to right. */
+export function referencesIn<Target>(expression: Expression<Target>): Target[] {
+  switch (expression.is) {
+    case "literal":
+      return [];
+    case "reference":
+      return [expression.target];
+    case "not":
+    case "negate":
+      return referencesIn(expression.of);
+    case "binary":
+      return [...referencesIn(expression.left), ...referencesIn(expression.right)];
+  }
+}
+
+/** Returns the value of a numeric literal, or undefined for any other expression. */
+export function literalNumber(expression: Expression<unknown>): number | undefined {
+  return expression.is === "literal" && typeof expression.value === "number" ? expression.value : undefined;
+}

@@ -1,0 +1,323 @@
+import { err, nearestName, ok, type Result } from "../../base/index.ts";
+import type { TextDiagnostic } from "../parse/diagnostic.ts";
+import type { Expression, Kind, Operation, Operator } from "./expression.ts";
+import { tokenize, type CallToken, type Lexicon, type Token } from "./tokens.ts";
+
+/**
+ * One use of the expression language, such as claims or costs: its names, its functions and its result. The resolvers
+ * reject invalid input by throwing a `parseError`.
+ */
+export interface NameScope<Target> extends Lexicon {
+  readonly result: "boolean" | "number";
+  /** Valid expressions, for error messages. */
+  readonly examples: readonly string[];
+  /** Resolves a variable, whose value is a number. Required if the scope has `names`, and also called for unknown names. */
+  readonly resolveName?: (token: Token) => Target;
+  readonly resolveCall?: (token: CallToken) => { readonly kind: Kind; readonly target: Target };
+  /** Returns the words that are values of a kind, or undefined if any word is. */
+  readonly valuesOf?: (kind: Kind) => readonly string[] | undefined;
+  /** Returns an error message if this use does not support an arithmetic operation. Operands are validated first. */
+  readonly validateArithmetic?: (operation: Operation<Target>) => string | undefined;
+}
+
+const MAX_LENGTH = 1000;
+const MAX_DEPTH = 40;
+
+/**
+ * Parses an expression (see docs/expressions.md):
+ *
+ *     expression = comparison { ("and" | "or") comparison } | "not" expression
+ *     comparison = sum [ ("==" | "!=" | "<" | "<=" | ">" | ">=") sum ]
+ *     sum        = product { ("+" | "-") product }
+ *     product    = factor { ("*" | "/") factor }
+ *     factor     = number | word | "text" | name | name(…) | "(" expression ")" | "-" factor
+ *
+ * `and` binds more tightly than `or`. The parser also checks kinds, so a duration cannot be compared with a count.
+ */
+export function parseExpression<Target>(
+  source: string,
+  scope: NameScope<Target>,
+): Result<Expression<Target>, TextDiagnostic> {
+  if (source.length > MAX_LENGTH) {
+    return err({ problem: `a ${scope.noun} must have at most ${MAX_LENGTH} characters`, offset: 0 });
+  }
+  const tokens = tokenize(source, scope);
+  if (!tokens.ok) return tokens;
+  try {
+    const parser = new Parser(source, tokens.value, scope);
+    return ok(parser.parse());
+  } catch (error) {
+    if (error instanceof ParseError) return err(error.details);
+    throw error;
+  }
+}
+
+/** Thrown within the parser at the first syntax or type error. */
+class ParseError extends Error {
+  readonly details: TextDiagnostic;
+  constructor(details: TextDiagnostic) {
+    super(details.problem);
+    this.details = details;
+  }
+}
+
+const COMPARISONS: readonly string[] = ["==", "!=", "<", "<=", ">", ">="];
+const NUMERIC: readonly Kind[] = ["number", "duration", "rate"];
+
+class Parser<Target> {
+  readonly #source: string;
+  readonly #tokens: readonly Token[];
+  readonly #scope: NameScope<Target>;
+  #at = 0;
+  #depth = 0;
+
+  constructor(source: string, tokens: readonly Token[], scope: NameScope<Target>) {
+    this.#source = source;
+    this.#tokens = tokens;
+    this.#scope = scope;
+  }
+
+  parse(): Expression<Target> {
+    const start = this.#peek();
+    const expression = this.#or();
+    const rest = this.#peek();
+    if (rest.is !== "end")
+      throw parseError(`"${rest.text}" is not expected here`, rest, [
+        "and",
+        "or",
+        ...COMPARISONS,
+        "+",
+        "-",
+        "*",
+        "/",
+      ]);
+    const { noun, result, examples } = this.#scope;
+    if (expression.kind !== result) {
+      const expected =
+        result === "boolean"
+          ? "a condition that is true or false"
+          : `a number, but found a ${expression.kind}`;
+      throw parseError(`a ${noun} must be ${expected}`, start, examples);
+    }
+    return expression;
+  }
+
+  #or(): Expression<Target> {
+    return this.#chain(["or"], () => this.#chain(["and"], () => this.#not()));
+  }
+
+  #chain(words: readonly string[], next: () => Expression<Target>): Expression<Target> {
+    let start = this.#peek();
+    let left = next();
+    while (this.#peek().is === "word" && words.includes(this.#peek().text)) {
+      const operator = this.#next().text as Operator;
+      requireBoolean(left, start);
+      start = this.#peek();
+      const right = next();
+      requireBoolean(right, start);
+      left = { is: "binary", kind: "boolean", operator, left, right };
+    }
+    return left;
+  }
+
+  #not(): Expression<Target> {
+    if (this.#peek().is !== "word" || this.#peek().text !== "not") return this.#comparison();
+    this.#next();
+    const start = this.#peek();
+    const of = this.#deeper(() => this.#not());
+    requireBoolean(of, start);
+    return { is: "not", kind: "boolean", of };
+  }
+
+  #comparison(): Expression<Target> {
+    const start = this.#peek();
+    const left = this.#sum();
+    const operator = this.#peek();
+    if (!COMPARISONS.includes(operator.text)) return left;
+    this.#next();
+    const rightStart = this.#peek();
+    const right = this.#sum();
+    const sides = this.#matchKinds(left, right, start, rightStart, operator);
+    const text = this.#source.slice(start.offset, this.#peek().offset).trim();
+    return { is: "binary", kind: "boolean", operator: operator.text as Operator, ...sides, text };
+  }
+
+  #sum(): Expression<Target> {
+    return this.#arithmetic(["+", "-"], () => this.#arithmetic(["*", "/"], () => this.#factor()));
+  }
+
+  #arithmetic(operators: readonly string[], next: () => Expression<Target>): Expression<Target> {
+    let left = next();
+    while (this.#peek().is === "symbol" && operators.includes(this.#peek().text)) {
+      const token = this.#next();
+      const right = next();
+      const operator = token.text as Operator;
+      const kind = kindOfArithmetic(operator, left.kind, right.kind);
+      if (kind === undefined)
+        throw parseError(`a ${left.kind} and a ${right.kind} cannot be combined with ${operator}`, token, []);
+      left = this.#restrict({ is: "binary", kind, operator, left, right }, token);
+    }
+    return left;
+  }
+
+  #factor(): Expression<Target> {
+    const token = this.#next();
+    if (token.is === "number") return { is: "literal", kind: token.kind, value: token.value };
+    if (token.is === "text") return { is: "literal", kind: "word", value: token.value };
+    if (token.is === "call") return this.#call(token);
+    if (token.is === "name") return this.#name(token);
+    if (token.is === "word") return wordLiteral(token.text);
+    if (token.text === "-") {
+      const of = this.#deeper(() => this.#factor());
+      if (!NUMERIC.includes(of.kind)) throw parseError("only numbers can be negated", token, []);
+      return this.#restrict({ is: "negate", kind: of.kind, of }, token);
+    }
+    if (token.text !== "(")
+      throw parseError(
+        token.is === "end"
+          ? `unexpected end of the ${this.#scope.noun}`
+          : `"${token.text}" is not expected here`,
+        token,
+        ["a number", this.#scope.names === undefined ? "a function" : "a name", "("],
+      );
+    const inside = this.#deeper(() => this.#or());
+    const close = this.#next();
+    if (close.text !== ")") throw parseError("the parenthesis is not closed", close, [")"]);
+    return inside;
+  }
+
+  #name(token: Token): Expression<Target> {
+    const { names = [], resolveName } = this.#scope;
+    const parts = token.text.split("-");
+    if (
+      !names.includes(token.text) &&
+      parts.length > 1 &&
+      parts.every((part) => names.includes(part) || /^[\d.]+$/.test(part))
+    )
+      throw parseError(
+        `unknown name "${token.text}"; subtraction requires spaces around "-"`,
+        token,
+        [],
+        token.text,
+        parts.join(" - "),
+      );
+    return { is: "reference", kind: "number", target: resolveName!(token) };
+  }
+
+  #call(token: CallToken): Expression<Target> {
+    const { noun, examples, resolveCall } = this.#scope;
+    if (resolveCall === undefined)
+      throw parseError(`a ${noun} cannot call a function, but found "${token.text}"`, token, examples);
+    return { is: "reference", ...resolveCall(token) };
+  }
+
+  /** Applies the scope's restrictions to an arithmetic operation. */
+  #restrict(operation: Operation<Target>, operator: Token): Operation<Target> {
+    const problem = this.#scope.validateArithmetic?.(operation);
+    if (problem !== undefined) throw parseError(problem, operator, this.#scope.examples);
+    return operation;
+  }
+
+  /**
+   * Checks that the operands of a comparison are compatible. A word takes the kind of the other operand if it is a
+   * valid value of that kind.
+   */
+  #matchKinds(
+    left: Expression<Target>,
+    right: Expression<Target>,
+    start: Token,
+    rightStart: Token,
+    operator: Token,
+  ): { left: Expression<Target>; right: Expression<Target> } {
+    const kind = left.kind === "word" ? right.kind : left.kind;
+    const isOrdered = !["==", "!="].includes(operator.text);
+    if (isOrdered && !NUMERIC.includes(kind)) {
+      throw parseError(`a ${kind} can only be compared for equality`, operator, ["==", "!="]);
+    }
+    if (left.kind === "word") return { left: this.#asKind(left, kind, start), right };
+    if (right.kind === "word") return { left, right: this.#asKind(right, kind, rightStart) };
+    const isValue = [left.kind, right.kind].includes("value") && [left.kind, right.kind].includes("number");
+    if (left.kind !== right.kind && !isValue) {
+      throw parseError(`cannot compare a ${left.kind} with a ${right.kind}`, operator, [
+        exampleOf(left.kind),
+      ]);
+    }
+    return { left, right };
+  }
+
+  #asKind(word: Expression<Target>, kind: Kind, location: Token): Expression<Target> {
+    if (word.is !== "literal" || word.value === null || kind === "word") return word;
+    const accepted =
+      NUMERIC.includes(kind) || kind === "boolean" ? [exampleOf(kind)] : this.#scope.valuesOf?.(kind);
+    if (accepted === undefined) return { ...word, kind };
+    if (accepted.includes(String(word.value)))
+      return { ...word, kind, value: word.value === "none" ? null : word.value };
+    throw parseError(`"${String(word.value)}" is not a ${kind}`, location, accepted, String(word.value));
+  }
+
+  #deeper<T>(read: () => T): T {
+    if (++this.#depth > MAX_DEPTH)
+      throw parseError(`the ${this.#scope.noun} is nested too deeply`, this.#peek(), []);
+    const result = read();
+    this.#depth--;
+    return result;
+  }
+
+  #peek(): Token {
+    return this.#tokens[this.#at]!;
+  }
+
+  #next(): Token {
+    const token = this.#tokens[this.#at]!;
+    if (token.is !== "end") this.#at++;
+    return token;
+  }
+}
+
+function wordLiteral(word: string): Expression<never> {
+  if (word === "true" || word === "false") return { is: "literal", kind: "boolean", value: word === "true" };
+  return { is: "literal", kind: "word", value: word === "none" ? null : word };
+}
+
+function requireBoolean(expression: Expression<unknown>, location: Token): void {
+  if (expression.kind !== "boolean")
+    throw parseError(`expected a condition, but found a ${expression.kind}`, location, [
+      "a comparison, such as … == valid",
+    ]);
+}
+
+function kindOfArithmetic(operator: Operator, left: Kind, right: Kind): Kind | undefined {
+  if (!NUMERIC.includes(left) || !NUMERIC.includes(right)) return undefined;
+  if (operator === "+" || operator === "-") return left === right ? left : undefined;
+  if (right === "number") return left;
+  if (operator === "*") return left === "number" ? right : undefined;
+  return left === right ? "number" : undefined;
+}
+
+function exampleOf(kind: Kind): string {
+  if (kind === "duration") return "a duration, such as 50ms";
+  if (kind === "rate") return "a rate, such as 20/s";
+  if (kind === "boolean") return "true or false";
+  return `a ${kind}`;
+}
+
+/** Returns the error to throw while parsing. `suggestion` overrides the name in `accepted` that is nearest to `found`. */
+export function parseError(
+  problem: string,
+  { offset }: Pick<Token, "offset">,
+  accepted: readonly string[],
+  found?: string,
+  suggestion?: string,
+): ParseError {
+  const nearest = suggestion ?? (found === undefined ? undefined : nearestName(found, accepted));
+  return new ParseError({
+    problem,
+    offset,
+    ...(found === undefined ? {} : { found }),
+    ...(suggestion === undefined ? {} : { nearest: suggestion }),
+    accepted:
+      nearest === undefined || accepted.length <= 20
+        ? accepted
+        : [nearest, ...accepted.filter((name) => name !== nearest)].slice(0, 20),
+  });
+}

@@ -1,0 +1,53 @@
+import { ok, type Result } from "../../base/index.ts";
+import type { Program } from "../../runtime/index.ts";
+import { literalNumber, referencesIn, type Expression } from "../expressions/expression.ts";
+import { parseError, parseExpression } from "../expressions/parse-expression.ts";
+import type { TextDiagnostic } from "../parse/diagnostic.ts";
+
+/** A model checker's predicate on a cluster state. Each name is a role, and stands for the number of running nodes in it. */
+export type StateCondition = Expression<string>;
+
+export const STATE_CONDITION_EXAMPLES = [
+  "leader <= 1",
+  "committed + aborted == 3",
+  "leader == 1 and candidate == 0",
+];
+
+export function parseStateCondition(
+  text: string,
+  systems: readonly { readonly program: Pick<Program, "roles"> }[],
+): Result<StateCondition, TextDiagnostic> {
+  const roles = Array.from(new Set(systems.flatMap(({ program }) => program.roles ?? [])));
+  const condition = parseExpression(text, {
+    noun: "property",
+    result: "boolean",
+    examples: STATE_CONDITION_EXAMPLES,
+    names: roles,
+    resolveName(token) {
+      if (roles.includes(token.text)) return token.text;
+      throw parseError(`unknown role "${token.text}"`, token, roles, token.text);
+    },
+    // A division by zero would leave the condition neither true nor false in some states.
+    validateArithmetic: (operation) =>
+      operation.is === "binary" && operation.operator === "/" && (literalNumber(operation.right) ?? 0) === 0
+        ? "a property can divide only by a nonzero number, because a role can have no nodes"
+        : undefined,
+  });
+  return condition.ok ? ok(countNodesOnce(condition.value)) : condition;
+}
+
+/** Removes repeated roles from each compared sum of roles, which stands for the nodes that have any of them. */
+function countNodesOnce(expression: StateCondition): StateCondition {
+  if (isSumOfRoles(expression))
+    return Array.from(new Set(referencesIn(expression)))
+      .map((target): StateCondition => ({ is: "reference", kind: "number", target }))
+      .reduce((left, right) => ({ is: "binary", kind: "number", operator: "+", left, right }));
+  if (expression.is === "not") return { ...expression, of: countNodesOnce(expression.of) };
+  if (expression.is !== "binary" || expression.kind !== "boolean") return expression;
+  return { ...expression, left: countNodesOnce(expression.left), right: countNodesOnce(expression.right) };
+}
+
+function isSumOfRoles(expression: StateCondition): boolean {
+  if (expression.is !== "binary") return expression.is === "reference";
+  return expression.operator === "+" && isSumOfRoles(expression.left) && isSumOfRoles(expression.right);
+}
