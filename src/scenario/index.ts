@@ -67,6 +67,7 @@ export {
   type SkippedFaultEntry,
   type SkippedFault,
 } from "./evaluate/skipped-faults.ts";
+export { migrateGaugeName } from "./migrate/v1-names.ts";
 export { migrateSource, parseScenario, type ParseOptions } from "./parse/parse-scenario.ts";
 export { parsePath, valueAtPath, withValueAt } from "./parse/source-location.ts";
 export { plannedFaults, type TimelineFault } from "./compile/planned-faults.ts";

@@ -3,6 +3,7 @@ import { measureNode, type Cluster, type ClusterSpec } from "../../runtime/index
 import {
   evaluate,
   literalNumber,
+  migrateGaugeName,
   parseError,
   parseExpression,
   referencesIn,
@@ -55,7 +56,14 @@ export function parseWatchedGauge(text: string, nodes: Nodes): Result<WatchedGau
     resolveName(token) {
       if (names.includes(token.text)) return token.text;
       const hint = names.length === 0 ? "; these nodes have no gauges" : "";
-      throw parseError(`unknown gauge "${token.text}"${hint}`, token, names, token.text);
+      const renamed = migrateGaugeName(token.text);
+      throw parseError(
+        `unknown gauge "${token.text}"${hint}`,
+        token,
+        names,
+        token.text,
+        renamed === token.text ? undefined : renamed,
+      );
     },
     validateArithmetic: (operation) =>
       isWeightedSum(operation)

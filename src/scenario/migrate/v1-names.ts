@@ -1,4 +1,4 @@
-/** Converts the names of metrics, checks and claim functions from version 1 of the scenario format to version 2. */
+/** Converts the names of metrics, gauges, checks and claim functions from version 1 of the scenario format to version 2. */
 
 const STATISTICS = ["mean", "sd", "min", "p10", "p25", "p50", "p75", "p90", "p95", "p99", "p99.9", "max"];
 
@@ -59,6 +59,17 @@ const METRICS: ReadonlyMap<string, string> = new Map([
   }),
 ]);
 
+const GAUGES: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    waiting: "queue-length",
+    busy: "active",
+    lag: "consumer-lag",
+    alive: "healthy",
+    room: "limit",
+    "dead letters": "dead-letters",
+  }),
+);
+
 const CHECKS: ReadonlyMap<string, string> = new Map(
   Object.entries({
     delivered: "at-least-once",
@@ -102,6 +113,11 @@ export function migrateMetricName(text: string): string {
   if (replacement === undefined) return text;
   const last = name.at(-1)!;
   return text.slice(0, name[0]!.index) + replacement + text.slice(last.index + last[0].length);
+}
+
+/** Converts the name of a gauge, such as `busy`. Returns any other text unchanged. */
+export function migrateGaugeName(text: string): string {
+  return GAUGES.get(text) ?? text;
 }
 
 /** Converts the name of a check, such as `abd/tags-rise`. Returns any other text unchanged. */

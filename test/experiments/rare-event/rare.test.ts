@@ -248,6 +248,10 @@ describe("rare events", () => {
   it.each([
     ["queue-lenght of s", 1, 'unknown gauge "queue-lenght"', "queue-length"],
     ["active + waiting for cpi", 10, 'unknown gauge "waiting for cpi"', "waiting for cpu"],
+    ["waiting + busy of s", 1, 'unknown gauge "waiting"', "queue-length"],
+    ["queue-length + busy of s", 16, 'unknown gauge "busy"', "active"],
+    ["lag", 1, 'unknown gauge "lag"', "consumer-lag"],
+    ["alive", 1, 'unknown gauge "alive"', "healthy"],
     ["arrived of s", 1, 'unknown gauge "arrived"', undefined],
     ["active of ss", 11, 'unknown system or node "ss"', "s"],
     ["active of s + slots of s", 21, '"of" is given twice', undefined],
