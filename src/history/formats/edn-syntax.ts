@@ -281,7 +281,11 @@ const CHARACTERS: Readonly<Record<string, string>> = {
 
 function readCharacter(cursor: Cursor): string {
   const match = matchAt(/\\(?:u[0-9a-fA-F]{4}|[A-Za-z]+|.)/suy, cursor);
-  if (match === undefined) throw new HistorySyntaxError(cursor.offset, "the file ends after a backslash; expected a character literal");
+  if (match === undefined)
+    throw new HistorySyntaxError(
+      cursor.offset,
+      "the file ends after a backslash; expected a character literal",
+    );
   const name = match.slice(1);
   cursor.offset += match.length;
   if (Object.hasOwn(CHARACTERS, name)) return CHARACTERS[name]!;

@@ -33,6 +33,9 @@ export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   interval: ["every"],
   period: ["every", "interval"],
   lbpolicy: ["algorithm"],
+  leastrequest: ["least-connections"],
+  consecutive5xx: ["maxFailures"],
+  baseejectiontime: ["ejectionDuration"],
   proxy: ["load-balancer"],
   etcd: ["raft"],
   consul: ["raft"],
@@ -64,6 +67,8 @@ export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
   downstream: ["calls", "consumer"],
   upstream: ["calls", "consumer"],
   // Caches and queues
+  coalesce: ["singleFlight"],
+  maxentries: ["capacity"],
   maxitems: ["capacity", "maxInFlight", "maxLength"],
   maxsize: ["capacity"],
   size: ["capacity"],

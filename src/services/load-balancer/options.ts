@@ -163,7 +163,7 @@ export const balancerPresetFields = {
     .partial()
     .optional()
     .describe(
-      "Passive health checks (outlier detection). A node at which client requests fail is ejected, unless it is the only one.",
+      "Passive health checks (outlier detection). A node at which client requests fail is ejected, unless the system has just one node. There is no ejection cap or panic mode, so all nodes can be ejected together.",
     ),
   slowStart: duration
     .optional()
