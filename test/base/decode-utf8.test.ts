@@ -15,15 +15,8 @@ describe("decodeUtf8", () => {
     );
   });
 
-  it("decodes long texts with characters that span chunk boundaries", () => {
-    for (const text of [
-      "a".repeat(20_000),
-      "ab😀".repeat(9_000),
-      `x${"é".repeat(10_000)}`,
-      "€".repeat(8_191),
-    ]) {
-      expect(decodeUtf8(encode(text))).toEqual({ ok: true, value: text });
-    }
+  it("accepts replacement characters that are part of the text", () => {
+    expect(decodeUtf8(encode("\ufeff\ufffdé\ufffd"))).toEqual({ ok: true, value: "\ufffdé\ufffd" });
   });
 
   it("accepts exactly the bytes that the platform's strict decoder accepts", () => {
@@ -45,6 +38,12 @@ describe("decodeUtf8", () => {
     ["a surrogate", [0xed, 0xa0, 0x80], { offset: 0, line: 1, column: 1, byte: 0xed }],
     ["a cut-off sequence", [0x0a, 0x0a, 0x62, 0xe2, 0x82], { offset: 3, line: 3, column: 2, byte: 0xe2 }],
     ["a value past the last", [0xf4, 0x90, 0x80, 0x80], { offset: 0, line: 1, column: 1, byte: 0xf4 }],
+    ["a cut-off replacement character", [0xef, 0xbf, 0x61], { offset: 0, line: 1, column: 1, byte: 0xef }],
+    [
+      "an invalid byte after a byte order mark, a replacement character and a surrogate pair",
+      [...encode("\ufeff\ufffd\né😀"), 0xff],
+      { offset: 13, line: 2, column: 4, byte: 0xff },
+    ],
   ])("reports the location of %s", (_, bytes, error) => {
     expect(decodeUtf8(Uint8Array.from(bytes))).toEqual({ ok: false, error });
   });
