@@ -14,7 +14,6 @@ export * from "./assert.ts";
 export * from "./clone.ts";
 export * from "./collections/count-leading.ts";
 export { pluralize, groupDigits } from "./text/pluralize.ts";
-export * from "./text/csv-line.ts";
 export * from "./text/decode-utf8.ts";
 export * from "./collections/dense-map.ts";
 export * from "./deterministic-math.ts";

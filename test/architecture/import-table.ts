@@ -31,11 +31,11 @@ const table: Record<string, Layer> = {
   scenario: { layers: belowScenario, packages: ["yaml", "zod"] },
   experiments: {
     layers: ["base", "history", "kernel", "runtime", "checkers", "scenario"],
-    packages: ["@stdlib/stats-base-dists-", "hyparquet-writer"],
+    packages: ["@stdlib/stats-base-dists-", "d3-dsv", "hyparquet-writer"],
   },
   session: {
     layers: ["base", "history", "kernel", "runtime", "scenario", "experiments"],
-    packages: ["comlink", "zod"],
+    packages: ["comlink", "d3-dsv", "zod"],
   },
   workers: { layers: ["checkers", "checkers/report", "scenario", "session", "experiments"], packages: "any" },
   ui: {

@@ -1,4 +1,4 @@
-import { csvLine } from "../../base/index.ts";
+import { csvFormatRow } from "d3-dsv";
 import {
   columnsOf,
   isSelfCheck,
@@ -123,13 +123,13 @@ export function tableColumns({ parameters, quantities, withCoverage, results }: 
 
 /** Returns the header of a sweep's CSV. */
 export function csvHeader(columns: SweepColumns): string {
-  return csvLine(tableColumns(columns).map(({ name }) => name));
+  return csvFormatRow(tableColumns(columns).map(({ name }) => name));
 }
 
 /** Returns one line of CSV per run, without line terminators. A missing value is an empty field. */
 export function csvRows(columns: SweepColumns, rows: readonly SweepRow[]): string[] {
   const table = tableColumns(columns);
-  return rows.map((row) => csvLine(table.map(({ valueOf }) => String(valueOf(row) ?? ""))));
+  return rows.map((row) => csvFormatRow(table.map(({ valueOf }) => String(valueOf(row) ?? ""))));
 }
 
 /** Returns the unit of each metric and of each parameter that is a quantity. */

@@ -1,4 +1,4 @@
-import { csvLine } from "../../base/index.ts";
+import { csvFormatRow } from "d3-dsv";
 import type { ThresholdResult } from "./threshold-search.ts";
 import { rangeValue, type ValueRange } from "./range.ts";
 
@@ -13,5 +13,7 @@ export function formatThresholdCsv(
     String(passed),
     String(undecided),
   ]);
-  return [[parameter, "runs", "passed", "undecided"], ...rows].map((row) => `${csvLine(row)}\n`).join("");
+  return [[parameter, "runs", "passed", "undecided"], ...rows]
+    .map((row) => `${csvFormatRow(row)}\n`)
+    .join("");
 }

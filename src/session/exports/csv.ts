@@ -1,4 +1,4 @@
-import { csvLine } from "../../base/index.ts";
+import { csvFormatRow } from "d3-dsv";
 import { EventKind } from "../../runtime/index.ts";
 import { NO_CAUSE } from "../../kernel/index.ts";
 import { formatTraceEvent, formatMessagePayload } from "../event-labels.ts";
@@ -29,7 +29,7 @@ export function* csvRows(facts: ExportInput): Generator<string> {
       cause === NO_CAUSE ? "" : String(cause),
       formatTraceEvent(cluster, trace, index),
     ];
-    yield `${csvLine(fields)}\r\n`;
+    yield `${csvFormatRow(fields)}\r\n`;
   }
   for (const message of facts.pending) {
     const { from, to, tag, cause, payload } = message;
@@ -43,6 +43,6 @@ export function* csvRows(facts: ExportInput): Generator<string> {
       String(cause),
       formatMessagePayload(cluster, from, payload),
     ];
-    yield `${csvLine(fields)}\r\n`;
+    yield `${csvFormatRow(fields)}\r\n`;
   }
 }

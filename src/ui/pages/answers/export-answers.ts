@@ -1,4 +1,4 @@
-import { csvLine } from "../../../base/index.ts";
+import { csvFormatRow } from "d3-dsv";
 import type { Answers } from "../../run/state/answers-store.ts";
 import { resolveAnswer } from "./resolve-answer.ts";
 
@@ -25,8 +25,8 @@ function rowsOf(all: readonly Answers[]): Row[] {
 }
 
 export function toCsv(all: readonly Answers[]): string {
-  const lines = rowsOf(all).map((row) => csvLine(COLUMNS.map((column) => escapeFormula(row[column]))));
-  return `${[csvLine(COLUMNS), ...lines].join("\r\n")}\r\n`;
+  const lines = rowsOf(all).map((row) => csvFormatRow(COLUMNS.map((column) => escapeFormula(row[column]))));
+  return `${[csvFormatRow(COLUMNS), ...lines].join("\r\n")}\r\n`;
 }
 
 export function toJson(all: readonly Answers[]): string {

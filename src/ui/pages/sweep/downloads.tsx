@@ -1,5 +1,5 @@
+import { csvFormatRow } from "d3-dsv";
 import type { ReactNode } from "react";
-import { csvLine } from "../../../base/index.ts";
 import {
   csvHeader,
   csvRows,
@@ -32,7 +32,7 @@ export function Downloads({ document, sweep, command, record }: Props): ReactNod
     saveFile(`${name}.sweep.${extension}`, new Blob([content]));
   const csv = (): void => {
     const { engine, scenario } = record;
-    const from = csvLine([engine, scenario]);
+    const from = csvFormatRow([engine, scenario]);
     const lines = csvRows(columns, runs.rows).map((line) => `${line},${from}\n`);
     save("csv", `${csvHeader(columns)},engine,scenario\n${lines.join("")}`);
   };
