@@ -1,7 +1,7 @@
+import { scaleLinear } from "d3";
 import { useRef, type ReactNode } from "react";
 import { formatTime } from "../../../base/index.ts";
 import type { Mitigation, MitigationRun } from "../../../experiments/index.ts";
-import { linearScale } from "../../shared/components/linear-scale.ts";
 import { useSize } from "../../shared/browser/use-size.ts";
 import { formatRequestRate } from "./threshold-labels.ts";
 
@@ -35,8 +35,8 @@ export function MitigationChart(props: Props): ReactNode {
 function Curve({ run, mitigation: { atUs }, load, width }: Props & { readonly width: number }): ReactNode {
   const { answered, untilUs, recovery } = run;
   const fromUs = Math.max(0, atUs - BEFORE_US);
-  const x = linearScale([fromUs, untilUs], [0, width]);
-  const y = linearScale([0, HEADROOM * load], [HEIGHT, 0]);
+  const x = scaleLinear([fromUs, untilUs], [0, width]);
+  const y = scaleLinear([0, HEADROOM * load], [HEIGHT, 0]);
   const binsPerStep = STEP_US / answered.binUs;
   const steps: string[] = [];
   for (

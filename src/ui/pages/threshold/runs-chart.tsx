@@ -1,7 +1,7 @@
+import { scaleLinear } from "d3";
 import { useRef, type ReactNode } from "react";
 import { pluralize } from "../../../base/index.ts";
 import type { LoadSearchPlan } from "../../../experiments/index.ts";
-import { linearScale } from "../../shared/components/linear-scale.ts";
 import { useSize } from "../../shared/browser/use-size.ts";
 import { formatRateBound, formatTestedLoad } from "./threshold-labels.ts";
 import { BAND_HEIGHT, BandLegend, LoadBand, topOfBand } from "./load-band.tsx";
@@ -31,7 +31,7 @@ export function RunsChart({ question, soFar, onOpen }: Props): ReactNode {
   const frame = useRef<HTMLDivElement>(null);
   const { width } = useSize(frame);
   const top = topOfBand(question, soFar);
-  const scale = linearScale([0, top], [0, width]);
+  const scale = scaleLinear([0, top], [0, width]);
   const maxColumns = Math.max(1, Math.floor(width / MIN_COLUMN_WIDTH));
   const columns = columnsNear(runColumns(soFar.runs), soFar.result?.point, maxColumns);
   const longest = Math.max(1, ...columns.map(({ runs }) => runs.length));

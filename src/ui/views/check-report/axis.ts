@@ -1,6 +1,6 @@
+import { scaleLinear } from "d3";
 import { countLeading } from "../../../base/index.ts";
 import { axisDigits, formatSeconds } from "../../shared/format/time.ts";
-import { linearScale } from "../../shared/components/linear-scale.ts";
 import type { DrawnOperation, HistoryPoint } from "./drawn-operations.ts";
 
 /** A range on the axis. */
@@ -96,7 +96,7 @@ function paddedRange(positions: readonly number[], marginFraction: number): Axis
 
 /** Returns time ticks in a single unit, chosen to keep the labels short. */
 function clockTicks({ from, to }: AxisRange, count: number): Tick[] {
-  const positions = linearScale([from, to], [0, 1]).ticks(count);
+  const positions = scaleLinear([from, to], [0, 1]).ticks(count);
   const stepUs = (positions[1] ?? 1) - (positions[0] ?? 0);
   const [unit, perSecond] =
     to < 10_000 ? ["µs", 1_000_000] : to < 10_000_000 && stepUs < 100_000 ? ["ms", 1_000] : ["s", 1];

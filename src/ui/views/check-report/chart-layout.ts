@@ -1,6 +1,6 @@
+import { scaleLinear, type ScaleLinear } from "d3";
 import type { Fault } from "../../../checkers/report/index.ts";
 import { clip, clipEnd } from "../consistency-map/clip.ts";
-import { linearScale, type LinearScale } from "../../shared/components/linear-scale.ts";
 import type { Axis, AxisRange, Tick } from "./axis.ts";
 import type { DrawnOperation } from "./drawn-operations.ts";
 
@@ -45,7 +45,7 @@ export interface ChartLayout {
   readonly left: number;
   readonly top: number;
   readonly height: number;
-  readonly x: LinearScale;
+  readonly x: ScaleLinear<number, number>;
   readonly lanes: readonly ChartLane[];
   readonly bars: readonly ChartBar[];
   readonly faults: readonly ChartFault[];
@@ -74,7 +74,7 @@ export function layoutChart(
   const names = lanesOf(drawn, axis, shown);
   const widest = Math.max(0, ...Array.from(names.keys(), widthOf));
   const left = Math.round(Math.min(widest, width * MAX_NAME_FRACTION) + textSize);
-  const x = linearScale([shown.from, shown.to], [left, width]);
+  const x = scaleLinear([shown.from, shown.to], [left, width]);
   const shownFaults = layoutFaults(faults, axis, x, viewport);
   const top = textSize * (shownFaults.length > 0 ? 3.4 : 2);
   let y = top;
@@ -127,10 +127,10 @@ function layoutLane(
   drawn: readonly DrawnOperation[],
   lane: ChartLane,
   axis: Axis,
-  x: LinearScale,
+  x: ScaleLinear<number, number>,
   viewport: ChartViewport,
 ): ChartBar[] {
-  const [left, right] = x.range;
+  const [left = 0, right = 0] = x.range();
   const begins = drawn.map(({ begin }) => x(axis.placeOf(begin)));
   const visibleBars = drawn.flatMap((one, index) => {
     const from = begins[index]!;
@@ -171,10 +171,10 @@ function operationLabel({ operation, name }: DrawnOperation): string {
 export function layoutFaults(
   faults: readonly Fault[],
   axis: Axis,
-  x: LinearScale,
+  x: ScaleLinear<number, number>,
   { widthOf }: Pick<ChartViewport, "widthOf">,
 ): ChartFault[] {
-  const [left, right] = x.range;
+  const [left = 0, right = 0] = x.range();
   let taken = left;
   return faults.flatMap((fault): ChartFault[] => {
     const { fromLine, fromUs, toLine, toUs } = fault;
@@ -198,7 +198,7 @@ const toHistoryPoint = (line: number, us: number | undefined): { line: number; u
 export function layoutTicks(
   axis: Axis,
   shown: AxisRange,
-  x: LinearScale,
+  x: ScaleLinear<number, number>,
   left: number,
   { width, textSize, widthOf }: Pick<ChartViewport, "width" | "textSize" | "widthOf">,
 ): ChartLayout["ticks"] {

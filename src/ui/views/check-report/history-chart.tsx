@@ -102,9 +102,11 @@ interface SelectedProps {
 function Selected({ lanes, layout: { rows, x }, selected }: SelectedProps): ReactNode {
   const row = lanes.findIndex(({ placed }) => placed.some(({ operation }) => operation.index === selected));
   const found = lanes[row]?.placed.find(({ operation }) => operation.index === selected);
-  if (found === undefined || found.to < x.domain[0] || found.from > x.domain[1]) return null;
-  const start = Math.max(x.range[0], x(found.from)) - 2;
-  const end = Math.max(start + 4, found.to < x.domain[1] ? x(found.to) : x.range[1]) + 1;
+  const [shownFrom = 0, shownTo = 0] = x.domain();
+  const [left = 0, right = 0] = x.range();
+  if (found === undefined || found.to < shownFrom || found.from > shownTo) return null;
+  const start = Math.max(left, x(found.from)) - 2;
+  const end = Math.max(start + 4, found.to < shownTo ? x(found.to) : right) + 1;
   return (
     <rect
       className="history-selected"

@@ -1,7 +1,7 @@
+import { scaleLinear, type ScaleLinear } from "d3";
 import { countLeading } from "../../../base/index.ts";
 import type { Fault, ReportedOperation } from "../../../checkers/report/index.ts";
 import { clip, clipEnd } from "../consistency-map/clip.ts";
-import { linearScale, type LinearScale } from "../../shared/components/linear-scale.ts";
 import type { Axis, AxisRange } from "./axis.ts";
 import { laneName, type CallerLane } from "./caller-lanes.ts";
 import {
@@ -38,7 +38,7 @@ export interface HistoryRow {
 }
 
 export interface HistoryLayout extends Pick<ChartLayout, "left" | "top" | "height" | "ticks"> {
-  readonly x: LinearScale;
+  readonly x: ScaleLinear<number, number>;
   readonly rows: readonly HistoryRow[];
   readonly faults: readonly ChartFault[];
 }
@@ -81,7 +81,7 @@ export function layoutHistory(
 ): HistoryLayout {
   const { width, textSize, widthOf } = viewport;
   const left = historyPlotLeft(lanes, viewport);
-  const x = linearScale([shown.from, shown.to], [left, width]);
+  const x = scaleLinear([shown.from, shown.to], [left, width]);
   const shownFaults = layoutFaults(faults, axis, x, viewport);
   const top = textSize * (shownFaults.length > 0 ? 3.6 : 2);
   const pitch = HISTORY_BAR_HEIGHT + textSize * 0.7;
@@ -104,18 +104,19 @@ export function historyPlotLeft(
 
 function layoutRow(
   placed: readonly PlacedOperation[],
-  x: LinearScale,
+  x: ScaleLinear<number, number>,
   y: number,
   widthOf: Viewport["widthOf"],
 ): Pick<HistoryRow, "paths" | "words"> {
-  const [left, right] = x.range;
+  const [left = 0, right = 0] = x.range();
+  const [shownFrom = 0, shownTo = 0] = x.domain();
   const bars = { ok: [] as Bar[], fail: [] as Bar[], info: [] as Bar[] };
   const words: { x: number; text: string }[] = [];
-  for (let position = firstVisibleIndex(placed, x.domain[0]); position < placed.length; position++) {
+  for (let position = firstVisibleIndex(placed, shownFrom); position < placed.length; position++) {
     const { operation, from, to } = placed[position]!;
-    if (from > x.domain[1]) break;
+    if (from > shownTo) break;
     const start = Math.max(left, x(from));
-    const end = Math.max(start + MIN_BAR_WIDTH, to < x.domain[1] ? x(to) - 1 : right);
+    const end = Math.max(start + MIN_BAR_WIDTH, to < shownTo ? x(to) - 1 : right);
     const before = bars[operation.type].at(-1);
     const isNarrow = end - start <= MIN_BAR_WIDTH;
     if (isNarrow && before !== undefined && start <= before.end + 1) before.end = end;

@@ -1,5 +1,5 @@
+import { scaleLinear } from "d3";
 import type { RunInfo } from "../../../session/index.ts";
-import { linearScale } from "../../shared/components/linear-scale.ts";
 import { coneOf, extendCone, extendPast, type LightCone } from "../../run/data/light-cone.ts";
 import type { LogicalTime } from "../../run/data/logical-time.ts";
 import type { FaultSpan } from "../../run/data/fault-spans.ts";
@@ -66,7 +66,7 @@ export function sceneOf(surface: Surface, side: Side): Scene | undefined {
     lanes,
     laneOf,
     outOfSight,
-    x: linearScale([fromUs, toUs], [plot.left, plot.right]),
+    x: scaleLinear([fromUs, toUs], [plot.left, plot.right]),
     plot,
     fromUs,
     toUs,

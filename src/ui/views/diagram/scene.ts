@@ -1,5 +1,5 @@
+import type { ScaleLinear } from "d3";
 import type { RunInfo } from "../../../session/index.ts";
-import type { LinearScale } from "../../shared/components/linear-scale.ts";
 import type { LightCone } from "../../run/data/light-cone.ts";
 import type { RunData } from "../../run/data/run-data.ts";
 import type { LaneOverflow } from "./lane-window.ts";
@@ -18,7 +18,7 @@ export interface Scene {
   /** Set if the lanes overflow the plot. */
   readonly outOfSight?: LaneOverflow | undefined;
   /** Scale from time to pixels. */
-  readonly x: LinearScale;
+  readonly x: ScaleLinear<number, number>;
   readonly plot: {
     readonly left: number;
     readonly right: number;

@@ -1,9 +1,9 @@
+import { scaleLinear } from "d3";
 import { Suspense, useCallback, useMemo, useRef, useState, type PointerEvent, type ReactNode } from "react";
 import { BranchNames } from "../branches/branch-names.tsx";
 import { BranchLines } from "../branches/on-demand.ts";
 import { useBranchRows } from "../branches/use-branch-rows.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
-import { clampedScale } from "../../shared/components/linear-scale.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { useIsPhone } from "../../shared/browser/use-media.ts";
 import { useSize } from "../../shared/browser/use-size.ts";
@@ -42,7 +42,7 @@ export function Timeline(): ReactNode {
   const untilUs = useRun((state) => state.info?.untilUs ?? 0);
   const marks = useFaultMarks(untilUs);
   const branches = useBranchRows();
-  const x = clampedScale([0, Math.max(1, untilUs)], timelineEnds(width, isPhone, textSize));
+  const x = scaleLinear([0, Math.max(1, untilUs)], timelineEnds(width, isPhone, textSize)).clamp(true);
   const labels = useMemo(
     () => (isPhone || width === 0 ? NO_LABELS : faultLabels(marks, x, textSize, width)),
     // The scale is derived from the listed dependencies.

@@ -1,3 +1,4 @@
+import { scaleLinear } from "d3";
 import { drawDensity } from "../diagram/drawing/draw-density.ts";
 import { drawFaults } from "../diagram/drawing/draw-faults.ts";
 import { drawAxis, drawLaneNames } from "../diagram/drawing/draw-labels.ts";
@@ -8,7 +9,6 @@ import { layoutLanes } from "../diagram/lanes.ts";
 import { paletteFor } from "../diagram/drawing/palette.ts";
 import { nameColumnWidth } from "../diagram/name-column.ts";
 import type { Scene } from "../diagram/scene.ts";
-import { linearScale } from "../../shared/components/linear-scale.ts";
 import { groupsOf } from "../../run/data/groups.ts";
 import type { PreviewRun } from "./preview-engine.ts";
 
@@ -63,7 +63,7 @@ export function drawPreview(context: CanvasRenderingContext2D, run: PreviewRun, 
     data,
     lanes,
     laneOf,
-    x: linearScale([fromUs, toUs], [plot.left, plot.right]),
+    x: scaleLinear([fromUs, toUs], [plot.left, plot.right]),
     plot,
     fromUs,
     toUs,

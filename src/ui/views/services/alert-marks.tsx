@@ -33,7 +33,7 @@ export function AlertMarks({ x, rows, isPhone, taken, onPress }: Props): ReactNo
   const widthOf = (firing: Firing): number => textWidth(formatAlertLabel(firing), size);
   const labels = placeLabels(
     firings.slice(0, count),
-    (firing) => Math.min(x(firing.fromUs), x.range[1] - widthOf(firing)),
+    (firing) => Math.min(x(firing.fromUs), x.range()[1]! - widthOf(firing)),
     widthOf,
     taken,
   );

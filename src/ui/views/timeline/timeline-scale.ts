@@ -1,6 +1,6 @@
-import type { LinearScale } from "../../shared/components/linear-scale.ts";
+import type { ScaleLinear } from "d3";
 
-export type TimeScale = LinearScale;
+export type TimeScale = ScaleLinear<number, number>;
 
 /**
  * Vertical positions of the timeline's rows, in pixels. From the top: fault labels, fault bars, the main line, key
@@ -67,7 +67,7 @@ export function timelineEnds(width: number, isPhone: boolean, textSize: number):
  * keeps injected fault times readable.
  */
 export function roundedTimeAt(x: TimeScale, px: number): number {
-  const perPx = x.invert(x.range[0] + 1) - x.invert(x.range[0]);
+  const perPx = x.invert(x.range()[0]! + 1) - x.invert(x.range()[0]!);
   let unit = 1;
   while (unit * 10 <= perPx) unit *= 10;
   return Math.round(x.invert(px) / unit) * unit;

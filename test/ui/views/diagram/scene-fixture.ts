@@ -1,7 +1,7 @@
+import { scaleLinear } from "d3";
 import type { Palette } from "../../../../src/ui/views/diagram/drawing/palette.ts";
 import type { Scene } from "../../../../src/ui/views/diagram/scene.ts";
 import { SvgContext } from "../../../../src/ui/views/image-export/svg-context.ts";
-import { linearScale } from "../../../../src/ui/shared/components/linear-scale.ts";
 
 /** A palette in which every color is its own name and every size is one pixel. */
 const palette = new Proxy({ line: 1, lane: 1, fade: 1 } as unknown as Palette, {
@@ -23,7 +23,7 @@ export function sceneFor(
     palette,
     ...window,
     plot,
-    x: linearScale([window.fromUs, window.toUs], [plot.left, plot.right]),
+    x: scaleLinear([window.fromUs, window.toUs], [plot.left, plot.right]),
     lanes: [],
     laneOf: [],
     nowUs: window.toUs,

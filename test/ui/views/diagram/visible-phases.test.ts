@@ -1,5 +1,5 @@
+import { scaleLinear } from "d3";
 import { expect, test } from "vitest";
-import { linearScale } from "../../../../src/ui/shared/components/linear-scale.ts";
 import { visiblePhases } from "../../../../src/ui/views/diagram/visible-phases.ts";
 import type { Scene } from "../../../../src/ui/views/diagram/scene.ts";
 import { NodeHistory } from "../../../../src/ui/run/data/node-history.ts";
@@ -14,7 +14,7 @@ for (let event = 0; event < LENGTH; event++) {
 
 function sceneOf(fromUs: number, toUs: number, seenEvent = LENGTH - 1): Scene {
   const plot = { left: 0, right: 500, top: 0, bottom: 100 };
-  const x = linearScale([fromUs, toUs], [plot.left, plot.right]);
+  const x = scaleLinear([fromUs, toUs], [plot.left, plot.right]);
   return { data: { nodes }, fromUs, toUs, seenEvent, seenUs: seenEvent * 10, plot, x } as unknown as Scene;
 }
 

@@ -1,5 +1,5 @@
+import { scaleLinear } from "d3";
 import { expect, test } from "vitest";
-import { clampedScale } from "../../../../src/ui/shared/components/linear-scale.ts";
 import {
   placeLabels,
   roundedTimeAt,
@@ -17,9 +17,9 @@ test("hides overlapping labels without moving them", () => {
 });
 
 test("rounds a timeline position to the precision of a pixel", () => {
-  const tenSeconds = clampedScale([0, 10_000_000], [100, 1_100]);
+  const tenSeconds = scaleLinear([0, 10_000_000], [100, 1_100]).clamp(true);
   expect(roundedTimeAt(tenSeconds, 340.4)).toBe(2_400_000);
-  const short = clampedScale([0, 500], [100, 1_100]);
+  const short = scaleLinear([0, 500], [100, 1_100]).clamp(true);
   expect(roundedTimeAt(short, 101)).toBe(1);
 });
 

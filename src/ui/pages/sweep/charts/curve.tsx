@@ -1,6 +1,6 @@
+import { scaleLinear, type ScaleLinear } from "d3";
 import { useRef, type ReactNode } from "react";
 import type { PreparedSweep, Variations } from "../../../../experiments/index.ts";
-import { linearScale, type LinearScale } from "../../../shared/components/linear-scale.ts";
 import { useSize } from "../../../shared/browser/use-size.ts";
 import { bottomMargin, LABEL_GAP, labelOffset, labelWidth, leftMargin, useTextSize } from "./margins.ts";
 import { isPartial, getCellEstimate, worstDecile, type Measure, type CellEstimate } from "../measure.ts";
@@ -155,19 +155,19 @@ export function estimateScale(
   deciles: readonly (number | undefined)[],
   isProportionScale: boolean,
   range: readonly [number, number],
-): LinearScale {
+): ScaleLinear<number, number> {
   const means = estimates.flatMap(({ value }) => value ?? []);
   const tops = [...estimates.map(({ high }) => high), ...deciles].flatMap((end) => end ?? []);
   const high = isProportionScale ? 1 : Math.max(0, ...means, ...tops);
   // Ignore the lower confidence bounds, which can be impossible values such as a negative latency.
   const low = Math.min(0, ...means);
-  return linearScale([low, high === low ? low + 1 : high], range);
+  return scaleLinear([low, high === low ? low + 1 : high], range);
 }
 
 interface BandProps {
   readonly told: readonly CellEstimate[];
   readonly xs: readonly number[];
-  readonly toY: LinearScale;
+  readonly toY: ScaleLinear<number, number>;
 }
 
 /** Draws the confidence band between adjacent points that both have an interval. */
@@ -176,7 +176,7 @@ function Band({ told, xs, toY }: BandProps): ReactNode {
     const before = told[index]!;
     if (before.low === undefined || next.low === undefined) return null;
     const [left, right] = [xs[index]!, xs[index + 1]!];
-    const least = toY.domain[0];
+    const least = toY.domain()[0]!;
     const ends = [before.high!, next.high!, next.low, before.low].map((end) => Math.max(least, end));
     const [a, b, c, d] = ends.map(toY);
     // oxlint-disable-next-line react/no-array-index-key
@@ -188,7 +188,7 @@ function Band({ told, xs, toY }: BandProps): ReactNode {
 function Intervals({ told, xs, toY }: BandProps): ReactNode {
   const d = told.flatMap(({ low, high }, index) => {
     if (low === undefined || high === undefined) return [];
-    const [x, from, to] = [xs[index]!, toY(Math.max(toY.domain[0], low)), toY(high)];
+    const [x, from, to] = [xs[index]!, toY(Math.max(toY.domain()[0]!, low)), toY(high)];
     return [`M${x - 6} ${from}h12m-6 0V${to}m-6 0h12`];
   });
   return <path className="interval" d={d.join("")} />;

@@ -1,6 +1,6 @@
+import { scaleLinear, type ScaleLinear } from "d3";
 import { useRef, type ReactNode } from "react";
 import type { PreparedSweep } from "../../../../experiments/index.ts";
-import { linearScale, type LinearScale } from "../../../shared/components/linear-scale.ts";
 import { useSize } from "../../../shared/browser/use-size.ts";
 import { bottomMargin, LABEL_GAP, labelOffset, labelWidth, leftMargin, useTextSize } from "./margins.ts";
 import { isMoreBetter, getCellEstimate, type Measure } from "../measure.ts";
@@ -36,7 +36,7 @@ export function TradeOff({ runs, measure, against, units, selected, onSelect }: 
     return x === undefined || y === undefined ? [] : [{ cell, x, y }];
   });
   const front = paretoFront(points, { x: isMoreBetter(against), y: isMoreBetter(measure) });
-  const toY = linearScale(paddedDomain(points.map(({ y }) => y)), [HEIGHT - bottom, textSize]);
+  const toY = scaleLinear(paddedDomain(points.map(({ y }) => y)), [HEIGHT - bottom, textSize]);
   const left = leftMargin(
     toY.ticks(Y_TICKS).map((tick) => formatMeasureNumber(tick, measure, units)),
     textSize,
@@ -44,7 +44,7 @@ export function TradeOff({ runs, measure, against, units, selected, onSelect }: 
   const xEnds = paddedDomain(points.map(({ x }) => x));
   // The last x-axis label may be centered on the right edge of the plot.
   const right = Math.max(MIN_RIGHT, labelWidth(formatMeasureNumber(xEnds[1], against, units), textSize) / 2);
-  const toX = linearScale(xEnds, [left, Math.max(left, width - right)]);
+  const toX = scaleLinear(xEnds, [left, Math.max(left, width - right)]);
   const order = points.toSorted((a, b) => a.x - b.x || a.y - b.y);
   const here = order.findIndex(({ cell }) => cell === selected);
   const formatPoint = ({ cell, x, y }: TradeOffPoint): string =>
@@ -96,14 +96,14 @@ export function TradeOff({ runs, measure, against, units, selected, onSelect }: 
 }
 
 interface AxesProps extends Pick<Props, "measure" | "against" | "units"> {
-  readonly toX: LinearScale;
-  readonly toY: LinearScale;
+  readonly toX: ScaleLinear<number, number>;
+  readonly toY: ScaleLinear<number, number>;
   readonly width: number;
   readonly textSize: number;
 }
 
 function Axes({ toX, toY, measure, against, units, width, textSize }: AxesProps): ReactNode {
-  const [left, end] = toX.range;
+  const [left = 0, end = 0] = toX.range();
   return (
     <>
       {toY.ticks(Y_TICKS).map((tick) => (
@@ -115,7 +115,7 @@ function Axes({ toX, toY, measure, against, units, width, textSize }: AxesProps)
         </g>
       ))}
       {toX.ticks(Math.max(2, width / (10 * textSize))).map((tick) => (
-        <text key={tick} className="t2 mid" x={toX(tick)} y={toY.range[0] + labelOffset(textSize)}>
+        <text key={tick} className="t2 mid" x={toX(tick)} y={toY.range()[0]! + labelOffset(textSize)}>
           {formatMeasureNumber(tick, against, units)}
         </text>
       ))}
