@@ -1,4 +1,4 @@
-import { fuzzyScore } from "./fuzzy.ts";
+import fuzzysort from "fuzzysort";
 
 /** A command or destination in the command palette. */
 export interface PaletteItem {
@@ -15,14 +15,17 @@ const MAX_RESULTS = 60;
 
 /** Returns the items that match a query, best first. Ties keep their original order. */
 export function searchPaletteItems(search: string, items: readonly PaletteItem[]): PaletteItem[] {
+  const query = search.trim();
+  if (query === "") return items.slice(0, MAX_RESULTS);
+  // `fuzzysort.go` is not used because its sort is not stable.
   return items
-    .map((item, order) => ({ item, order, score: scoreOf(search, item) }))
-    .filter(({ score }) => score > -Infinity)
-    .sort((a, b) => b.score - a.score || a.order - b.order)
+    .map((item) => ({ item, score: scoreOf(query, item) }))
+    .filter(({ score }) => score > 0)
+    .sort((a, b) => b.score - a.score)
     .slice(0, MAX_RESULTS)
     .map(({ item }) => item);
 }
 
-function scoreOf(search: string, { kind, title, detail = "" }: PaletteItem): number {
-  return search.trim() === "" ? 0 : fuzzyScore(search, `${title} ${detail} ${kind}`);
+function scoreOf(query: string, { kind, title, detail = "" }: PaletteItem): number {
+  return fuzzysort.single(query, `${title} ${detail} ${kind}`)?.score ?? 0;
 }

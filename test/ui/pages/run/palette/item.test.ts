@@ -1,0 +1,39 @@
+import { expect, test } from "vitest";
+import { searchPaletteItems, type PaletteItem } from "../../../../../src/ui/pages/run/palette/item.ts";
+
+const item = (title: string, kind = "command"): PaletteItem => ({ id: title, kind, title, run: () => {} });
+
+const find = (search: string, titles: readonly string[]): string[] =>
+  searchPaletteItems(
+    search,
+    titles.map((title) => item(title)),
+  ).map(({ title }) => title);
+
+test.each(["event next", "nke", "NEXT ", "evnt"])("matches %j to a title", (search) => {
+  expect(find(search, ["Next key event", "Zoom out"])).toEqual(["Next key event"]);
+});
+
+test("omits titles that lack a word of the query", () => {
+  expect(find("next node", ["Next key event"])).toEqual([]);
+});
+
+test("ranks a word prefix above a substring, and a shorter title above a longer one", () => {
+  expect(find("sta", ["Zoom out", "Restart n1", "To the start"])).toEqual(["To the start", "Restart n1"]);
+  expect(find("n1", ["n1 leads", "n1"])).toEqual(["n1", "n1 leads"]);
+});
+
+test("ranks scattered letters last", () => {
+  const titles = ["Compare with another run and its", "Show or hide all charts"];
+  expect(find("charts", titles)).toEqual(titles.toReversed());
+});
+
+test("keeps the order of items with equal scores", () => {
+  const titles = ["Crash n1", "Crash n2", "Crash n3", "Crash n4", "Crash n5"];
+  expect(find("crash", titles)).toEqual(titles);
+});
+
+test("matches the item kind, and lists all items in order for an empty query", () => {
+  const items = [item("n1", "node"), item("Play")];
+  expect(searchPaletteItems("node", items).map(({ title }) => title)).toEqual(["n1"]);
+  expect(searchPaletteItems(" ", items)).toEqual(items);
+});
