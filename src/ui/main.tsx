@@ -1,3 +1,4 @@
+import { LucideProvider } from "lucide-react";
 import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
 import { App } from "./app.tsx";
@@ -10,7 +11,9 @@ import "./shared/theme/base.css";
 followTheme();
 createRoot(document.getElementById("root")!).render(
   <StrictMode>
-    <App />
+    <LucideProvider size={16}>
+      <App />
+    </LucideProvider>
   </StrictMode>,
 );
 enableOfflineWhenIdle();

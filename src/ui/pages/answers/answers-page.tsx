@@ -1,9 +1,9 @@
+import { CheckIcon, XIcon } from "lucide-react";
 import { useEffect, useState, type ReactNode } from "react";
 import { renderSVG } from "uqr";
 import { pluralize } from "../../../base/index.ts";
 import { PageHead } from "../../views/header/page-head.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
-import { CloseIcon, DoneIcon } from "../../shared/components/icons.tsx";
 import { isFile } from "../../shared/navigation/is-file.ts";
 import { encodeAnswers } from "./submission-code.ts";
 import {
@@ -57,7 +57,7 @@ function AnswerItem({ answer }: { readonly answer: GivenAnswer }): ReactNode {
       {hash === undefined ? title : <a href={hash}>{title}</a>}
       <p className="read">{question?.question}</p>
       <p>
-        {isRight ? <DoneIcon /> : <CloseIcon />}
+        {isRight ? <CheckIcon /> : <XIcon />}
         <span className="visually-hidden">{isRight ? "Right: " : "Wrong: "}</span>
         {choice}
         {answer.reason !== "" && <span className="quiet"> because {answer.reason}</span>}

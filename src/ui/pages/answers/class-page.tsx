@@ -1,7 +1,7 @@
+import { CheckIcon } from "lucide-react";
 import { useEffect, useState, type FormEvent, type ReactNode } from "react";
 import { pluralize } from "../../../base/index.ts";
 import { PageHead } from "../../views/header/page-head.tsx";
-import { DoneIcon } from "../../shared/components/icons.tsx";
 import { questionKey } from "../../run/state/answers-store.ts";
 import { clearSubmissions, importSubmissions, useClass, type ImportResult } from "./class-store.ts";
 import { ExportButtons } from "./export-buttons.tsx";
@@ -127,7 +127,7 @@ function Question({ tally }: { readonly tally: Tally }): ReactNode {
               <span className="tally-bar" style={{ inlineSize: `${(100 * count) / total}%` }} />
               <span>{count}</span>
               <span>
-                {choice} {question?.answer === index + 1 && <DoneIcon />}
+                {choice} {question?.answer === index + 1 && <CheckIcon />}
                 {question?.answer === index + 1 && <span className="visually-hidden">(correct)</span>}
                 {[
                   ...new Set(reasons.filter((one) => one.choice === index + 1).map(({ reason }) => reason)),

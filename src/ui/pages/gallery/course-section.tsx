@@ -1,5 +1,5 @@
+import { CheckIcon } from "lucide-react";
 import type { ReactNode } from "react";
-import { DoneIcon } from "../../shared/components/icons.tsx";
 import { stepOf, type Course, type CourseStep } from "../../views/courses/courses.ts";
 import { useCompletedLessons } from "../../views/courses/progress.ts";
 import "./gallery.css";
@@ -60,7 +60,7 @@ interface StepProps {
 function Step({ path, step, number, isRead, onOpen }: StepProps): ReactNode {
   const mark = (
     <span className="path-number">
-      {isRead ? <DoneIcon /> : number}
+      {isRead ? <CheckIcon /> : number}
       {isRead && <span className="visually-hidden">Read: </span>}
     </span>
   );

@@ -1,10 +1,11 @@
+import { CheckIcon, PlayIcon } from "lucide-react";
 import { Suspense, useEffect, useLayoutEffect, useState, type ReactNode } from "react";
 import { formatTime, parseDuration, pluralize } from "../../../base/index.ts";
 import { ThemeToggles } from "../../shared/components/theme-toggles.tsx";
 import { DropFile } from "../../views/file-import/drop-file.tsx";
 import { OpenFile } from "../../views/file-import/open-file.tsx";
 import { onDemand } from "../../shared/components/on-demand.tsx";
-import { DoneIcon, Logo, PlayIcon } from "../../shared/components/icons.tsx";
+import { Logo } from "../../shared/components/logo.tsx";
 import { ExerciseList } from "../../views/exercises/exercise-list.tsx";
 import { CourseSection } from "./course-section.tsx";
 import { deleteCourse, useSavedCourses } from "../../views/courses/saved-courses.ts";
@@ -200,7 +201,7 @@ function FeaturedScenario({ entry }: { readonly entry: GalleryEntry }): ReactNod
         {entry.summary !== undefined && <p className="read">{entry.summary}</p>}
         <p>
           <a className="button primary" href={runHash({ name: entry.name })}>
-            <PlayIcon />
+            <PlayIcon fill="currentColor" />
             Run it
           </a>
         </p>
@@ -251,7 +252,7 @@ function Topic({
 function ReadMark(): ReactNode {
   return (
     <span className="read-mark">
-      <DoneIcon />
+      <CheckIcon />
       <span className="visually-hidden"> (read)</span>
     </span>
   );

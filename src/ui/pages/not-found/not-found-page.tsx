@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { nearestName } from "../../../base/index.ts";
 import { shownScenarios } from "../../shared/catalog/scenarios.ts";
 import { OpenFile } from "../../views/file-import/open-file.tsx";
-import { Logo } from "../../shared/components/icons.tsx";
+import { Logo } from "../../shared/components/logo.tsx";
 import { runHash } from "../../shared/navigation/route.ts";
 import "./not-found-page.css";
 

@@ -1,3 +1,4 @@
+import { LucideProvider } from "lucide-react";
 import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
 import type { CheckReport } from "../../../checkers/report/index.ts";
@@ -11,6 +12,8 @@ const judgements: readonly CheckReport[] = JSON.parse(document.getElementById("j
 document.title = `${judgements.map(({ file }) => file).join(", ")}: checked by Lightcone`;
 createRoot(document.getElementById("root")!).render(
   <StrictMode>
-    <ReportPage judgements={judgements} />
+    <LucideProvider size={16}>
+      <ReportPage judgements={judgements} />
+    </LucideProvider>
   </StrictMode>,
 );

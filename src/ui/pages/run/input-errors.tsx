@@ -1,7 +1,7 @@
+import { XIcon } from "lucide-react";
 import type { ReactNode } from "react";
 import { ScenarioView } from "../../views/editor/on-demand.tsx";
 import { editRejectedScenario, dismissErrors } from "../../run/engine/run-controller.ts";
-import { CloseIcon } from "../../shared/components/icons.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import { setView } from "../../run/state/view-store.ts";
 import { ErrorLine } from "./error-line.tsx";
@@ -34,7 +34,7 @@ export function InputErrors(): ReactNode {
           )}
           {hasRun && (
             <button type="button" className="small" aria-label="Close" onClick={dismissErrors}>
-              <CloseIcon />
+              <XIcon />
             </button>
           )}
         </header>

@@ -1,16 +1,16 @@
+import {
+  ChartGanttIcon,
+  CircleQuestionMarkIcon,
+  Grid3x3Icon,
+  NetworkIcon,
+  PanelLeftIcon,
+  WorkflowIcon,
+} from "lucide-react";
 import { Suspense, type ReactNode } from "react";
 import { Seed } from "../../views/editor/on-demand.tsx";
 import { CompareButton } from "../../views/compare/compare-button.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
-import {
-  BuildIcon,
-  DiagramIcon,
-  HelpIcon,
-  Logo,
-  ModelsIcon,
-  PanelIcon,
-  SweepIcon,
-} from "../../shared/components/icons.tsx";
+import { Logo } from "../../shared/components/logo.tsx";
 import { Popover } from "../../shared/components/popover.tsx";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { ThemeToggles } from "../../shared/components/theme-toggles.tsx";
@@ -83,7 +83,7 @@ function PageTools(): ReactNode {
       <OpenFile className="wide" />
       <ThemeToggles />
       <button type="button" aria-label="Help" onClick={() => setView({ isHelpOpen: true })}>
-        <HelpIcon />
+        <CircleQuestionMarkIcon />
         <span className="word">Help</span>
       </button>
     </>
@@ -110,7 +110,7 @@ function BuildButton(): ReactNode {
       aria-pressed={isBuilding}
       onClick={() => (hasServices ? setView({ isBuilding: !isBuilding }) : goTo("#/build"))}
     >
-      <BuildIcon />
+      <WorkflowIcon />
       <span className="word">Build</span>
     </button>
   );
@@ -121,7 +121,7 @@ function SweepButton(): ReactNode {
   const isOpen = useRun((state) => state.info !== undefined);
   return (
     <button type="button" disabled={!isOpen} onClick={() => openSweep()}>
-      <SweepIcon />
+      <Grid3x3Icon />
       <span className="word">Sweep</span>
     </button>
   );
@@ -179,7 +179,7 @@ function LessonToggle(): ReactNode {
   if (!isLesson || !isRunView || isOpen) return null;
   return (
     <button type="button" className="wide" onClick={() => setView({ isLessonOpen: true })}>
-      <PanelIcon />
+      <PanelLeftIcon />
       <span className="word">Lesson</span>
     </button>
   );
@@ -197,7 +197,7 @@ function ModelsButton({ className = "" }: { readonly className?: string }): Reac
       aria-pressed={isOpen}
       onClick={() => (isOpen ? closeMap() : openMap())}
     >
-      <ModelsIcon />
+      <NetworkIcon />
       <span className="word">Models</span>
     </button>
   );
@@ -216,7 +216,7 @@ function DiagramToggle(): ReactNode {
       aria-pressed={isOpen}
       onClick={() => setView({ isDiagramOpen: !isOpen })}
     >
-      <DiagramIcon />
+      <ChartGanttIcon />
       <span className="word">Diagram</span>
     </button>
   );

@@ -1,7 +1,7 @@
+import { ChevronDownIcon, ChevronUpIcon } from "lucide-react";
 import { Suspense, useId, type ReactNode } from "react";
 import { ZoomTools } from "../../views/diagram/zoom-tools.tsx";
 import { hasLesson, useLesson } from "../../run/state/lesson-store.ts";
-import { ChevronDownIcon, ChevronUpIcon } from "../../shared/components/icons.tsx";
 import { useIsPhone } from "../../shared/browser/use-media.ts";
 import { useCompared, useRun } from "../../run/state/run-store.ts";
 import { setView, useView } from "../../run/state/view-store.ts";

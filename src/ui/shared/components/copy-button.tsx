@@ -1,6 +1,6 @@
+import { CheckIcon, CopyIcon } from "lucide-react";
 import { useEffect, useState, type ReactNode } from "react";
 import { copyText } from "../browser/copy-text.ts";
-import { CopyIcon, DoneIcon } from "./icons.tsx";
 
 interface Props {
   readonly text: string;
@@ -36,7 +36,7 @@ export function CopyButton({ text, what, children, className = "textual" }: Prop
       onClick={() => void copy()}
       aria-label={isCopied ? `Copied ${what}` : `Copy ${what}`}
     >
-      {isCopied ? <DoneIcon /> : <CopyIcon />}
+      {isCopied ? <CheckIcon /> : <CopyIcon />}
     </button>
   );
 }

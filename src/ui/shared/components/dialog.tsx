@@ -1,6 +1,6 @@
+import { XIcon } from "lucide-react";
 import { Dialog as Radix } from "radix-ui";
 import { useState, type ReactNode } from "react";
-import { CloseIcon } from "./icons.tsx";
 import "./dialog.css";
 
 interface Props {
@@ -30,7 +30,7 @@ export function Dialog({ title, className, onClose, children }: Props): ReactNod
             <Radix.Title>{title}</Radix.Title>
             <Radix.Close asChild>
               <button type="button" className="icon" aria-label="Close">
-                <CloseIcon />
+                <XIcon />
               </button>
             </Radix.Close>
           </header>

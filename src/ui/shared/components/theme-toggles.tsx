@@ -1,6 +1,6 @@
+import { MoonIcon, PresentationIcon, SunIcon } from "lucide-react";
 import type { ReactNode } from "react";
 import { toggleDark, toggleProjector, useTheme } from "../theme/theme-store.ts";
-import { DarkIcon, LightIcon, ProjectorIcon } from "./icons.tsx";
 
 /** The buttons for projector mode and the color scheme. */
 export function ThemeToggles(): ReactNode {
@@ -15,11 +15,11 @@ export function ThemeToggles(): ReactNode {
         aria-label="Projector"
         onClick={toggleProjector}
       >
-        <ProjectorIcon />
+        <PresentationIcon />
         <span className="word">Projector</span>
       </button>
       <button type="button" aria-label={isDark ? "Light" : "Dark"} onClick={toggleDark}>
-        {isDark ? <LightIcon /> : <DarkIcon />}
+        {isDark ? <SunIcon /> : <MoonIcon />}
         <span className="word">{isDark ? "Light" : "Dark"}</span>
       </button>
     </>

@@ -1,5 +1,5 @@
+import { XIcon } from "lucide-react";
 import type { ReactNode } from "react";
-import { CloseIcon } from "../components/icons.tsx";
 import { dismiss, useNotices, type Notice } from "./notice-store.ts";
 import "./notices.css";
 
@@ -32,7 +32,7 @@ function Line({ notice: { subject, text, action } }: { readonly notice: Notice }
         </button>
       )}
       <button type="button" className="small" aria-label="Close the notice" onClick={() => dismiss(subject)}>
-        <CloseIcon />
+        <XIcon />
       </button>
     </span>
   );

@@ -1,6 +1,6 @@
+import { XIcon } from "lucide-react";
 import type { ReactNode } from "react";
 import { formatSeconds } from "../../shared/format/time.ts";
-import { CloseIcon } from "../../shared/components/icons.tsx";
 import { goToBookmark } from "./go-to-bookmark.ts";
 import { bookmarkAndAnnounce } from "./add-bookmark.ts";
 import { deleteBookmark, renameBookmark, useBookmarks } from "../../run/state/bookmarks-store.ts";
@@ -36,7 +36,7 @@ export function BookmarkList(): ReactNode {
               aria-label={`Delete ${mark.name}`}
               onClick={() => deleteBookmark(mark.event)}
             >
-              <CloseIcon />
+              <XIcon />
             </button>
           </li>
         ))}

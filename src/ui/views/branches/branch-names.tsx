@@ -1,8 +1,8 @@
+import { ChevronDownIcon } from "lucide-react";
 import { Suspense, type ReactNode } from "react";
 import { showBranch } from "../../run/engine/run-controller.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { announce } from "../../shared/components/announcer.tsx";
-import { MoreIcon } from "../../shared/components/icons.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import type { TimelineRows } from "../timeline/timeline-scale.ts";
 import { setBranchList, useBranchList } from "./branch-list-store.ts";
@@ -71,7 +71,7 @@ export function BranchesButton({ top }: { readonly top?: number }): ReactNode {
       onClick={() => setBranchList(!isOpen)}
     >
       <span>{name}</span>
-      <MoreIcon />
+      <ChevronDownIcon />
     </button>
   );
   if (!isOpen) return button;

@@ -1,6 +1,6 @@
+import { GitCompareIcon } from "lucide-react";
 import type { ReactNode } from "react";
 import { compareWith } from "../../run/engine/run-controller.ts";
-import { CompareIcon } from "../../shared/components/icons.tsx";
 import { useCompared, useRun } from "../../run/state/run-store.ts";
 import { setCompareChooser } from "./compare-store.ts";
 
@@ -17,7 +17,7 @@ export function CompareButton({ className = "" }: { readonly className?: string 
       aria-label="Compare"
       onClick={() => (isComparing ? compareWith(undefined) : setCompareChooser(true))}
     >
-      <CompareIcon />
+      <GitCompareIcon />
       <span className="word">Compare</span>
     </button>
   );

@@ -1,10 +1,10 @@
+import { XIcon } from "lucide-react";
 import { useEffect, useMemo, type ReactNode } from "react";
 import { compareWith, showBranch } from "../../run/engine/run-controller.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { RunResult } from "../common/run-result.tsx";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { announce } from "../../shared/components/announcer.tsx";
-import { CloseIcon } from "../../shared/components/icons.tsx";
 import { TopologyDrawing } from "../topology/topology-view.tsx";
 import { TopologyHeader } from "../topology/topology-header.tsx";
 import { useDifference } from "../../run/state/difference-store.ts";
@@ -82,7 +82,7 @@ function CompareActions(): ReactNode {
         aria-label="End the comparison"
         onClick={() => compareWith(undefined)}
       >
-        <CloseIcon />
+        <XIcon />
       </button>
     </span>
   );

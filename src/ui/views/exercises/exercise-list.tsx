@@ -1,5 +1,5 @@
+import { CheckIcon } from "lucide-react";
 import type { ReactNode } from "react";
-import { DoneIcon } from "../../shared/components/icons.tsx";
 import { useCompletedLessons } from "../courses/progress.ts";
 import { exercises } from "./exercise.ts";
 import { exerciseHash, exerciseStorageKey } from "../common/exercise-state.ts";
@@ -22,7 +22,7 @@ export function ExerciseList(): ReactNode {
                 href={exerciseHash(name)}
                 aria-label={isSolved ? `${title} (found)` : title}
               >
-                {isSolved ? <DoneIcon /> : index + 1}
+                {isSolved ? <CheckIcon /> : index + 1}
               </a>
             );
           })}

@@ -1,6 +1,6 @@
+import { CheckIcon, XIcon } from "lucide-react";
 import { details } from "virtual:gallery-details";
 import type { ReactNode } from "react";
-import { CloseIcon, DoneIcon } from "../../shared/components/icons.tsx";
 import { runHash } from "../../shared/navigation/route.ts";
 import type { Exercise } from "./exercise.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
@@ -23,7 +23,7 @@ export function Explanation({ exercise: { question, mistake }, chosen }: Props):
       <ul>
         {[...new Set([chosen, right])].map((index) => (
           <li key={index} className={index === right ? "chosen" : ""}>
-            <span className="choice-mark">{index === right ? <DoneIcon /> : <CloseIcon />}</span>
+            <span className="choice-mark">{index === right ? <CheckIcon /> : <XIcon />}</span>
             <span>
               {question.choices[index]}
               {index !== right && <span className="quiet"> (this code follows that rule)</span>}

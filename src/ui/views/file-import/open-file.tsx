@@ -1,5 +1,5 @@
+import { FolderOpenIcon } from "lucide-react";
 import { useRef, type ReactNode } from "react";
-import { FileIcon } from "../../shared/components/icons.tsx";
 import { ACCEPTED_FILES, openFiles } from "./opened-file.ts";
 
 /** Button that opens a local scenario, run, exported trace or recorded history, optionally together with a lesson. */
@@ -13,7 +13,7 @@ export function OpenFile({ className = "" }: { readonly className?: string }): R
         aria-label="Open a file"
         onClick={() => input.current?.click()}
       >
-        <FileIcon />
+        <FolderOpenIcon />
         <span className="word">Open a file</span>
       </button>
       <input

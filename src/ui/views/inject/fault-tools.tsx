@@ -1,8 +1,8 @@
+import { Redo2Icon, Undo2Icon } from "lucide-react";
 import { Suspense, useState, type ReactNode } from "react";
 import type { RunInfo } from "../../../session/index.ts";
 import { BranchesButton } from "../branches/branch-names.tsx";
 import { redo, undo } from "../../run/engine/run-controller.ts";
-import { RedoIcon, UndoIcon } from "../../shared/components/icons.tsx";
 import { useIsPhone } from "../../shared/browser/use-media.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { InjectLabel } from "./inject-label.tsx";
@@ -37,11 +37,11 @@ export function UndoRedo({ info }: { readonly info: RunInfo }): ReactNode {
   return (
     <>
       <button type="button" className="small" disabled={!info.canUndo} onClick={() => void undo()}>
-        <UndoIcon />
+        <Undo2Icon />
         <span className="word">Undo</span>
       </button>
       <button type="button" className="small" disabled={!info.canRedo} onClick={() => void redo()}>
-        <RedoIcon />
+        <Redo2Icon />
         <span className="word">Redo</span>
       </button>
     </>

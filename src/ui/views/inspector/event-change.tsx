@@ -1,7 +1,7 @@
+import { MoveRightIcon } from "lucide-react";
 import { useEffect, useState, type ReactNode } from "react";
 import type { InFlight } from "../../../session/index.ts";
 import { frameAt } from "../../run/engine/frame-at.ts";
-import { BecomesIcon } from "../../shared/components/icons.tsx";
 import { frameChanges, type NodeChanges } from "../../run/data/frame-changes.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { MessageList } from "./message-list.tsx";
@@ -32,7 +32,8 @@ export function EventChange({ event }: { readonly event: number }): ReactNode {
                 {what}
               </dt>
               <dd>
-                <span className="quiet">{before === "" ? "none" : before}</span> <BecomesIcon />
+                <span className="quiet">{before === "" ? "none" : before}</span>{" "}
+                <MoveRightIcon className="becomes" size={14} />
                 <span className="visually-hidden">becomes</span> {after === "" ? "none" : after}
               </dd>
             </div>

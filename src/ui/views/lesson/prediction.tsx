@@ -1,6 +1,6 @@
+import { CheckIcon, XIcon } from "lucide-react";
 import { useState, type FormEvent, type ReactNode } from "react";
 import { formatSeconds, formatTimestamp } from "../../shared/format/time.ts";
-import { CloseIcon, DoneIcon } from "../../shared/components/icons.tsx";
 import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
 import { play } from "../../run/state/player.ts";
 import { useRun } from "../../run/state/run-store.ts";
@@ -119,7 +119,7 @@ function Answer({ predict, answer }: AnswerProps): ReactNode {
         {predict.choices.map((text, index) => (
           <li key={uniqueKey(text)} className={index === answer ? "chosen" : ""}>
             <span className="choice-mark">
-              {index === right ? <DoneIcon /> : isGraded && index === answer && <CloseIcon />}
+              {index === right ? <CheckIcon /> : isGraded && index === answer && <XIcon />}
             </span>
             <span>
               {text}

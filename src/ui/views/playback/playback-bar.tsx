@@ -1,16 +1,15 @@
+import {
+  CircleChevronLeftIcon,
+  CircleChevronRightIcon,
+  PauseIcon,
+  PlayIcon,
+  SkipBackIcon,
+  SkipForwardIcon,
+  StepBackIcon,
+  StepForwardIcon,
+} from "lucide-react";
 import type { ReactNode } from "react";
 import { formatInteger } from "../../shared/format/time.ts";
-import {
-  NextKeyEventIcon,
-  PauseIcon,
-  PlayBackIcon,
-  PlayIcon,
-  PreviousKeyEventIcon,
-  StepBackIcon,
-  StepIcon,
-  ToEndIcon,
-  ToStartIcon,
-} from "../../shared/components/icons.tsx";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { pause, setSpeed, toEnd, toStart } from "../../run/state/player.ts";
 import { useRun } from "../../run/state/run-store.ts";
@@ -31,7 +30,7 @@ export function PlaybackBar(): ReactNode {
     <footer className="transport" aria-label="Playback">
       <div className="transport-bar">
         <button type="button" className="icon wide" aria-label="To the start" onClick={toStart}>
-          <ToStartIcon />
+          <SkipBackIcon fill="currentColor" />
         </button>
         <button
           type="button"
@@ -39,12 +38,12 @@ export function PlaybackBar(): ReactNode {
           aria-label="Step back one event"
           onClick={() => stepAndAnnounce(-1)}
         >
-          <StepBackIcon />
+          <StepBackIcon fill="currentColor" />
         </button>
         <PlayBackButton />
         <PlayButton />
         <button type="button" className="icon" aria-label="Step one event" onClick={() => stepAndAnnounce(1)}>
-          <StepIcon />
+          <StepForwardIcon fill="currentColor" />
         </button>
         <button
           type="button"
@@ -52,7 +51,7 @@ export function PlaybackBar(): ReactNode {
           aria-label="To the end of what is computed"
           onClick={toEnd}
         >
-          <ToEndIcon />
+          <SkipForwardIcon fill="currentColor" />
         </button>
         <SpeedControl />
         <KeyEventControls />
@@ -115,7 +114,7 @@ function PlayBackButton(): ReactNode {
       disabled={isAtStart}
       onClick={toggleReversePlayback}
     >
-      {isPlaying ? <PauseIcon /> : <PlayBackIcon />}
+      {isPlaying ? <PauseIcon fill="currentColor" /> : <PlayIcon fill="currentColor" className="mirrored" />}
     </button>
   );
 }
@@ -129,7 +128,7 @@ function PlayButton(): ReactNode {
       aria-label={isPlaying ? "Pause" : "Play"}
       onClick={isPlaying ? pause : playOrFocusQuestion}
     >
-      {isPlaying ? <PauseIcon /> : <PlayIcon />}
+      {isPlaying ? <PauseIcon fill="currentColor" /> : <PlayIcon fill="currentColor" />}
     </button>
   );
 }
@@ -170,7 +169,7 @@ function KeyEventControls(): ReactNode {
         aria-label="To the previous key event"
         onClick={() => stepKeyEventAndAnnounce(-1)}
       >
-        <PreviousKeyEventIcon />
+        <CircleChevronLeftIcon />
       </button>
       <KeyEventFilter />
       <button
@@ -179,7 +178,7 @@ function KeyEventControls(): ReactNode {
         aria-label="To the next key event"
         onClick={() => stepKeyEventAndAnnounce(1)}
       >
-        <NextKeyEventIcon />
+        <CircleChevronRightIcon />
       </button>
     </div>
   );

@@ -1,5 +1,5 @@
+import { ShareIcon } from "lucide-react";
 import type { ReactNode } from "react";
-import { ShareIcon } from "../../shared/components/icons.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import { setShareOpen } from "./share-store.ts";
 

@@ -1,8 +1,8 @@
+import { CheckIcon, XIcon } from "lucide-react";
 import { useEffect, useMemo, useRef, useState, type MouseEvent, type ReactNode } from "react";
 import { pluralize, formatTime } from "../../../base/index.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
-import { CloseIcon, DoneIcon } from "../../shared/components/icons.tsx";
 import { CheckMark } from "../../shared/components/check-mark.tsx";
 import {
   formatClientOperation,
@@ -194,8 +194,8 @@ function HistoryRow({ operation, row, event, isSelected, isWitness }: RowProps):
 
 /** Uses icons because the bundled font has no check mark or cross. The adjacent text conveys the same information. */
 const OUTCOME_ICONS: Readonly<Record<Outcome, ReactNode>> = {
-  ok: <DoneIcon />,
-  fail: <CloseIcon />,
+  ok: <CheckIcon />,
+  fail: <XIcon />,
   info: <span aria-hidden="true">?</span>,
   open: <span aria-hidden="true">…</span>,
 };

@@ -1,6 +1,6 @@
+import { XIcon } from "lucide-react";
 import { useEffect, type ReactNode } from "react";
 import { UndoRedo } from "../../inject/fault-tools.tsx";
-import { CloseIcon } from "../../../shared/components/icons.tsx";
 import { groupsOf } from "../../../run/data/groups.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { select, useSelection } from "../../../run/state/selection-store.ts";
@@ -75,7 +75,7 @@ function EditError({ words }: { readonly words: string }): ReactNode {
     <div className="edit-refused">
       <p role="alert">{words}</p>
       <button type="button" className="small" aria-label="Close" onClick={dismissEditError}>
-        <CloseIcon />
+        <XIcon />
       </button>
       {lines.length > 0 && (
         <details>
