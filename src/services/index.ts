@@ -1,5 +1,4 @@
 export { POLICY_NAMES, type PolicyName } from "./cache/policies.ts";
-export { parseKeyTrace, type KeyTrace } from "./cache/read-trace.ts";
 export { countHits } from "./cache/replay.ts";
 export { createReplacement, invalidateKey, accessKey } from "./cache/replacement.ts";
 export * from "./registry.ts";

@@ -1,5 +1,6 @@
 import { RandomStreams } from "../../kernel/index.ts";
-import { countHits, createReplacement, type KeyTrace, type PolicyName } from "../../services/index.ts";
+import { countHits, createReplacement, type PolicyName } from "../../services/index.ts";
+import type { KeyTrace } from "../input/key-trace/read-trace.ts";
 
 interface Replays {
   readonly trace: KeyTrace;

@@ -1,6 +1,7 @@
 // End-to-end tests from trace bytes to hit counts, using third-party traces and a generated trace in the same format.
 import { expect, it } from "vitest";
-import { countHits, createReplacement, parseKeyTrace, type PolicyName } from "../../../src/services/index.ts";
+import { parseKeyTrace } from "../../../src/cli/input/key-trace/read-trace.ts";
+import { countHits, createReplacement, type PolicyName } from "../../../src/services/index.ts";
 import { createDraw } from "../../checkers/random-history.ts";
 import { readCorpusFile } from "../../setup/corpora.ts";
 import { needsCorpora } from "../../setup/skips.ts";

@@ -1,6 +1,7 @@
 import { InvalidArgumentError, Option, type Command } from "commander";
 import { pluralize, nearestName, parseRate, validateSeed, toPercent } from "../../../base/index.ts";
-import { POLICY_NAMES, parseKeyTrace, type KeyTrace, type PolicyName } from "../../../services/index.ts";
+import { POLICY_NAMES, type PolicyName } from "../../../services/index.ts";
+import { parseKeyTrace, type KeyTrace } from "../../input/key-trace/read-trace.ts";
 import { STOP_REASON_TEXT, startUp } from "../../cancellation.ts";
 import { EXIT, type ExitCode } from "../../exit-code.ts";
 import { readInput } from "../../files.ts";

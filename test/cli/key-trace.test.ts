@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { parseKeyTrace } from "../../../src/services/index.ts";
-import { scaledRuns } from "../../thorough.ts";
+import { parseKeyTrace } from "../../src/cli/input/key-trace/read-trace.ts";
+import { scaledRuns } from "../thorough.ts";
 
 const encode = (text: string): Uint8Array => new TextEncoder().encode(text);
 

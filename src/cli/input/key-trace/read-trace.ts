@@ -1,4 +1,4 @@
-import { decodeUtf8, err, ok, unknownName, type InputError, type Result } from "../../base/index.ts";
+import { decodeUtf8, err, ok, unknownName, type InputError, type Result } from "../../../base/index.ts";
 import { FieldReader, SEPARATORS, type Span } from "./field-reader.ts";
 import { ByteInterner } from "./byte-interner.ts";
 

@@ -25,6 +25,8 @@ export const SEPARATORS = [
  * Each line is a record. As in RFC 4180, a field that contains a separator or a line break is quoted, and a quote
  * inside it is doubled. Quotes have no special meaning in tab-separated text, and consecutive spaces count as one
  * separator. Without a separator, each line is a single field.
+ *
+ * csv-parse is about 10 times slower on large traces, and d3-dsv accepts malformed quotes without an error.
  */
 export class FieldReader implements Span {
   /** The last field read, excluding surrounding quotes and whitespace. */
