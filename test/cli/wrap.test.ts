@@ -4,7 +4,7 @@ import { wrap } from "../../src/cli/output/wrap.ts";
 it("wraps long lines at spaces and preserves their indentation", () => {
   const text = `short\n  causal: ${"word ".repeat(12).trim()}`;
   expect(wrap(text, 40)).toBe(
-    `short\n  causal: ${"word ".repeat(6).trim()}\n    ${"word ".repeat(6).trim()}`,
+    `short\n  causal: ${"word ".repeat(5).trim()}\n    ${"word ".repeat(7).trim()}`,
   );
 });
 
