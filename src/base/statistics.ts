@@ -19,9 +19,13 @@ export function addValue(moments: Moments, value: number): void {
   moments.squares += before * (value - moments.mean);
 }
 
+export function sum(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0);
+}
+
 /** Returns the arithmetic mean, or 0 for an empty list. Unlike a running mean, it rounds only once for integers. */
 export function mean(values: readonly number[]): number {
-  return values.length === 0 ? 0 : values.reduce((sum, value) => sum + value, 0) / values.length;
+  return values.length === 0 ? 0 : sum(values) / values.length;
 }
 
 /** Returns the sample standard deviation, or 0 for fewer than two values. */

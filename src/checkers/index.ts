@@ -29,3 +29,21 @@ export { checkBoundedStaleness, type StalenessBound } from "./bounded-staleness.
 export { measureStaleness, type Staleness } from "./staleness.ts";
 export { describeConvergence } from "./convergence.ts";
 export { describeElements, type ElementsReport, type ElementHistory } from "./sets/describe-elements.ts";
+export {
+  findMapModel,
+  findNamedModel,
+  idOf,
+  MAP_EDGES,
+  MAP_MODELS,
+  mapLevelsOf,
+  strongerOf,
+  weakerOf,
+  type MapModel,
+} from "./hierarchy/hierarchy.ts";
+export {
+  lowercaseTitle,
+  nextLevelToCheck,
+  strongestHeld,
+  withImpliedResults,
+  type Results,
+} from "./hierarchy/verdicts.ts";

@@ -83,3 +83,4 @@ export * from "./sweep/with-metrics.ts";
 export * from "./model-check/model-checker.ts";
 export { countInterleavings } from "./model-check/interleavings.ts";
 export { labelOfCheck } from "../scenario/index.ts";
+export { paretoFront, type TradeOffPoint } from "./statistics/pareto-front.ts";

@@ -48,3 +48,8 @@ export function kindOf(queued: number): number {
 export function isDrop(kind: number): boolean {
   return kind >= EventKind.dropLoss && kind <= EventKind.dropClosed;
 }
+
+/** Returns whether the kind is a message delivery or drop. Drops are recorded at the receiver. */
+export function isMessage(kind: number): boolean {
+  return kind === EventKind.deliver || isDrop(kind);
+}

@@ -1,3 +1,4 @@
+export * from "./analysis/index.ts";
 export * from "./api.ts";
 export { exportFactsOf } from "./exports/run-facts.ts";
 export { faultSpansOf } from "./fault-spans.ts";
@@ -21,3 +22,5 @@ export {
   type ExportFormat,
 } from "./exports/index.ts";
 export * from "./documents.ts";
+export { NO_CAUSE } from "../kernel/index.ts";
+export { EventKind, isDrop, isMessage } from "../runtime/index.ts";

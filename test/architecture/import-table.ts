@@ -34,7 +34,7 @@ const table: Record<string, Layer> = {
     packages: ["@stdlib/stats-base-dists-", "d3-dsv", "hyparquet-writer"],
   },
   session: {
-    layers: ["base", "history", "kernel", "runtime", "scenario", "experiments"],
+    layers: ["base", "history", "kernel", "runtime", "metrics", "scenario", "experiments"],
     packages: ["comlink", "d3-dsv", "zod"],
   },
   workers: { layers: ["checkers", "checkers/report", "scenario", "session", "experiments"], packages: "any" },

@@ -1,7 +1,7 @@
 import { toCanonicalJson, writeJsonLines, type HistoryEntry, type Value } from "../../../history/index.ts";
 import type { HistorySearchResult } from "../../../experiments/index.ts";
 import type { ResolvedWitness } from "../../views/consistency-map/witness/resolve-witness.ts";
-import type { Operation } from "../../run/data/operations.ts";
+import type { Operation } from "../../../session/index.ts";
 
 type FoundHistory = Extract<HistorySearchResult, { kind: "found" }>;
 

@@ -1,5 +1,5 @@
 import { formatSeconds } from "../../shared/format/time.ts";
-import { recentKeyEvents, narratedKinds } from "../../run/data/key-events/recent-key-events.ts";
+import { recentKeyEvents, narratedKinds } from "../../../session/index.ts";
 import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
 import { runNow } from "../../run/state/run-store.ts";
 

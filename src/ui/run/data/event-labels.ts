@@ -1,7 +1,5 @@
 import { formatDisconnect, formatFaultLabel } from "../../../base/index.ts";
-import type { RunInfo } from "../../../session/index.ts";
-import { formatDropReason, EventKind, isDrop } from "./kinds.ts";
-import type { RunData } from "./run-data.ts";
+import { EventKind, isDrop, type RunInfo, type RunData } from "../../../session/index.ts";
 
 /** Formats a short event description from the UI's copy of the trace. The engine provides a longer one. */
 export function formatEventLabel(info: RunInfo, { columns, faults }: RunData, event: number): string {
@@ -33,4 +31,14 @@ export function eventKindLabel(kind: number, text = ""): string {
   if (kind === EventKind.disconnect) return "disconnect";
   if (isDrop(kind)) return "dropped";
   return OPERATION.test(text) ? "operation" : "fault";
+}
+
+/** Formats the reason a message was dropped. */
+export function formatDropReason(kind: number): string {
+  if (kind === EventKind.dropCut) return "no link";
+  if (kind === EventKind.dropDown) return "node is down";
+  if (kind === EventKind.dropOverflow) return "buffer full";
+  if (kind === EventKind.dropFault) return "dropped manually";
+  if (kind === EventKind.dropClosed) return "connection closed";
+  return "lost";
 }

@@ -1,5 +1,4 @@
-import type { RunReport, Progress, RunInfo } from "../../../session/index.ts";
-import { RunData } from "../data/run-data.ts";
+import { RunData, type RunReport, type Progress, type RunInfo } from "../../../session/index.ts";
 
 /** The UI's data for one branch, cached so that switching back to the branch is instant. */
 export interface BranchRun extends BranchSnapshot {

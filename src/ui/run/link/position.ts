@@ -1,7 +1,7 @@
 import { compareWith, stateHash } from "../engine/run-controller.ts";
 import { setBookmarks, useBookmarks } from "../state/bookmarks-store.ts";
 import { notify } from "../../shared/notice/notice-store.ts";
-import { mostRelevantEvent } from "../data/key-events/most-relevant-event.ts";
+import { mostRelevantEvent } from "../../../session/index.ts";
 import { filterNow, noFilter, setFilter, type DiagramFilter } from "../state/filter-store.ts";
 import { goToEvent } from "../state/go-to.ts";
 import { playheadNow } from "../state/playhead-store.ts";

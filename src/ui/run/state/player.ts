@@ -1,7 +1,6 @@
 import { paceAt } from "./pace.ts";
 import { slowdownPoints } from "./slowdown-points.ts";
-import type { KeyEvent } from "../data/key-events/key-events.ts";
-import type { RunData } from "../data/run-data.ts";
+import type { KeyEvent, RunData } from "../../../session/index.ts";
 import { playheadNow, startOfRun, usePlayhead, type Direction, type Playhead } from "./playhead-store.ts";
 import { runNow } from "./run-store.ts";
 import { useView } from "./view-store.ts";

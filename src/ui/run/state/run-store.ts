@@ -1,7 +1,6 @@
 import { create } from "zustand";
 import type { InputError } from "../../../base/index.ts";
-import type { Frame, RunReport, RunInfo, ScenarioSource } from "../../../session/index.ts";
-import type { RunData } from "../data/run-data.ts";
+import type { Frame, RunReport, RunInfo, ScenarioSource, RunData } from "../../../session/index.ts";
 import { createSided } from "./sided-store.ts";
 
 /** The state of the open run. An invalid scenario leaves the previous run open. */

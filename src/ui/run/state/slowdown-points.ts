@@ -1,4 +1,4 @@
-import { MAJOR_EVENT_KINDS, type KeyEventIndex } from "../data/key-events/key-events.ts";
+import { MAJOR_EVENT_KINDS, type KeyEventIndex } from "../../../session/index.ts";
 
 /** Maximum number of slowdown points that a viewer can follow in a minute of playback. */
 const MAX_POINTS = 12;

@@ -1,5 +1,5 @@
 import { create } from "zustand";
-import { KEY_EVENT_KINDS, type KeyEventKind } from "../data/key-events/key-events.ts";
+import { KEY_EVENT_KINDS, type KeyEventKind } from "../../../session/index.ts";
 
 /** UI layout state. It does not affect the simulation. */
 export interface ViewState {

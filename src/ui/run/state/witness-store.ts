@@ -1,5 +1,5 @@
 import { create } from "zustand";
-import type { RunData } from "../data/run-data.ts";
+import type { RunData } from "../../../session/index.ts";
 import { runNow } from "./run-store.ts";
 
 /**

@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import { formatSeconds } from "../../shared/format/time.ts";
 import type { Chart } from "./chart.ts";
-import type { TimeBins } from "../common/time-bins.ts";
+import type { TimeBins } from "../../../session/index.ts";
 
 interface Props {
   readonly charts: readonly Chart[];

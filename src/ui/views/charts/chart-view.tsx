@@ -5,7 +5,7 @@ import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import type { Chart } from "./chart.ts";
 import { Plot } from "./plot.tsx";
-import { binOf, type TimeBins } from "../common/time-bins.ts";
+import { binOf, type TimeBins } from "../../../session/index.ts";
 
 interface Props {
   readonly chart: Chart;

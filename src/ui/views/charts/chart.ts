@@ -2,8 +2,13 @@ import { formatTime } from "../../../base/index.ts";
 import { formatInteger } from "../../shared/format/time.ts";
 import { goToEvent } from "../../run/state/go-to.ts";
 import { runNow } from "../../run/state/run-store.ts";
-import { MESSAGE_FAMILIES, type Completion, type MessageFamily, type RunBins } from "./run-bins.ts";
-import type { BinCounter } from "../common/time-bins.ts";
+import {
+  MESSAGE_FAMILIES,
+  type Completion,
+  type MessageFamily,
+  type RunBins,
+  type BinCounter,
+} from "../../../session/index.ts";
 
 /** One line of a chart. The dash pattern distinguishes lines without relying on color. */
 export interface Series {

@@ -6,7 +6,7 @@ import { chartsOf } from "./chart.ts";
 import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
-import { RunBins } from "./run-bins.ts";
+import { RunBins } from "../../../session/index.ts";
 import "./charts.css";
 
 const LoadCharts = onDemandWithoutSuspense(

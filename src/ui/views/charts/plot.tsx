@@ -5,7 +5,8 @@ import { useSize } from "../../shared/browser/use-size.ts";
 import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
 import type { Chart, Series } from "./chart.ts";
-import { binOf, isolatedBins, type TimeBins } from "../common/time-bins.ts";
+import { binOf, type TimeBins } from "../../../session/index.ts";
+import { isolatedBins } from "../common/isolated-bins.ts";
 
 interface Props {
   readonly chart: Chart;

@@ -1,5 +1,5 @@
 import { isLeadingRole } from "../../../base/index.ts";
-import type { NodePhase, NodeStatus } from "../../run/data/node-history.ts";
+import type { NodePhase, NodeStatus } from "../../../session/index.ts";
 
 /**
  * Visual style of a role. Programs can use any role names, so all leader roles map to one style and all candidate roles

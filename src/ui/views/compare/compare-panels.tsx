@@ -1,12 +1,11 @@
 import type { ReactNode } from "react";
 import { formatCoverage } from "../../../metrics/index.ts";
-import type { CheckView, RunReport } from "../../../session/index.ts";
+import { differingRows, type CheckView, type RunReport } from "../../../session/index.ts";
 import { formatMetricWithUnit } from "../../shared/format/metric.ts";
 import { commitPrediction, isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { CheckMark } from "../../shared/components/check-mark.tsx";
 import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
 import { useCompared, useRun } from "../../run/state/run-store.ts";
-import { differingRows } from "./differing-nodes.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import "./compare.css";
 

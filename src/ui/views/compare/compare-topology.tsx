@@ -11,7 +11,7 @@ import { useDifference } from "../../run/state/difference-store.ts";
 import { pause, seekEvent } from "../../run/state/player.ts";
 import { runNow, useCompared, useRun } from "../../run/state/run-store.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
-import { differingOperation, type DifferingOperation } from "./differing-operation.ts";
+import { differingOperation, type DifferingOperation } from "../../../session/index.ts";
 import { followDifference } from "./follow-difference.ts";
 import { ComparedRunProvider, syncComparedStores } from "./compared-run-provider.tsx";
 import "./compare.css";

@@ -3,8 +3,7 @@ import { divergence } from "../../run/engine/run-controller.ts";
 import { comparedEvent, noDifference, useDifference } from "../../run/state/difference-store.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow, useCompared, useRun, type RunState } from "../../run/state/run-store.ts";
-import { differingNodes } from "./differing-nodes.ts";
-import { LaneDivergence, type LaneSide } from "./lane-divergence.ts";
+import { differingNodes, LaneDivergence, type LaneSide } from "../../../session/index.ts";
 
 /** Interval between comparisons of new records. */
 const COMPARE_INTERVAL_MS = 120;

@@ -1,8 +1,12 @@
-import type { Family, LevelChecker } from "../../../checkers/index.ts";
-import type { RunData } from "../../run/data/run-data.ts";
+import {
+  nextLevelToCheck,
+  withImpliedResults,
+  type Family,
+  type LevelChecker,
+} from "../../../checkers/index.ts";
+import type { RunData } from "../../../session/index.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import { useLevelsStore, type RunLevels } from "./levels-store.ts";
-import { nextLevelToCheck, withImpliedResults } from "./verdicts.ts";
 // Vite resolves this import to the URL of the built worker.
 // oxlint-disable-next-line import/default
 import workerAddress from "../../../../workers/judge.worker.ts?worker&url";

@@ -3,7 +3,7 @@ import { useMemo, type ReactNode } from "react";
 import { formatInteger } from "../../shared/format/time.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useKnownLevels } from "./use-levels.ts";
-import { measureCost, type AvailabilityStats, type Latency } from "./cost.ts";
+import { measureCost, type AvailabilityStats, type Latency } from "../../../session/index.ts";
 
 /** Shows the cost of consistency in this run: latency and availability. */
 export function CostFacts(): ReactNode {

@@ -1,4 +1,4 @@
-import { strongerOf, weakerOf } from "./hierarchy.ts";
+import { strongerOf, weakerOf } from "../../../checkers/index.ts";
 import type { MapLayout, PlacedModel } from "./layout.ts";
 
 /** A direction on the map. Up is stronger and down is weaker. */

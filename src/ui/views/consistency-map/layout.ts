@@ -1,4 +1,4 @@
-import { MAP_EDGES, MAP_MODELS, type MapModel } from "./hierarchy.ts";
+import { MAP_EDGES, MAP_MODELS, type MapModel } from "../../../checkers/index.ts";
 
 /**
  * Layout of the consistency map. Transactional models are on the left and single-operation models on the right, each

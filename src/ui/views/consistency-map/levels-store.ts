@@ -1,7 +1,6 @@
 import { create } from "zustand";
-import type { Family } from "../../../checkers/index.ts";
-import type { RunData } from "../../run/data/run-data.ts";
-import type { Results } from "./verdicts.ts";
+import type { Family, Results } from "../../../checkers/index.ts";
+import type { RunData } from "../../../session/index.ts";
 
 /** Consistency verdicts known so far for one run's history. */
 export interface RunLevels {

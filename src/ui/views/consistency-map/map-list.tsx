@@ -1,9 +1,14 @@
 import type { ReactNode } from "react";
-import { findMapModel, MAP_MODELS, weakerOf, type MapModel } from "./hierarchy.ts";
+import {
+  findMapModel,
+  MAP_MODELS,
+  weakerOf,
+  lowercaseTitle,
+  type MapModel,
+} from "../../../checkers/index.ts";
 import type { ModelStates } from "./model-states.ts";
 import { ModelPanel } from "./model-panel.tsx";
 import { StatusMark } from "./status-mark.tsx";
-import { lowercaseTitle } from "./verdicts.ts";
 
 interface Props {
   readonly lit: ModelStates;

@@ -6,7 +6,14 @@ import { useIsPhone } from "../../shared/browser/use-media.ts";
 import { callsMultipleSystems } from "../../run/data/groups.ts";
 import { useCompared, useRun } from "../../run/state/run-store.ts";
 import { useView } from "../../run/state/view-store.ts";
-import { findMapModel, findNamedModel, mapLevelsOf, modelNameForUrl } from "./hierarchy.ts";
+import {
+  findMapModel,
+  findNamedModel,
+  mapLevelsOf,
+  lowercaseTitle,
+  type Family,
+} from "../../../checkers/index.ts";
+import { modelNameForUrl } from "./model-url.ts";
 import { cancelConsistencyCheck, checkRunConsistency } from "./check-run.ts";
 import type { RunLevels } from "./levels-store.ts";
 import {
@@ -20,9 +27,7 @@ import { MapDrawing } from "./map-drawing.tsx";
 import { MapList } from "./map-list.tsx";
 import { ModelPanel } from "./model-panel.tsx";
 import { chooseModel, closeMap } from "./open-map.ts";
-import { lowercaseTitle } from "./verdicts.ts";
 import { useLevels } from "./use-levels.ts";
-import type { Family } from "../../../checkers/index.ts";
 import { StatusShape } from "./status-mark.tsx";
 import "./map.css";
 

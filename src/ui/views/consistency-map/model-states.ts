@@ -1,6 +1,12 @@
-import type { LevelResult } from "../../../checkers/index.ts";
+import {
+  idOf,
+  MAP_MODELS,
+  strongerOf,
+  weakerOf,
+  type LevelResult,
+  type MapModel,
+} from "../../../checkers/index.ts";
 import type { CheckView } from "../../../session/index.ts";
-import { idOf, MAP_MODELS, strongerOf, weakerOf, type MapModel } from "./hierarchy.ts";
 import type { RunLevels } from "./levels-store.ts";
 
 /** A model's state on the map, given this run's verdicts. */

@@ -1,4 +1,4 @@
-import { mapLevelsOf } from "./hierarchy.ts";
+import { mapLevelsOf, lowercaseTitle, strongestHeld } from "../../../checkers/index.ts";
 import { useEffect, type ReactNode } from "react";
 import { callsMultipleSystems } from "../../run/data/groups.ts";
 import { useRun } from "../../run/state/run-store.ts";
@@ -6,7 +6,6 @@ import { checkRunConsistency } from "./check-run.ts";
 import type { RunLevels } from "./levels-store.ts";
 import { openMap } from "./open-map.ts";
 import { useKnownLevels } from "./use-levels.ts";
-import { lowercaseTitle, strongestHeld } from "./verdicts.ts";
 
 /** Longer histories are checked only when the map is opened. */
 const MAX_AUTO_CHECK_ENTRIES = 10_000;

@@ -1,9 +1,14 @@
 import { scaleLinear } from "d3";
-import type { RunInfo } from "../../../session/index.ts";
-import { coneOf, extendCone, extendPast, type LightCone } from "../../run/data/light-cone.ts";
-import type { LogicalTime } from "../../run/data/logical-time.ts";
-import type { FaultSpan } from "../../run/data/fault-spans.ts";
-import type { RunData } from "../../run/data/run-data.ts";
+import {
+  coneOf,
+  extendCone,
+  extendPast,
+  type RunInfo,
+  type FaultSpan,
+  type LightCone,
+  type LogicalTime,
+  type RunData,
+} from "../../../session/index.ts";
 import { filterNow, type DiagramFilter } from "../../run/state/filter-store.ts";
 import { useDifference } from "../../run/state/difference-store.ts";
 import { runNow, useCompared } from "../../run/state/run-store.ts";

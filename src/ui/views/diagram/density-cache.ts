@@ -1,4 +1,4 @@
-import type { RunData } from "../../run/data/run-data.ts";
+import type { RunData } from "../../../session/index.ts";
 import { densityOf, type Density, type DensityQuery, type Flow } from "./density.ts";
 import type { TimeColumns } from "./time-columns.ts";
 

@@ -1,8 +1,12 @@
-import type { RunInfo } from "../../../session/index.ts";
+import {
+  isDrop,
+  isMessage,
+  type RunInfo,
+  type EventClass,
+  type EventClasses,
+  type LightCone,
+} from "../../../session/index.ts";
 import type { Family } from "../../shared/components/glyphs.ts";
-import type { EventClass, EventClasses } from "../../run/data/event-classes.ts";
-import { isDrop, isMessage } from "../../run/data/kinds.ts";
-import type { LightCone } from "../../run/data/light-cone.ts";
 import type { Lane } from "./lanes.ts";
 import type { TimeColumns } from "./time-columns.ts";
 

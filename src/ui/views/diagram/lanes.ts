@@ -1,6 +1,5 @@
 import { sum } from "d3";
-import type { NodeInfo } from "../../../session/index.ts";
-import type { FaultSpan } from "../../run/data/fault-spans.ts";
+import type { NodeInfo, FaultSpan } from "../../../session/index.ts";
 import { groupsOf, isSystem, nameInGroup, type NodeGroup } from "../../run/data/groups.ts";
 import { addToGroup } from "../../../base/index.ts";
 

@@ -1,5 +1,4 @@
-import { LogicalTime } from "../../run/data/logical-time.ts";
-import type { RunData } from "../../run/data/run-data.ts";
+import { LogicalTime, type RunData } from "../../../session/index.ts";
 
 /** Maximum number of records processed per frame. */
 const MAX_RECORDS_PER_FRAME = 400_000;

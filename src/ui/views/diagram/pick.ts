@@ -1,4 +1,4 @@
-import { isDrop } from "../../run/data/kinds.ts";
+import { isDrop } from "../../../session/index.ts";
 import { densityOpacity } from "./drawing/draw-density.ts";
 import type { Lane } from "./lanes.ts";
 import { hitAt, type Scene } from "./scene.ts";

@@ -1,6 +1,6 @@
 import { create } from "zustand";
 import { formatInteger, formatSeconds, axisDigits } from "../../shared/format/time.ts";
-import { EventKind, isDrop, isMessage } from "../../run/data/kinds.ts";
+import { EventKind, isDrop, isMessage } from "../../../session/index.ts";
 import { densityOpacity } from "./drawing/draw-density.ts";
 import { pickLane } from "./pick.ts";
 import { columnUs, type Scene } from "./scene.ts";

@@ -1,7 +1,5 @@
 import type { ScaleLinear } from "d3";
-import type { RunInfo } from "../../../session/index.ts";
-import type { LightCone } from "../../run/data/light-cone.ts";
-import type { RunData } from "../../run/data/run-data.ts";
+import type { RunInfo, LightCone, RunData } from "../../../session/index.ts";
 import type { LaneOverflow } from "./lane-window.ts";
 import type { Lane } from "./lanes.ts";
 import type { Palette } from "./drawing/palette.ts";

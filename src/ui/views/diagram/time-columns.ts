@@ -1,4 +1,4 @@
-import type { Columns } from "../../run/data/columns.ts";
+import type { Columns } from "../../../session/index.ts";
 
 /**
  * Time buckets, about one pixel wide, in which records are counted when there are too many to draw.

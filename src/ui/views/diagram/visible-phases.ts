@@ -1,5 +1,5 @@
 import { countLeading } from "../../../base/index.ts";
-import type { NodePhase } from "../../run/data/node-history.ts";
+import type { NodePhase } from "../../../session/index.ts";
 import type { Scene } from "./scene.ts";
 
 /**

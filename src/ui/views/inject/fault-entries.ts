@@ -1,7 +1,6 @@
-import type { LinkFrame } from "../../../session/index.ts";
+import type { LinkFrame, NodeStatus } from "../../../session/index.ts";
 import { formatWordList } from "../../shared/format/list.ts";
 import { formatTimestamp } from "../../shared/format/time.ts";
-import type { NodeStatus } from "../../run/data/node-history.ts";
 import {
   clockForm,
   cutForm,

@@ -1,11 +1,10 @@
 import { DropdownMenu } from "radix-ui";
 import type { ReactNode } from "react";
 import { formatFaultLabel } from "../../../base/index.ts";
-import type { Change } from "../../../session/index.ts";
+import { recordOfFault, type Change } from "../../../session/index.ts";
 import { edit } from "../../run/engine/run-controller.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { announce } from "../../shared/components/announcer.tsx";
-import { recordOfFault } from "../../run/data/find-record.ts";
 import { goToEvent } from "../../run/state/go-to.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { pause, seek } from "../../run/state/player.ts";

@@ -1,6 +1,5 @@
-import { flightsAt, type Flight } from "../../run/data/in-flight.ts";
+import { flightsAt, type Flight, type NodeInfo } from "../../../session/index.ts";
 import { groupsOf, isSystem } from "../../run/data/groups.ts";
-import type { NodeInfo } from "../../../session/index.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import type { FaultTarget } from "./fault-menu-store.ts";

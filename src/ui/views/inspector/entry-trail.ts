@@ -1,7 +1,7 @@
 import { create } from "zustand";
 import { frameAt } from "../../run/engine/frame-at.ts";
 import { announce } from "../../shared/components/announcer.tsx";
-import { findEntryTransition, type EntryState, type LogEntry } from "../../run/data/entry-search.ts";
+import { findEntryTransition, type EntryState, type LogEntry } from "../../../session/index.ts";
 import { goToEvent } from "../../run/state/go-to.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow } from "../../run/state/run-store.ts";

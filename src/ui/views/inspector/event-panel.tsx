@@ -1,5 +1,5 @@
 import { Suspense, useEffect, useState, type ReactNode } from "react";
-import type { EventDetail } from "../../../session/index.ts";
+import { coneCounts, isMessage, NO_CAUSE, type EventDetail } from "../../../session/index.ts";
 import { formatNamedVector, useLogicalTimes } from "../diagram/use-logical-times.ts";
 import { currentLightCone } from "../diagram/build-scene.ts";
 import { eventDetail } from "../../run/engine/run-controller.ts";
@@ -8,8 +8,6 @@ import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { useRetry } from "../../shared/browser/use-retry.ts";
-import { coneCounts } from "../../run/data/cone-counts.ts";
-import { isMessage, NO_CAUSE } from "../../run/data/kinds.ts";
 import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
 import { goToEvent } from "../../run/state/go-to.ts";
 import { useRun } from "../../run/state/run-store.ts";

@@ -1,10 +1,9 @@
 import { useMemo, type ReactNode } from "react";
 import { useShallow } from "zustand/react/shallow";
-import { pluralize, formatTime } from "../../../base/index.ts";
-import type { LinkFrame } from "../../../session/index.ts";
+import { pluralize, formatTime, percentile } from "../../../base/index.ts";
+import { LinkRecords, type LinkFrame } from "../../../session/index.ts";
 import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
 import { formatEventLabel } from "../../run/data/event-labels.ts";
-import { LinkRecords, quantile } from "../../run/data/link-records.ts";
 import { goToEvent } from "../../run/state/go-to.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
@@ -135,6 +134,8 @@ function Traffic({ from, to, onWay }: Endpoints & { readonly onWay: number }): R
 }
 
 function formatDelays(delays: readonly number[]): string {
-  const [median, high] = [quantile(delays, 0.5), quantile(delays, 0.99)];
-  return `p50 ${formatTime(median ?? 0)}, p99 ${formatTime(high ?? 0)}`;
+  const [median, high] = [0.5, 0.99].map((fraction) =>
+    formatTime(delays.length === 0 ? 0 : percentile(delays, fraction)),
+  );
+  return `p50 ${median}, p99 ${high}`;
 }

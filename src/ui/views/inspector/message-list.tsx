@@ -1,7 +1,6 @@
 import type { ReactNode } from "react";
 import { formatTime } from "../../../base/index.ts";
-import type { InFlight } from "../../../session/index.ts";
-import { recordOfFlight } from "../../run/data/find-record.ts";
+import { recordOfFlight, type InFlight } from "../../../session/index.ts";
 import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { select } from "../../run/state/selection-store.ts";

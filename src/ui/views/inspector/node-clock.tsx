@@ -1,9 +1,8 @@
 import type { ReactNode } from "react";
 import { formatTime } from "../../../base/index.ts";
-import type { NodeFrame } from "../../../session/index.ts";
+import { recordOfTimer, type NodeFrame } from "../../../session/index.ts";
 import { formatClock, formatInteger, formatSeconds } from "../../shared/format/time.ts";
 import { announce } from "../../shared/components/announcer.tsx";
-import { recordOfTimer } from "../../run/data/find-record.ts";
 import { goToEvent } from "../../run/state/go-to.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { pause, seek } from "../../run/state/player.ts";

@@ -1,7 +1,13 @@
 import { Suspense, type ReactNode } from "react";
 import { pluralize } from "../../../base/index.ts";
 import { formatCoverage } from "../../../metrics/index.ts";
-import type { CheckView, Conclusion, RunReport } from "../../../session/index.ts";
+import {
+  formatClientOperation,
+  type CheckView,
+  type Conclusion,
+  type RunReport,
+  type Operation,
+} from "../../../session/index.ts";
 import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
 import { formatWordList } from "../../shared/format/list.ts";
 import { formatMetricWithUnit } from "../../shared/format/metric.ts";
@@ -11,7 +17,6 @@ import { commitPrediction, isWithheld, useLesson } from "../../run/state/lesson-
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { CheckMark } from "../../shared/components/check-mark.tsx";
 import { ResultMark } from "../../shared/components/result-mark.tsx";
-import { formatClientOperation, type Operation } from "../../run/data/operations.ts";
 import { goToEvent } from "../../run/state/go-to.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { setView, useView } from "../../run/state/view-store.ts";

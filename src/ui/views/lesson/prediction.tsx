@@ -9,7 +9,7 @@ import { AWAITING_PREDICTION_TEXT } from "../playback/play-actions.ts";
 import { saveLessonAnswer } from "../common/save-answer.ts";
 import { askedAtUs, commitPrediction, isExplained, useLesson } from "../../run/state/lesson-store.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
-import { narratedKinds, recentKeyEvents } from "../../run/data/key-events/recent-key-events.ts";
+import { narratedKinds, recentKeyEvents } from "../../../session/index.ts";
 import { goToEvent } from "../../run/state/go-to.ts";
 
 /**

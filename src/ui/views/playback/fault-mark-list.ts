@@ -1,6 +1,5 @@
 import { formatFaultLabel } from "../../../base/index.ts";
-import type { FaultInfo } from "../../../session/index.ts";
-import { isInstant, type FaultSpan } from "../../run/data/fault-spans.ts";
+import { isInstant, type FaultInfo, type FaultSpan } from "../../../session/index.ts";
 
 /** One fault on the timeline. */
 export interface FaultMark {

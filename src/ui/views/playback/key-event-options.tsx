@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { KEY_EVENT_KINDS, type KeyEventKind } from "../../run/data/key-events/key-events.ts";
+import { KEY_EVENT_KINDS, type KeyEventKind } from "../../../session/index.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { setPace } from "../../run/state/player.ts";
 import { setView, useView } from "../../run/state/view-store.ts";

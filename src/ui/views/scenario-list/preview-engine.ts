@@ -1,7 +1,6 @@
 import { parseDuration } from "../../../base/index.ts";
 import { startEngine, type Engine } from "../../run/engine/engine.ts";
-import { RunData } from "../../run/data/run-data.ts";
-import type { RunInfo, Summary } from "../../../session/index.ts";
+import { RunData, type RunInfo, type Summary } from "../../../session/index.ts";
 import type { GalleryEntry } from "./entries.ts";
 import { scenarioFile } from "../../shared/catalog/scenarios.ts";
 

@@ -6,8 +6,8 @@ import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
 import { placeLabels, textWidth, type TimelineRows, type TimeScale } from "../timeline/timeline-scale.ts";
-import { formatAlertLabel } from "./data/alerts.ts";
-import { loadOf } from "./data/run-load.ts";
+import { formatAlertLabel } from "./data/load-labels.ts";
+import { loadOf } from "../../../session/index.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 interface Props {

@@ -1,6 +1,5 @@
 import { formatInteger, formatMean } from "../../shared/format/time.ts";
-import type { CallGroup } from "./data/call-graph.ts";
-import { RATE_WINDOW_US, type RunLoad } from "./data/run-load.ts";
+import { RATE_WINDOW_US, type CallGroup, type RunLoad } from "../../../session/index.ts";
 
 /** Traffic between a client group and the system that it calls, per second. */
 export interface Exchange {

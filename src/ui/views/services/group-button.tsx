@@ -2,7 +2,7 @@ import type { KeyboardEvent, MouseEvent, ReactNode } from "react";
 import { openFaultMenu } from "../inject/fault-menu-store.ts";
 import { useSelection } from "../../run/state/selection-store.ts";
 import { selectOn, useSide } from "../../run/state/sides.ts";
-import type { CallGroup } from "./data/call-graph.ts";
+import type { CallGroup } from "../../../session/index.ts";
 import type { Box } from "./graph/graph-layout.ts";
 
 interface Props {

@@ -5,19 +5,25 @@ import { Facts, type Fact } from "../../shared/components/facts.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import { select, useSelection } from "../../run/state/selection-store.ts";
 import { useSide } from "../../run/state/sides.ts";
-import { cacheLoad } from "./data/cache-load.ts";
-import { isMeasured, MAX_SHOWN_GROUPS, type CallGroup } from "./data/call-graph.ts";
+import {
+  cacheLoad,
+  isMeasured,
+  clientsOf,
+  clientLatencyBreakdown,
+  residenceTimeBreakdown,
+  type CallGroup,
+  type RunLoad,
+} from "../../../session/index.ts";
+import { MAX_SHOWN_GROUPS } from "./data/shown-groups.ts";
 import { groupFacts } from "./group-facts.ts";
 import { LoadDial } from "./load-dial.tsx";
 import { IncidentList } from "./incident-list.tsx";
 import { Partitions } from "./data/partitions.tsx";
 import { CacheReadBreakdown } from "./data/cache-read-breakdown.tsx";
-import type { RunLoad } from "./data/run-load.ts";
-import { systemAt } from "./data/phase-at.ts";
-import { clientsOf } from "./data/service-point.ts";
+import { systemAt } from "./data/system-state.ts";
 import { useLoad, type LoadNow } from "./data/use-load.ts";
 import { StackedBar } from "./stacked-bar.tsx";
-import { clientLatencyBreakdown, residenceTimeBreakdown } from "./data/latency-breakdown.ts";
+import { describeStopped } from "./data/load-labels.ts";
 import "./group-panel.css";
 
 /**
@@ -31,7 +37,7 @@ export function GroupPanel({ tools }: { readonly tools?: ReactNode }): ReactNode
   if (now === undefined || group === undefined) return null;
   const { load, row, timeUs } = now;
   const facts = groupFacts(load, group, timeUs);
-  const stopped = load.describeStopped(group.nodes, timeUs).join(", ");
+  const stopped = describeStopped(load, group.nodes, timeUs).join(", ");
   const dials = <LoadDials {...now} group={group} />;
   return (
     <>

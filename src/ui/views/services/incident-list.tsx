@@ -7,7 +7,7 @@ import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { formatMedianLatencies, incidentTimeline } from "./incident-timeline.ts";
 import { outcomeAt } from "./data/outcome-at.ts";
-import { clientsOf } from "./data/service-point.ts";
+import { clientsOf } from "../../../session/index.ts";
 import type { LoadNow } from "./data/use-load.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 

@@ -1,12 +1,17 @@
 import { formatFaultLabel, formatTime } from "../../../base/index.ts";
-import type { RunReport } from "../../../session/index.ts";
+import {
+  isInstant,
+  RATE_WINDOW_US,
+  servicePoint,
+  latestIncidentFaults,
+  findOverloadOnset,
+  type RunReport,
+  type FaultSpan,
+  type RunData,
+  type RunLoad,
+} from "../../../session/index.ts";
 import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
-import { isInstant, type FaultSpan } from "../../run/data/fault-spans.ts";
-import type { RunData } from "../../run/data/run-data.ts";
-import { formatAlertLabel } from "./data/alerts.ts";
-import { formatCovered } from "./data/latencies.ts";
-import { RATE_WINDOW_US, type RunLoad } from "./data/run-load.ts";
-import { servicePoint } from "./data/service-point.ts";
+import { formatAlertLabel, formatCovered } from "./data/load-labels.ts";
 
 /** A notable change in a service's health. */
 export interface IncidentEvent {
@@ -14,13 +19,6 @@ export interface IncidentEvent {
   readonly timeUs: number;
   readonly text: string;
 }
-
-/** Faults separated by less than this are treated as one incident. */
-const INCIDENT_GAP_US = 5_000_000;
-/** Conditions that last fewer samples than this are treated as noise. */
-const MIN_SUSTAINED_SAMPLES = 5;
-/** Minimum fraction of retries worth reporting. */
-const MIN_RETRY_FRACTION = 0.05;
 
 /**
  * Returns the chronology of a service's latest incident up to a time: faults, leader changes, alerts, and the onset of
@@ -36,7 +34,7 @@ export function incidentTimeline(
   missedIds?: readonly number[],
 ): readonly IncidentEvent[] {
   const row = load.rowAt(untilUs);
-  const faults = lastFaults(load, data, service, untilUs, missedIds);
+  const faults = latestIncidentFaults(load, data, service, untilUs, missedIds);
   const [first] = faults;
   if (first === undefined) return alertEvents(load, 0, untilUs);
   const from = load.rowAt(first.startUs);
@@ -47,32 +45,6 @@ export function incidentTimeline(
     ...alertEvents(load, first.startUs, untilUs),
   ];
   return events.sort((a, b) => a.timeUs - b.timeUs);
-}
-
-/**
- * Returns the faults of the latest incident. Starts at the latest fault and includes the preceding fault as long as
- * either of these holds:
- *
- * - The service still had a queue when the later fault began.
- * - The gap between the two faults is less than `INCIDENT_GAP_US`.
- */
-function lastFaults(
-  load: RunLoad,
-  data: RunData,
-  service: string,
-  untilUs: number,
-  missedIds: readonly number[] | undefined,
-): readonly FaultSpan[] {
-  const missed = new Set(missedIds);
-  const begun = data.faults.spans.filter(({ id, startUs }) => startUs <= untilUs && !missed.has(id));
-  let first = begun.length - 1;
-  const continuesIncident = (): boolean => {
-    const { startUs } = begun[first]!;
-    const isBusy = (load.series(service).at("queued", load.rowAt(startUs)) ?? 0) > 0;
-    return isBusy || startUs - (begun[first - 1]!.endUs ?? Infinity) < INCIDENT_GAP_US;
-  };
-  while (first > 0 && continuesIncident()) first--;
-  return begun.slice(Math.max(0, first));
 }
 
 function faultEvents(fault: FaultSpan, untilUs: number): readonly IncidentEvent[] {
@@ -103,38 +75,18 @@ function alertEvents(load: RunLoad, fromUs: number, untilUs: number): readonly I
 }
 
 function overloadEvents(load: RunLoad, service: string, from: number, to: number): readonly IncidentEvent[] {
-  const series = load.series(service);
-  const hasSlots = load.groups.some(({ name, kind }) => name === service && kind === "service");
-  const level = (name: string, at: number): number => series.at(name, at) ?? 0;
-  const growth = (name: string, at: number): number => series.between(name, at - MIN_SUSTAINED_SAMPLES, at);
-  /**
-   * Returns the first sample from which a condition holds for `MIN_SUSTAINED_SAMPLES` in a row. Returns undefined if it
-   * never does, or if it already held before the faults.
-   */
-  const since = (holds: (at: number) => boolean): number | undefined => {
-    if (holds(from)) return undefined;
-    for (let at = from + 1, lasts = 0; at <= to; at++) {
-      lasts = holds(at) ? lasts + 1 : 0;
-      if (lasts === MIN_SUSTAINED_SAMPLES) return at - MIN_SUSTAINED_SAMPLES + 1;
-    }
-    return undefined;
-  };
+  const { saturation, retries, rejections } = findOverloadOnset(load, service, from, to);
+  const level = (name: string, at: number): number => load.series(service).at(name, at) ?? 0;
   const eventAt = (at: number | undefined, text: (row: number) => string): readonly IncidentEvent[] =>
     at === undefined ? [] : [{ kind: "load", timeUs: load.timeAt(at), text: text(at) }];
   return [
+    ...eventAt(saturation, (at) => {
+      const slots = level("slots", at);
+      return slots === 1 ? "the only slot is busy" : `all ${formatInteger(slots)} slots are busy`;
+    }),
+    ...eventAt(retries, () => "callers retry"),
     ...eventAt(
-      since((at) => hasSlots && level("slots", at) > 0 && level("active", at) >= level("slots", at)),
-      (at) => {
-        const slots = level("slots", at);
-        return slots === 1 ? "the only slot is busy" : `all ${formatInteger(slots)} slots are busy`;
-      },
-    ),
-    ...eventAt(
-      since((at) => growth("offered retries", at) > MIN_RETRY_FRACTION * growth("offered", at)),
-      () => "callers retry",
-    ),
-    ...eventAt(
-      since((at) => growth("refused", at) > 0),
+      rejections,
       (at) => `${formatInteger(level("queue-length", at))} queued: a full queue rejects requests`,
     ),
   ];

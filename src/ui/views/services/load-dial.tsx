@@ -1,5 +1,12 @@
 import { useMemo, useRef, useState, type ReactNode } from "react";
-import type { FaultInfo } from "../../../session/index.ts";
+import {
+  limitApplies,
+  estimateThroughputLimit,
+  type FaultInfo,
+  type CallGroup,
+  type ThroughputLimit,
+  type RunLoad,
+} from "../../../session/index.ts";
 import { edit } from "../../run/engine/run-controller.ts";
 import { formatInteger, formatMean, formatSeconds } from "../../shared/format/time.ts";
 import { announce } from "../../shared/components/announcer.tsx";
@@ -8,10 +15,7 @@ import { runNow } from "../../run/state/run-store.ts";
 import { useSide } from "../../run/state/sides.ts";
 import { useIsHidden } from "../../run/state/view-store.ts";
 import { RecoveryThresholdButton } from "./recovery-threshold-button.tsx";
-import type { CallGroup } from "./data/call-graph.ts";
-import { limitApplies, estimateThroughputLimit, type ThroughputLimit } from "./data/bottleneck.ts";
 import { scaleTop } from "./charts/scale-top.ts";
-import type { RunLoad } from "./data/run-load.ts";
 
 interface Props {
   readonly load: RunLoad;

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { useSide } from "../../run/state/sides.ts";
-import type { CallGroup } from "./data/call-graph.ts";
+import type { CallGroup } from "../../../session/index.ts";
 import { openGroup } from "./opened-store.ts";
 
 /** Width of the "open" button and the space before it, in characters. */

@@ -1,11 +1,9 @@
 import { useEffect, useMemo, type ReactNode } from "react";
 import { usePartitioning } from "../inject/partition-store.ts";
-import type { RunInfo } from "../../../session/index.ts";
-import type { RunData } from "../../run/data/run-data.ts";
+import { callGraphOf, type RunInfo, type RunData } from "../../../session/index.ts";
 import { useTopologyEdit } from "../topology/editing/edit-store.ts";
 import { ClusterDrawing } from "../topology/topology-view.tsx";
 import { useSide } from "../../run/state/sides.ts";
-import { callGraphOf } from "./data/call-graph.ts";
 import { CallGraphView } from "./graph/call-graph-view.tsx";
 import { openGroup, useOpened } from "./opened-store.ts";
 import { formatRecovery } from "../../../metrics/index.ts";

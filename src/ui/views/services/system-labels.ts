@@ -1,9 +1,8 @@
-import { cacheLoad, formatCacheLabels } from "./data/cache-load.ts";
-import type { CallGroup } from "./data/call-graph.ts";
+import { cacheLoad, queueLoad, streamLoad, type CallGroup, type RunLoad } from "../../../session/index.ts";
+import { formatCacheLabels } from "./data/cache-labels.ts";
 import type { LabelVariants } from "./graph/pack-labels.ts";
-import { queueLoad, formatQueueLabels } from "./data/queue-load.ts";
-import type { RunLoad } from "./data/run-load.ts";
-import { streamLoad, formatStreamLabels } from "./data/stream-load.ts";
+import { formatQueueLabels } from "./data/queue-labels.ts";
+import { formatStreamLabels } from "./data/stream-labels.ts";
 
 /**
  * Returns the labels of a cache, queue, or stream at a row, most important first. Returns undefined for other groups.

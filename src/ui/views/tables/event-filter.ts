@@ -1,7 +1,5 @@
 import { formatFaultLabel } from "../../../base/index.ts";
-import type { RunInfo } from "../../../session/index.ts";
-import type { Columns } from "../../run/data/columns.ts";
-import { EventKind } from "../../run/data/kinds.ts";
+import { EventKind, type RunInfo, type Columns } from "../../../session/index.ts";
 import { eventKindLabel } from "../../run/data/event-labels.ts";
 import { hasWord, searchWords, tokensOf } from "./search-words.ts";
 

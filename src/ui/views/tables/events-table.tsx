@@ -1,9 +1,8 @@
 import { countLeading } from "../../../base/index.ts";
 import { useEffect, useMemo, useRef, useState, type KeyboardEvent, type ReactNode } from "react";
-import type { RunInfo } from "../../../session/index.ts";
+import type { RunInfo, RunData } from "../../../session/index.ts";
 import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
 import { formatEventLabel, eventKindLabel } from "../../run/data/event-labels.ts";
-import type { RunData } from "../../run/data/run-data.ts";
 import { goToEvent } from "../../run/state/go-to.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";

@@ -10,7 +10,7 @@ import {
   outcomeAt,
   type Operation,
   type Outcome,
-} from "../../run/data/operations.ts";
+} from "../../../session/index.ts";
 import { goToEvent } from "../../run/state/go-to.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useShownWitness, witnessIn } from "../../run/state/witness-store.ts";

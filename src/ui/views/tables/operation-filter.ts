@@ -1,5 +1,4 @@
-import type { RunInfo } from "../../../session/index.ts";
-import { formatClientOperation, outcomeAt, type Operation } from "../../run/data/operations.ts";
+import { formatClientOperation, outcomeAt, type RunInfo, type Operation } from "../../../session/index.ts";
 
 /** Maps the outcome names in the table to outcomes. */
 const OUTCOMES: ReadonlyMap<string, ReturnType<typeof outcomeAt>> = new Map([

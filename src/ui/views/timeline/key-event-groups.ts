@@ -1,4 +1,4 @@
-import type { KeyEvent, KeyEventKind, KeyEventIndex } from "../../run/data/key-events/key-events.ts";
+import type { KeyEvent, KeyEventKind, KeyEventIndex } from "../../../session/index.ts";
 import type { TimeScale } from "./timeline-scale.ts";
 
 /** Key events of one kind that share a timeline marker. */

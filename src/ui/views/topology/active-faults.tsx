@@ -4,7 +4,7 @@ import { formatTimestamp } from "../../shared/format/time.ts";
 import { fitNames } from "../../shared/components/fit-text.ts";
 import { Popover } from "../../shared/components/popover.tsx";
 import { useSize } from "../../shared/browser/use-size.ts";
-import { faultsAt } from "../../run/data/partitions.ts";
+import { faultsAt } from "../../../session/index.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useSide } from "../../run/state/sides.ts";

@@ -10,7 +10,7 @@ import {
   outcomeAt,
   type Operation,
   type Outcome,
-} from "../../run/data/operations.ts";
+} from "../../../session/index.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useSide } from "../../run/state/sides.ts";

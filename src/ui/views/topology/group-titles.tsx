@@ -1,10 +1,9 @@
 import type { KeyboardEvent, MouseEvent, ReactNode } from "react";
 import { CHAR_WIDTH_EM, shortName } from "../../shared/components/short-name.ts";
 import { isLeadingRole } from "../../../base/index.ts";
-import type { NodeFrame, NodeInfo } from "../../../session/index.ts";
+import type { NodeFrame, NodeInfo, NodePhase } from "../../../session/index.ts";
 import { formatWordList } from "../../shared/format/list.ts";
 import { isSystem } from "../../run/data/groups.ts";
-import type { NodePhase } from "../../run/data/node-history.ts";
 import type { GroupLayout } from "./layout/group-layout.ts";
 import type { GroupPart } from "./group-zones.ts";
 import { NO_MAJORITY, formatSideCaption } from "./side-labels.ts";

@@ -1,8 +1,7 @@
 import type { ReactNode } from "react";
 import { formatInteger } from "../../shared/format/time.ts";
 import { crossPath, glyphPath } from "../../shared/components/glyphs.ts";
-import { EventKind, isDrop } from "../../run/data/kinds.ts";
-import { flightsAt, progressOf, type Flight } from "../../run/data/in-flight.ts";
+import { EventKind, isDrop, flightsAt, progressOf, type Flight } from "../../../session/index.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { openFaultMenu } from "../inject/fault-menu-store.ts";
 import { select, useSelection } from "../../run/state/selection-store.ts";

@@ -1,9 +1,8 @@
 import { memo, type ReactNode } from "react";
-import type { NodeFrame } from "../../../session/index.ts";
+import type { NodeFrame, NodePhase } from "../../../session/index.ts";
 import { wrapWords } from "../../shared/components/fit-text.ts";
 import { formatPhase, phaseTextClass } from "../common/role-style.ts";
 import { termColor } from "../../shared/components/term-color.ts";
-import type { NodePhase } from "../../run/data/node-history.ts";
 import { NAME_LINE, type LabelSide } from "./layout/topology-layout.ts";
 
 type LogCells = NonNullable<NodeFrame["log"]>;

@@ -1,5 +1,5 @@
 import { memo, type KeyboardEvent, type MouseEvent, type ReactNode } from "react";
-import type { NodePhase } from "../../run/data/node-history.ts";
+import type { NodePhase } from "../../../session/index.ts";
 import { crossPath } from "../../shared/components/glyphs.ts";
 import { styleOfRole, formatPhase } from "../common/role-style.ts";
 import { shortName } from "../../shared/components/short-name.ts";

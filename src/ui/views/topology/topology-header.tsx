@@ -2,7 +2,7 @@ import { Suspense, type ReactNode } from "react";
 import { formatClock, formatSeconds } from "../../shared/format/time.ts";
 import { FaultTools } from "../inject/fault-tools.tsx";
 import { groupsOf } from "../../run/data/groups.ts";
-import { NARRATED_KINDS } from "../../run/data/key-events/key-events.ts";
+import { NARRATED_KINDS } from "../../../session/index.ts";
 import { goToEvent } from "../../run/state/go-to.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";

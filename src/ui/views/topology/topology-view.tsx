@@ -1,7 +1,7 @@
 import { pluralize } from "../../../base/index.ts";
 import { Suspense, useMemo, useRef, type PointerEvent, type ReactNode } from "react";
 import { useShallow } from "zustand/react/shallow";
-import type { LinkFrame, RunInfo } from "../../../session/index.ts";
+import { partitionsAt, type LinkFrame, type RunInfo, type RunData } from "../../../session/index.ts";
 import { openFaultMenu } from "../inject/fault-menu-store.ts";
 import { PartitionLine } from "../inject/on-demand.ts";
 import { beginPartition, usePartitioning } from "../inject/partition-store.ts";
@@ -13,8 +13,6 @@ import { shortName } from "../../shared/components/short-name.ts";
 import { useSize } from "../../shared/browser/use-size.ts";
 import { formatPhase } from "../common/role-style.ts";
 import { groupsOf, isSystem, nameInGroup, type NodeGroup } from "../../run/data/groups.ts";
-import type { RunData } from "../../run/data/run-data.ts";
-import { partitionsAt } from "../../run/data/partitions.ts";
 import { useDifference } from "../../run/state/difference-store.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";

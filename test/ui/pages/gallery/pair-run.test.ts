@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { createSession, type RunInfo } from "../../../../src/session/index.ts";
-import { differingOperation } from "../../../../src/ui/views/compare/differing-operation.ts";
+import { differingOperation } from "../../../../src/session/analysis/compare/differing-operation.ts";
 import { PAIR, pairRun } from "../../../../src/ui/pages/gallery/pair-run.ts";
 import { findPairs, pairs } from "../../../../src/ui/pages/gallery/pairs.ts";
-import { RunData } from "../../../../src/ui/run/data/run-data.ts";
+import { RunData } from "../../../../src/session/analysis/run-data.ts";
 
 const source = (name: string): { file: string; text: string } => {
   const file = `scenarios/${name}.yaml`;

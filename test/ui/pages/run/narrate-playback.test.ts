@@ -1,10 +1,10 @@
 import { afterEach, expect, test, vi } from "vitest";
 import { narratePlayback } from "../../../../src/ui/pages/run/narrate-playback.ts";
-import { RunData } from "../../../../src/ui/run/data/run-data.ts";
+import { RunData } from "../../../../src/session/analysis/run-data.ts";
 import { startOfRun, usePlayhead } from "../../../../src/ui/run/state/playhead-store.ts";
 import { useRun } from "../../../../src/ui/run/state/run-store.ts";
-import { infoOf } from "../../run/data/run-info.ts";
-import { chunkOf } from "../../run/data/records.ts";
+import { infoOf } from "../../../session/analysis/run-info.ts";
+import { chunkOf } from "../../../session/analysis/records.ts";
 
 let nowMs = 0;
 let stop = (): void => {};

@@ -3,7 +3,6 @@ import type { CellSummary, SweepRow } from "../../../../src/experiments/index.ts
 import { heatScale } from "../../../../src/ui/pages/sweep/charts/heat-scale.ts";
 import { worstCell, worstFirst, worstDecile } from "../../../../src/ui/pages/sweep/measure.ts";
 import { measureTitle, formatCellEstimate } from "../../../../src/ui/pages/sweep/measure-labels.ts";
-import { paretoFront } from "../../../../src/ui/pages/sweep/charts/pareto-front.ts";
 import {
   cellAt,
   needsLogScale,
@@ -56,23 +55,6 @@ describe("sorts the worst run first", () => {
     ["check", "linearizable", [2, 0, 1]],
   ] as const)("by the %s %s", (kind, name, order) => {
     expect(worstFirst(rows, { kind, name }).map(({ index }) => index)).toEqual(order);
-  });
-});
-
-describe("the Pareto front", () => {
-  const points = [
-    { cell: 0, x: 1, y: 9 },
-    { cell: 1, x: 2, y: 4 },
-    { cell: 2, x: 3, y: 5 },
-    { cell: 3, x: 4, y: 1 },
-    { cell: 4, x: 4, y: 2 },
-  ];
-  it.each([
-    [{ x: false, y: false }, [0, 1, 3]],
-    [{ x: true, y: false }, [3]],
-    [{ x: true, y: true }, [0, 2, 4]],
-  ])("contains the nondominated points if higher is better for %j", (isMore, cells) => {
-    expect(paretoFront(points, isMore).map(({ cell }) => cell)).toEqual(cells);
   });
 });
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { groupsOf, nameInGroup, spokenName } from "../../../../src/ui/run/data/groups.ts";
 import { groupInfos } from "./group-infos.ts";
-import { infoOf } from "./run-info.ts";
+import { infoOf } from "../../../session/analysis/run-info.ts";
 
 test("groups nodes only if there are several systems", () => {
   const nodes = groupInfos([

@@ -12,8 +12,8 @@ import {
 import { useNotices } from "../../../../src/ui/shared/notice/notice-store.ts";
 import { seekEvent } from "../../../../src/ui/run/state/player.ts";
 import { useRun } from "../../../../src/ui/run/state/run-store.ts";
-import { infoOf } from "../data/run-info.ts";
-import { chunkOf } from "../data/records.ts";
+import { infoOf } from "../../../session/analysis/run-info.ts";
+import { chunkOf } from "../../../session/analysis/records.ts";
 import { FakeWorker, type Methods } from "./fake-worker.ts";
 
 vi.hoisted(() => {

@@ -3,7 +3,7 @@ import { createStore } from "zustand";
 import { frameLoop } from "../../../../src/ui/run/engine/frames.ts";
 import * as link from "../../../../src/ui/run/engine/connection.ts";
 import { emptyRun, type RunState } from "../../../../src/ui/run/state/run-store.ts";
-import { infoOf } from "../data/run-info.ts";
+import { infoOf } from "../../../session/analysis/run-info.ts";
 
 const worker = { latencyMs: 0 };
 const api = {

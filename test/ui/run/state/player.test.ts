@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { RunData } from "../../../../src/ui/run/data/run-data.ts";
+import { RunData } from "../../../../src/session/analysis/run-data.ts";
 import { playheadNow, startOfRun, usePlayhead } from "../../../../src/ui/run/state/playhead-store.ts";
 import {
   pause,
@@ -15,9 +15,9 @@ import {
 } from "../../../../src/ui/run/state/player.ts";
 import { useRun } from "../../../../src/ui/run/state/run-store.ts";
 import { setView } from "../../../../src/ui/run/state/view-store.ts";
-import { KEY_EVENT_KINDS } from "../../../../src/ui/run/data/key-events/key-events.ts";
-import { infoOf } from "../data/run-info.ts";
-import { chunkOf } from "../data/records.ts";
+import { KEY_EVENT_KINDS } from "../../../../src/session/analysis/key-events/key-events.ts";
+import { infoOf } from "../../../session/analysis/run-info.ts";
+import { chunkOf } from "../../../session/analysis/records.ts";
 
 /** The fake wall clock, in milliseconds. */
 let nowMs = 0;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { KeyEventIndex } from "../../../../src/ui/run/data/key-events/key-events.ts";
+import { KeyEventIndex } from "../../../../src/session/analysis/key-events/key-events.ts";
 import { paceAt } from "../../../../src/ui/run/state/pace.ts";
 import { slowdownPoints } from "../../../../src/ui/run/state/slowdown-points.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { styleOfRole, formatPhase } from "../../../../src/ui/views/common/role-style.ts";
-import { NodeHistory } from "../../../../src/ui/run/data/node-history.ts";
+import { NodeHistory } from "../../../../src/session/analysis/trace/node-history.ts";
 
 const note = (node: number, text: string, value: number): Parameters<NodeHistory["add"]>[0] => ({
   event: 1,

@@ -1,5 +1,5 @@
 import { beforeEach, expect, test } from "vitest";
-import { RunData } from "../../../../src/ui/run/data/run-data.ts";
+import { RunData } from "../../../../src/session/analysis/run-data.ts";
 import {
   deleteBookmark,
   addBookmarkAtPlayhead,
@@ -9,7 +9,7 @@ import {
 } from "../../../../src/ui/run/state/bookmarks-store.ts";
 import { usePlayhead } from "../../../../src/ui/run/state/playhead-store.ts";
 import { useRun } from "../../../../src/ui/run/state/run-store.ts";
-import { infoOf } from "../../run/data/run-info.ts";
+import { infoOf } from "../../../session/analysis/run-info.ts";
 
 const marks = (): string[] => useBookmarks.getState().marks.map(({ event, name }) => `${event} ${name}`);
 

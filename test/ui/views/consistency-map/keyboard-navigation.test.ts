@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { MAP_MODELS } from "../../../../src/ui/views/consistency-map/hierarchy.ts";
+import { MAP_MODELS } from "../../../../src/checkers/hierarchy/hierarchy.ts";
 import { layoutMap } from "../../../../src/ui/views/consistency-map/layout.ts";
 import {
   nextModel,

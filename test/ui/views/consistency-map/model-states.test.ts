@@ -6,7 +6,7 @@ import {
   defaultModelId,
   witnessedBy,
 } from "../../../../src/ui/views/consistency-map/model-states.ts";
-import { withImpliedResults } from "../../../../src/ui/views/consistency-map/verdicts.ts";
+import { withImpliedResults } from "../../../../src/checkers/hierarchy/verdicts.ts";
 
 const valid: LevelResult = { verdict: "valid", why: "an order exists" };
 const invalid: LevelResult = {

@@ -5,12 +5,13 @@ import { cachedDensity } from "../../../../src/ui/views/diagram/density-cache.ts
 import { densityOf, type DensityQuery } from "../../../../src/ui/views/diagram/density.ts";
 import type { Lane } from "../../../../src/ui/views/diagram/lanes.ts";
 import { timeColumns, type TimeColumns } from "../../../../src/ui/views/diagram/time-columns.ts";
-import { EventClasses } from "../../../../src/ui/run/data/event-classes.ts";
-import { EventKind, isDrop, isMessage, NO_NODE } from "../../../../src/ui/run/data/kinds.ts";
-import { coneOf, extendCone } from "../../../../src/ui/run/data/light-cone.ts";
-import { RunData } from "../../../../src/ui/run/data/run-data.ts";
-import { infoOf } from "../../run/data/run-info.ts";
-import { chunkOf, columnsOf, type TestRecord } from "../../run/data/records.ts";
+import { EventClasses } from "../../../../src/session/analysis/trace/event-classes.ts";
+import { EventKind, isDrop, isMessage } from "../../../../src/runtime/index.ts";
+import { NO_NODE } from "../../../../src/kernel/index.ts";
+import { coneOf, extendCone } from "../../../../src/session/analysis/causality/light-cone.ts";
+import { RunData } from "../../../../src/session/analysis/run-data.ts";
+import { infoOf } from "../../../session/analysis/run-info.ts";
+import { chunkOf, columnsOf, type TestRecord } from "../../../session/analysis/records.ts";
 
 const tags = [
   { name: "AppendEntries", family: "append", reply: false },

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { drawDisconnects } from "../../../../src/ui/views/diagram/drawing/draw-disconnects.ts";
-import { EventKind } from "../../../../src/ui/run/data/kinds.ts";
-import { RunData } from "../../../../src/ui/run/data/run-data.ts";
-import { infoOf } from "../../run/data/run-info.ts";
-import { chunkOf } from "../../run/data/records.ts";
+import { EventKind } from "../../../../src/runtime/index.ts";
+import { RunData } from "../../../../src/session/analysis/run-data.ts";
+import { infoOf } from "../../../session/analysis/run-info.ts";
+import { chunkOf } from "../../../session/analysis/records.ts";
 import { sceneFor } from "./scene-fixture.ts";
 
 const info = infoOf(["n1", "n2"]);

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { drawLaneNames, drawTimeLabels } from "../../../../src/ui/views/diagram/drawing/draw-labels.ts";
-import { RunData } from "../../../../src/ui/run/data/run-data.ts";
-import { infoOf } from "../../run/data/run-info.ts";
-import { chunkOf } from "../../run/data/records.ts";
+import { RunData } from "../../../../src/session/analysis/run-data.ts";
+import { infoOf } from "../../../session/analysis/run-info.ts";
+import { chunkOf } from "../../../session/analysis/records.ts";
 import { sceneFor } from "./scene-fixture.ts";
 
 const info = infoOf(["n1"]);

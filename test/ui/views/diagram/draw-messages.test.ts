@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { drawMessages } from "../../../../src/ui/views/diagram/drawing/draw-messages.ts";
 import { SvgPath } from "../../../../src/ui/views/image-export/svg-path.ts";
-import { EventKind } from "../../../../src/ui/run/data/kinds.ts";
-import { RunData } from "../../../../src/ui/run/data/run-data.ts";
-import { infoOf } from "../../run/data/run-info.ts";
-import { chunkOf } from "../../run/data/records.ts";
+import { EventKind } from "../../../../src/runtime/index.ts";
+import { RunData } from "../../../../src/session/analysis/run-data.ts";
+import { infoOf } from "../../../session/analysis/run-info.ts";
+import { chunkOf } from "../../../session/analysis/records.ts";
 import { sceneFor } from "./scene-fixture.ts";
 
 const info = infoOf(["n1", "n2"], { tags: [{ name: "Write", family: "append", reply: false }] });

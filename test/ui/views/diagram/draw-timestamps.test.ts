@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { drawTimestamps } from "../../../../src/ui/views/diagram/drawing/draw-timestamps.ts";
-import { LogicalTime } from "../../../../src/ui/run/data/logical-time.ts";
-import { RunData } from "../../../../src/ui/run/data/run-data.ts";
-import { infoOf } from "../../run/data/run-info.ts";
-import { chunkOf } from "../../run/data/records.ts";
+import { LogicalTime } from "../../../../src/session/analysis/causality/logical-time.ts";
+import { RunData } from "../../../../src/session/analysis/run-data.ts";
+import { infoOf } from "../../../session/analysis/run-info.ts";
+import { chunkOf } from "../../../session/analysis/records.ts";
 import { sceneFor } from "./scene-fixture.ts";
 
 const info = infoOf(["n1", "n2"]);

@@ -6,7 +6,7 @@ import {
   useLaneWindow,
 } from "../../../../src/ui/views/diagram/lane-window.ts";
 import { layoutLanes } from "../../../../src/ui/views/diagram/lanes.ts";
-import { infoOf } from "../../run/data/run-info.ts";
+import { infoOf } from "../../../session/analysis/run-info.ts";
 
 const ROOM = 150;
 const names = (letter: string, count: number): string[] =>

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { layoutLanes, wallHeights } from "../../../../src/ui/views/diagram/lanes.ts";
-import type { FaultSpan } from "../../../../src/ui/run/data/fault-spans.ts";
+import type { FaultSpan } from "../../../../src/session/index.ts";
 import { groupInfos } from "../../run/data/group-infos.ts";
-import { infoOf } from "../../run/data/run-info.ts";
+import { infoOf } from "../../../session/analysis/run-info.ts";
 
 const { nodes } = infoOf(["n1", "n2", "n3", "c1", "c2"]);
 const partition = { groups: [[1], [0, 2]] } as unknown as FaultSpan;

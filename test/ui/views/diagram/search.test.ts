@@ -1,11 +1,12 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { Search } from "../../../../src/ui/views/diagram/filter/search.ts";
-import { EventKind, NO_NODE } from "../../../../src/ui/run/data/kinds.ts";
-import { RunData } from "../../../../src/ui/run/data/run-data.ts";
+import { EventKind } from "../../../../src/runtime/index.ts";
+import { NO_NODE } from "../../../../src/kernel/index.ts";
+import { RunData } from "../../../../src/session/analysis/run-data.ts";
 import { eventFilter } from "../../../../src/ui/views/tables/event-filter.ts";
-import { infoOf } from "../../run/data/run-info.ts";
-import { chunkOf, type TestRecord } from "../../run/data/records.ts";
+import { infoOf } from "../../../session/analysis/run-info.ts";
+import { chunkOf, type TestRecord } from "../../../session/analysis/records.ts";
 
 const info = infoOf(["n1", "n2", "c1"], {
   tags: [

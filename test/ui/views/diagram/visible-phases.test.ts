@@ -2,7 +2,7 @@ import { scaleLinear } from "d3";
 import { expect, test } from "vitest";
 import { visiblePhases } from "../../../../src/ui/views/diagram/visible-phases.ts";
 import type { Scene } from "../../../../src/ui/views/diagram/scene.ts";
-import { NodeHistory } from "../../../../src/ui/run/data/node-history.ts";
+import { NodeHistory } from "../../../../src/session/analysis/trace/node-history.ts";
 
 /** A node that changes its role every 10 µs. */
 const nodes = new NodeHistory(1);

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { BranchInfo } from "../../../../src/session/index.ts";
 import { describeUserChanges, hasOtherChanges } from "../../../../src/ui/views/inspector/user-changes.ts";
-import { infoOf } from "../../run/data/run-info.ts";
+import { infoOf } from "../../../session/analysis/run-info.ts";
 
 const branch = (id: number, what: string, parent?: number, seed = "1"): BranchInfo => ({
   id,

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { callGraphOf } from "../../../../src/ui/views/services/data/call-graph.ts";
+import { callGraphOf } from "../../../../src/session/analysis/load/call-graph.ts";
 import { layoutCallLoop } from "../../../../src/ui/views/services/graph/graph-layout.ts";
-import { loadInfo, type TestGroup } from "./load-info.ts";
+import { loadInfo, type TestGroup } from "../../../session/analysis/load/load-info.ts";
 
 const people: TestGroup = { name: "people", kind: "clients", calls: ["orders"] };
 const orders: TestGroup = { name: "orders", kind: "service", calls: ["store"] };

@@ -1,13 +1,13 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { callGraphOf } from "../../../../src/ui/views/services/data/call-graph.ts";
+import { callGraphOf } from "../../../../src/session/analysis/load/call-graph.ts";
 import {
   layoutCards,
   type CallLine,
   type Card,
 } from "../../../../src/ui/views/services/graph/card-layout.ts";
 import type { Box, GraphViewport } from "../../../../src/ui/views/services/graph/graph-layout.ts";
-import { loadInfo, type TestGroup } from "./load-info.ts";
+import { loadInfo, type TestGroup } from "../../../session/analysis/load/load-info.ts";
 
 const LESSON = { width: 664, height: 119, textSize: 12 };
 const LABORATORY = { width: 825, height: 167, textSize: 12 };

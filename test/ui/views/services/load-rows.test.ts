@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { RunData } from "../../../../src/ui/run/data/run-data.ts";
+import { RunData } from "../../../../src/session/analysis/run-data.ts";
 import { createLoadChart } from "../../../../src/ui/views/services/charts/binned-chart.ts";
-import { RunLoad } from "../../../../src/ui/views/services/data/run-load.ts";
-import { loadInfo, samplesOf } from "./load-info.ts";
+import { RunLoad } from "../../../../src/session/analysis/load/run-load.ts";
+import { loadInfo, samplesOf } from "../../../session/analysis/load/load-info.ts";
 
 const info = loadInfo([
   { name: "shop", kind: "service" },

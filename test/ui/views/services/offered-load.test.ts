@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { EventKind } from "../../../../src/runtime/index.ts";
 import { createSession, type RunInfo, type SessionApi } from "../../../../src/session/index.ts";
-import { RunData } from "../../../../src/ui/run/data/run-data.ts";
+import { RunData } from "../../../../src/session/analysis/run-data.ts";
 import { CallLoop } from "../../../../src/ui/views/services/graph/call-loop.tsx";
 import { createLoadChart } from "../../../../src/ui/views/services/charts/binned-chart.ts";
 import {
@@ -17,14 +17,15 @@ import {
   limitApplies,
   estimateThroughputLimit,
   type ThroughputLimit,
-} from "../../../../src/ui/views/services/data/bottleneck.ts";
+} from "../../../../src/session/analysis/load/bottleneck.ts";
 import {
   formatMedianLatencies,
   incidentTimeline,
 } from "../../../../src/ui/views/services/incident-timeline.ts";
-import { loadOf, type RunLoad } from "../../../../src/ui/views/services/data/run-load.ts";
+import { loadOf, type RunLoad } from "../../../../src/session/analysis/load/run-load.ts";
 import { scaleTop } from "../../../../src/ui/views/services/charts/scale-top.ts";
 import { layoutCallLoop } from "../../../../src/ui/views/services/graph/graph-layout.ts";
+import { describeStopped } from "../../../../src/ui/views/services/data/load-labels.ts";
 
 interface Run {
   readonly session: SessionApi;
@@ -322,7 +323,7 @@ test("reports the status at the playhead, and no counts from a sample with anoth
   const { load } = crashing;
   const stateAt = (playheadUs: number): unknown[] => {
     const timeUs = load.lastChangeUs(playheadUs);
-    return [load.describeStopped(load.groups[0]!.nodes, timeUs), factsAt(crashing, timeUs)["busy now"]];
+    return [describeStopped(load, load.groups[0]!.nodes, timeUs), factsAt(crashing, timeUs)["busy now"]];
   };
   expect(stateAt(3_405_000)).toEqual([["down"], "0 of 0 slots"]);
   expect(stateAt(3_430_000)).toEqual([[], "–"]);

@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 import type { RunInfo } from "../../../../src/session/index.ts";
 import { eventKindLabel } from "../../../../src/ui/run/data/event-labels.ts";
-import { EventKind, NO_NODE } from "../../../../src/ui/run/data/kinds.ts";
+import { EventKind } from "../../../../src/runtime/index.ts";
+import { NO_NODE } from "../../../../src/kernel/index.ts";
 import { eventFilter } from "../../../../src/ui/views/tables/event-filter.ts";
 import { Matches } from "../../../../src/ui/views/tables/matches.ts";
 import { operationFilter } from "../../../../src/ui/views/tables/operation-filter.ts";
@@ -10,8 +11,8 @@ import {
   scrollTopFor,
   MAX_SCROLL_HEIGHT,
 } from "../../../../src/ui/views/tables/use-virtual-rows.ts";
-import type { Operation } from "../../../../src/ui/run/data/operations.ts";
-import { columnsOf } from "../../run/data/records.ts";
+import type { Operation } from "../../../../src/session/analysis/trace/operations.ts";
+import { columnsOf } from "../../../session/analysis/records.ts";
 
 const info = {
   nodes: [{ name: "n1" }, { name: "n2" }],

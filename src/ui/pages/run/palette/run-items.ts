@@ -1,21 +1,19 @@
-import type { RunInfo } from "../../../../session/index.ts";
+import {
+  KEY_EVENT_KINDS,
+  NARRATED_KINDS,
+  Operations,
+  formatClientOperation,
+  outcomeAt,
+  type RunInfo,
+  type KeyEvent,
+  type KeyEventKind,
+  type KeyEventIndex,
+  type Operation,
+} from "../../../../session/index.ts";
 import { formatInteger, formatSeconds } from "../../../shared/format/time.ts";
 import { formatPhase } from "../../../views/common/role-style.ts";
 import { goToBookmark } from "../../../views/bookmarks/go-to-bookmark.ts";
 import { useBookmarks } from "../../../run/state/bookmarks-store.ts";
-import {
-  KEY_EVENT_KINDS,
-  NARRATED_KINDS,
-  type KeyEvent,
-  type KeyEventKind,
-  type KeyEventIndex,
-} from "../../../run/data/key-events/key-events.ts";
-import {
-  Operations,
-  formatClientOperation,
-  outcomeAt,
-  type Operation,
-} from "../../../run/data/operations.ts";
 import { goToEvent } from "../../../run/state/go-to.ts";
 import { playheadNow } from "../../../run/state/playhead-store.ts";
 import { pause, seek } from "../../../run/state/player.ts";

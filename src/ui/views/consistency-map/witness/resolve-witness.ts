@@ -1,9 +1,7 @@
 import { formatTime } from "../../../../base/index.ts";
 import type { LevelWitness } from "../../../../checkers/index.ts";
 import { writeJsonLines } from "../../../../history/index.ts";
-import type { Operation } from "../../../run/data/operations.ts";
-import { formatClientOperation } from "../../../run/data/operations.ts";
-import type { RunData } from "../../../run/data/run-data.ts";
+import { formatClientOperation, type Operation, type RunData } from "../../../../session/index.ts";
 import { formatRelation } from "../relation-labels.ts";
 import type { WitnessBar, WitnessJoin } from "./witness-layout.ts";
 

@@ -1,6 +1,6 @@
 import { useId, useRef, type ReactNode } from "react";
 import { useSize } from "../../../shared/browser/use-size.ts";
-import type { Operation } from "../../../run/data/operations.ts";
+import type { Operation } from "../../../../session/index.ts";
 import { useTextWidth } from "../use-text-width.ts";
 import { BAR_HEIGHT, BAR_LABEL_GAP } from "./witness-arrow.ts";
 import { layoutWitness, type PlacedBar, type PlacedJoin } from "./witness-layout.ts";

@@ -1,4 +1,4 @@
-import { EventKind } from "../../../run/data/kinds.ts";
+import { EventKind } from "../../../../session/index.ts";
 import { densityOpacity } from "./draw-density.ts";
 import type { Scene } from "../scene.ts";
 

@@ -1,4 +1,4 @@
-import { isInstant, type FaultSpan } from "../../../run/data/fault-spans.ts";
+import { isInstant, type FaultSpan } from "../../../../session/index.ts";
 import { wallHeights } from "../lanes.ts";
 import { seenX, type Scene } from "../scene.ts";
 

@@ -1,7 +1,7 @@
 import { axisDigits, formatSeconds } from "../../../shared/format/time.ts";
 import { styleOfRole, formatPhase } from "../../common/role-style.ts";
 import { shortName } from "../../../shared/components/short-name.ts";
-import { Operations, outcomeAt } from "../../../run/data/operations.ts";
+import { Operations, outcomeAt } from "../../../../session/index.ts";
 import { visibleFaults } from "./draw-faults.ts";
 import type { Lane } from "../lanes.ts";
 import { lettersIn } from "../name-column.ts";

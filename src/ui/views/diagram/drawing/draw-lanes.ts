@@ -1,5 +1,5 @@
 import { styleOfRole } from "../../common/role-style.ts";
-import type { NodePhase } from "../../../run/data/node-history.ts";
+import type { NodePhase } from "../../../../session/index.ts";
 import { drawTerms } from "./draw-terms.ts";
 import type { Lane } from "../lanes.ts";
 import { coneParts, visiblePhases } from "../visible-phases.ts";

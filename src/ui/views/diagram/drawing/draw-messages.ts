@@ -1,11 +1,16 @@
 import type { Family } from "../../../shared/components/glyphs.ts";
-import { flightOf, flightsAt, type Flight } from "../../../run/data/in-flight.ts";
-import { EventKind, isDrop, isMessage } from "../../../run/data/kinds.ts";
-import { isFlightInCone } from "../../../run/data/light-cone.ts";
+import {
+  flightOf,
+  flightsAt,
+  EventKind,
+  isDrop,
+  isMessage,
+  isFlightInCone,
+  type Flight,
+} from "../../../../session/index.ts";
 import { densityOpacity } from "./draw-density.ts";
 import { wallHeights } from "../lanes.ts";
-import type { Scene } from "../scene.ts";
-import { seenX } from "../scene.ts";
+import { seenX, type Scene } from "../scene.ts";
 
 /**
  * Limit on how many of the messages still in flight at the window's right edge are drawn. The most recently sent

@@ -5,7 +5,7 @@ import {
   outcomeAt,
   type Operation,
   type Outcome,
-} from "../../../run/data/operations.ts";
+} from "../../../../session/index.ts";
 import type { Lane } from "../lanes.ts";
 import { font, seenX, type Scene } from "../scene.ts";
 

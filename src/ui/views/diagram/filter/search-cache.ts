@@ -1,5 +1,4 @@
-import type { RunInfo } from "../../../../session/index.ts";
-import type { RunData } from "../../../run/data/run-data.ts";
+import type { RunInfo, RunData } from "../../../../session/index.ts";
 import { filterNow } from "../../../run/state/filter-store.ts";
 import { Search } from "./search.ts";
 

@@ -1,7 +1,10 @@
-import type { RunInfo } from "../../../../session/index.ts";
-import { formatClientOperation, type Operation } from "../../../run/data/operations.ts";
-import { rank } from "../../../run/data/rank.ts";
-import type { RunData } from "../../../run/data/run-data.ts";
+import {
+  formatClientOperation,
+  rank,
+  type RunInfo,
+  type Operation,
+  type RunData,
+} from "../../../../session/index.ts";
 import { eventFilter, type EventFilter } from "../../tables/event-filter.ts";
 import { hasWord, searchWords, tokensOf } from "../../tables/search-words.ts";
 

@@ -1,11 +1,10 @@
 import { useState, type KeyboardEvent, type ReactNode } from "react";
-import { binOf, type TimeBins } from "../../common/time-bins.ts";
+import { binOf, type TimeBins, type RunLoad } from "../../../../session/index.ts";
 import { formatSeconds } from "../../../shared/format/time.ts";
 import { pause, seek } from "../../../run/state/player.ts";
 import { usePlayhead } from "../../../run/state/playhead-store.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { PlotFrame, type PlotArea } from "./plot-frame.tsx";
-import type { RunLoad } from "../data/run-load.ts";
 
 interface Props {
   readonly label: string;

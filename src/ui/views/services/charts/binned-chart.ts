@@ -1,12 +1,24 @@
-import type { TimeBins } from "../../common/time-bins.ts";
-import { cacheLoad, formatWholePercent, hitRatio, readsOf, type CacheLoad } from "../data/cache-load.ts";
-import type { CallGroup } from "../data/call-graph.ts";
+import {
+  cacheLoad,
+  hitRatio,
+  readsOf,
+  queueLoad,
+  streamLoad,
+  RATE_WINDOW_US,
+  clientsOf,
+  servicePoint,
+  type TimeBins,
+  type CacheLoad,
+  type QueueLoad,
+  type StreamLoad,
+  type CallGroup,
+  type ChartedGauge,
+  type RunLoad,
+} from "../../../../session/index.ts";
+import { formatWholePercent } from "../data/cache-labels.ts";
 import { binSpan, loadBins } from "../data/load-bins.ts";
 import { gaugeRow, loadRowsOf, type LoadRow, type Peaks } from "./load-rows.ts";
-import { queueFullScale, queueLoad, type QueueLoad } from "../data/queue-load.ts";
-import { RATE_WINDOW_US, type ChartedGauge, type RunLoad } from "../data/run-load.ts";
-import { clientsOf, servicePoint } from "../data/service-point.ts";
-import { streamLoad, type StreamLoad } from "../data/stream-load.ts";
+import { queueFullScale } from "../data/queue-labels.ts";
 import { formatInteger, formatMean } from "../../../shared/format/time.ts";
 
 export type RowValues = ReadonlyMap<string, ReturnType<LoadRow["says"]>>;

@@ -1,16 +1,20 @@
 import { useMemo, type ReactNode } from "react";
 import { formatTime, percentile } from "../../../../base/index.ts";
-import { hasValidResponse, type Operation } from "../../../run/data/operations.ts";
+import {
+  hasValidResponse,
+  BIN_US,
+  clientsOf,
+  type Operation,
+  type CallGroup,
+  type RunLoad,
+} from "../../../../session/index.ts";
 import { runNow, useRun } from "../../../run/state/run-store.ts";
 import { select } from "../../../run/state/selection-store.ts";
 import { BinSlider, useKnownBins } from "./bin-slider.tsx";
-import type { CallGroup } from "../data/call-graph.ts";
-import { BIN_US, formatCovered } from "../data/latencies.ts";
+import { formatCovered } from "../data/load-labels.ts";
 import { LatencyGrid, rowAt, rowOf } from "./latency-grid.ts";
 import { LatencyPlot } from "./latency-plot.tsx";
 import { binSpan, loadBins } from "../data/load-bins.ts";
-import { clientsOf } from "../data/service-point.ts";
-import type { RunLoad } from "../data/run-load.ts";
 
 interface Props {
   readonly load: RunLoad;

@@ -1,7 +1,5 @@
-import type { CallGroup } from "../data/call-graph.ts";
-import { BIN_US } from "../data/latencies.ts";
+import { BIN_US, type CallGroup, type RunLoad } from "../../../../session/index.ts";
 import { binSpan, type LoadBins } from "../data/load-bins.ts";
-import type { RunLoad } from "../data/run-load.ts";
 
 /** Number of logarithmic latency buckets per decade. Each is 10^(1/5) = 1.58 times as wide as the previous one. */
 const ROWS_PER_DECADE = 5;

@@ -1,6 +1,7 @@
 import { scaleLinear } from "d3";
 import { memo, type ReactNode } from "react";
-import { isolatedBins, type TimeBins } from "../../common/time-bins.ts";
+import { isolatedBins } from "../../common/isolated-bins.ts";
+import type { TimeBins } from "../../../../session/index.ts";
 import type { RowValues } from "./binned-chart.ts";
 import { topOf, type LoadRow, type Shape } from "./load-rows.ts";
 import type { PlotArea, Scale } from "./plot-frame.tsx";

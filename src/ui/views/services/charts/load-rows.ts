@@ -1,8 +1,7 @@
 import { formatTime } from "../../../../base/index.ts";
 import { formatInteger, formatMean } from "../../../shared/format/time.ts";
-import { formatCovered } from "../data/latencies.ts";
-import type { ChartedGauge } from "../data/run-load.ts";
-import type { ServicePoint } from "../data/service-point.ts";
+import { formatCovered } from "../data/load-labels.ts";
+import type { ChartedGauge, ServicePoint } from "../../../../session/index.ts";
 
 type Values = readonly (number | undefined)[];
 

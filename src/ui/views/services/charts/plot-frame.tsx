@@ -1,12 +1,11 @@
 import { scaleLinear } from "d3";
 import { useEffect, useRef, type MouseEvent, type ReactNode } from "react";
 import { formatFaultLabel } from "../../../../base/index.ts";
-import { binOf, type TimeBins } from "../../common/time-bins.ts";
+import { binOf, isInstant, type TimeBins } from "../../../../session/index.ts";
 import { axisDigits, formatSeconds } from "../../../shared/format/time.ts";
 import { CHAR_WIDTH_EM, shortName } from "../../../shared/components/short-name.ts";
 import { useIsPhone } from "../../../shared/browser/use-media.ts";
 import { useSize } from "../../../shared/browser/use-size.ts";
-import { isInstant } from "../../../run/data/fault-spans.ts";
 import { playheadNow, usePlayhead } from "../../../run/state/playhead-store.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { useTheme } from "../../../shared/theme/theme-store.ts";

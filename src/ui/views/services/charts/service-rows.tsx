@@ -1,6 +1,5 @@
 import type { ReactNode } from "react";
-import type { CallGroup } from "../data/call-graph.ts";
-import type { ServiceLoad } from "../data/run-load.ts";
+import type { CallGroup, ServiceLoad } from "../../../../session/index.ts";
 import type { Box } from "../graph/graph-layout.ts";
 import type { LoadNow } from "../data/use-load.ts";
 

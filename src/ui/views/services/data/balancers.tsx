@@ -1,9 +1,8 @@
 import type { ReactNode } from "react";
 import { formatInteger } from "../../../shared/format/time.ts";
 import { CHAR_WIDTH_EM, shortName } from "../../../shared/components/short-name.ts";
-import type { CallGroup } from "./call-graph.ts";
+import type { CallGroup, RunLoad } from "../../../../session/index.ts";
 import { GroupButton } from "../group-button.tsx";
-import type { RunLoad } from "./run-load.ts";
 import type { Box, CallLoopLayout } from "../graph/graph-layout.ts";
 
 interface Props {

@@ -1,5 +1,6 @@
 import type { ReactNode } from "react";
-import { formatWholePercent, readsOf, type CacheLoad } from "./cache-load.ts";
+import { formatWholePercent } from "./cache-labels.ts";
+import { readsOf, type CacheLoad } from "../../../../session/index.ts";
 import { StackedBar } from "../stacked-bar.tsx";
 
 /** Breaks down a cache's reads into hits, stale hits, and misses. */

@@ -1,6 +1,5 @@
 import { useMemo, useState, type ReactNode } from "react";
-import type { FollowQuery } from "../../../../session/index.ts";
-import type { Operation } from "../../../run/data/operations.ts";
+import type { FollowQuery, Operation } from "../../../../session/index.ts";
 import { usePlayhead } from "../../../run/state/playhead-store.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { HopList } from "../hop-list.tsx";

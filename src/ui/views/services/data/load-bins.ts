@@ -1,5 +1,4 @@
-import { timeBins, type TimeBins } from "../../common/time-bins.ts";
-import { BIN_US } from "./latencies.ts";
+import { timeBins, BIN_US, type TimeBins } from "../../../../session/index.ts";
 
 export interface LoadBins extends TimeBins {
   /** End of the last bin, which may be shorter than the others. */

@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { formatInteger } from "../../../shared/format/time.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { StaleNote } from "../../common/stale-frame.tsx";
-import type { CallGroup } from "./call-graph.ts";
+import type { CallGroup } from "../../../../session/index.ts";
 
 /**
  * Shows a stream's partitions for each consumer group: the assigned consumer, committed offset, end offset, and lag.

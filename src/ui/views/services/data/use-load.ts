@@ -1,7 +1,7 @@
 import { useRun } from "../../../run/state/run-store.ts";
 import { usePlayhead } from "../../../run/state/playhead-store.ts";
 import { useSide } from "../../../run/state/sides.ts";
-import { loadOf, type RunLoad } from "./run-load.ts";
+import { loadOf, type RunLoad } from "../../../../session/index.ts";
 
 export interface LoadNow {
   readonly load: RunLoad;

@@ -1,8 +1,7 @@
 import type { ReactNode } from "react";
 import type { CallLine, CardLayout } from "./card-layout.ts";
 import { GroupCard } from "./group-card.tsx";
-import { queueLoad } from "../data/queue-load.ts";
-import type { RunLoad } from "../data/run-load.ts";
+import { queueLoad, type RunLoad } from "../../../../session/index.ts";
 import type { LoadNow } from "../data/use-load.ts";
 import { createUniqueKeys } from "../../../shared/components/unique-keys.ts";
 

@@ -1,5 +1,5 @@
 import { addToGroup } from "../../../../base/index.ts";
-import { layersOf, type CallGroup } from "../data/call-graph.ts";
+import { layersOf, type CallGroup } from "../../../../session/index.ts";
 import type { Box, GraphViewport } from "./graph-layout.ts";
 
 /** Layout of one group in the call graph: a name, a bar, and lines of text. */

@@ -1,4 +1,4 @@
-import type { CallGroup } from "../data/call-graph.ts";
+import type { CallGroup } from "../../../../session/index.ts";
 
 export interface Box {
   readonly x0: number;

@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { formatInteger, formatMean } from "../../../shared/format/time.ts";
 import { CHAR_WIDTH_EM, shortName } from "../../../shared/components/short-name.ts";
 import { useRun } from "../../../run/state/run-store.ts";
-import type { CallGroup } from "../data/call-graph.ts";
+import { isActiveLeader, type CallGroup, type RunLoad } from "../../../../session/index.ts";
 import { LINE, type Card } from "./card-layout.ts";
 import { ClientBars } from "./client-bars.tsx";
 import { exchangeOf, formatGoodput } from "../exchange.ts";
@@ -10,8 +10,8 @@ import { GroupButton } from "../group-button.tsx";
 import { NodeRow } from "./node-row.tsx";
 import { OPEN_BUTTON_CHARS, OpenButton } from "../open-button.tsx";
 import { packLabels, formatForScreenReader, type LabelVariants } from "./pack-labels.ts";
-import { isActiveLeader, systemAt } from "../data/phase-at.ts";
-import { NO_COUNTS, withoutTotals, type RunLoad } from "../data/run-load.ts";
+import { systemAt } from "../data/system-state.ts";
+import { NO_COUNTS, withoutTotals, describeStopped } from "../data/load-labels.ts";
 import { ServiceRows } from "../charts/service-rows.tsx";
 import { SystemDrawing } from "./system-drawing.tsx";
 import { formatSystemLabels } from "../system-labels.ts";
@@ -77,7 +77,7 @@ function useContent({ group, bar }: Card, { load, row, timeUs }: LoadNow): Conte
       words: formatClientLabels(flows),
     };
   }
-  const stopped = load.describeStopped(group.nodes, timeUs);
+  const stopped = describeStopped(load, group.nodes, timeUs);
   const isDown = stopped[0] === "down";
   const status = stopped.map((text) => [text, withoutTotals(text)]);
   const isStale = load.isStale(group.nodes, timeUs);

@@ -2,10 +2,10 @@ import type { ReactNode } from "react";
 import { pluralize } from "../../../../base/index.ts";
 import { formatInteger, formatMean } from "../../../shared/format/time.ts";
 import { CHAR_WIDTH_EM, shortName } from "../../../shared/components/short-name.ts";
-import type { CallGroup } from "../data/call-graph.ts";
+import type { CallGroup } from "../../../../session/index.ts";
 import { GroupButton } from "../group-button.tsx";
 import { OPEN_BUTTON_CHARS, OpenButton } from "../open-button.tsx";
-import { NO_COUNTS, withoutTotals } from "../data/run-load.ts";
+import { NO_COUNTS, withoutTotals, describeStopped } from "../data/load-labels.ts";
 import { QUEUE_WIDTH_FRACTION, ServiceRows } from "../charts/service-rows.tsx";
 import type { Box } from "./graph-layout.ts";
 import type { LoadNow } from "../data/use-load.ts";
@@ -31,7 +31,7 @@ export function ServiceMark({ group, load, row, timeUs, box, scale, textSize: si
   const busyLabel = isStale ? "" : `${formatInteger(busy)} of ${pluralize(slots, "slot")} busy`;
   const letters = (box.x1 - box.x0) / (size * CHAR_WIDTH_EM);
   const capacityLabel = capacity === undefined ? "" : `capacity ≈ ${formatMean(capacity)}/s`;
-  const stopped = load.describeStopped(group.nodes, timeUs).join(", ");
+  const stopped = describeStopped(load, group.nodes, timeUs).join(", ");
   const isShort = letters < 26;
   const name = shortName(group.name, isShort ? letters * 0.5 : 16);
   const status = [stopped, withoutTotals(stopped)].find(

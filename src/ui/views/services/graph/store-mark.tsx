@@ -1,13 +1,12 @@
 import type { ReactNode } from "react";
 import { crossPath } from "../../../shared/components/glyphs.ts";
 import { shortName } from "../../../shared/components/short-name.ts";
-import type { NodePhase } from "../../../run/data/node-history.ts";
+import { isActiveLeader, type NodePhase, type CallGroup } from "../../../../session/index.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { useSide } from "../../../run/state/sides.ts";
-import type { CallGroup } from "../data/call-graph.ts";
 import { GroupButton } from "../group-button.tsx";
 import { OpenButton } from "../open-button.tsx";
-import { isActiveLeader, systemAt } from "../data/phase-at.ts";
+import { systemAt } from "../data/system-state.ts";
 import type { Box } from "./graph-layout.ts";
 
 interface Props {

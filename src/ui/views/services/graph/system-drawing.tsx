@@ -1,12 +1,10 @@
 import type { ReactNode } from "react";
 import { useStaleNote } from "../../common/stale-frame.tsx";
 import { useRun } from "../../../run/state/run-store.ts";
-import { cacheLoad, hitRatio } from "../data/cache-load.ts";
+import { cacheLoad, hitRatio, queueLoad, type CallGroup, type RunLoad } from "../../../../session/index.ts";
 import { CacheRing } from "./cache-ring.tsx";
-import type { CallGroup } from "../data/call-graph.ts";
-import { queueFullScale, queueLoad } from "../data/queue-load.ts";
+import { queueFullScale } from "../data/queue-labels.ts";
 import { QueueRails } from "./queue-rails.tsx";
-import type { RunLoad } from "../data/run-load.ts";
 import { scaleTop } from "../charts/scale-top.ts";
 import { mergeReplicaRows } from "../charts/service-rows.tsx";
 import type { Box } from "./graph-layout.ts";

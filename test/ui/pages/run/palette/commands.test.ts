@@ -3,12 +3,12 @@ import { commandItems } from "../../../../../src/ui/pages/run/palette/commands.t
 import { faultItems } from "../../../../../src/ui/pages/run/palette/fault-items.ts";
 import { searchPaletteItems } from "../../../../../src/ui/pages/run/palette/item.ts";
 import { shareItems } from "../../../../../src/ui/pages/run/palette/share-items.ts";
-import { EventKind } from "../../../../../src/ui/run/data/kinds.ts";
-import { RunData } from "../../../../../src/ui/run/data/run-data.ts";
+import { EventKind } from "../../../../../src/runtime/index.ts";
+import { RunData } from "../../../../../src/session/analysis/run-data.ts";
 import { usePlayhead } from "../../../../../src/ui/run/state/playhead-store.ts";
 import { useRun } from "../../../../../src/ui/run/state/run-store.ts";
-import { infoOf } from "../../../run/data/run-info.ts";
-import { chunkOf } from "../../../run/data/records.ts";
+import { infoOf } from "../../../../session/analysis/run-info.ts";
+import { chunkOf } from "../../../../session/analysis/records.ts";
 import { FakeWorker } from "../../../run/engine/fake-worker.ts";
 
 // The UI stores call browser APIs when they are created.

@@ -1,0 +1,111 @@
+import { levelsOf } from "../levels.ts";
+import { weakerThan, type ConsistencyLevel, type Family } from "../consistency-levels.ts";
+
+/** A consistency model as shown on the map. */
+export interface MapModel extends Pick<ConsistencyLevel, "name" | "title" | "definition" | "source"> {
+  /** ID that is unique across families, such as `linearizable` or `transactions.causal`. */
+  readonly id: string;
+  /**
+   * The kind of history that the model applies to. `end` is for a property of the run's final state (convergence),
+   * which no other model implies.
+   */
+  readonly family: ConsistencyLevel["family"] | "end";
+}
+
+/** An implication: every history that satisfies the stronger model also satisfies the weaker one. */
+export interface MapEdge {
+  readonly stronger: string;
+  readonly weaker: string;
+}
+
+/** Returns a level's ID on the map. The name alone is ambiguous because both families have a model named `causal`. */
+export function idOf({ family, name }: Pick<ConsistencyLevel, "family" | "name">): string {
+  return family === "objects" ? name : `transactions.${name}`;
+}
+
+/** Constrains the final state of a run, not the order of its operations. */
+const convergence: MapModel = {
+  id: "convergence",
+  name: "convergence",
+  title: "Convergence",
+  family: "end",
+  definition:
+    "Once writes stop and all faults heal, all replicas reach the same state. It does not say when, or what reads return until then.",
+  source: "Terry et al., SOSP 1995; Vogels, CACM 2009",
+};
+
+/** Close variants of other models, omitted to keep the map readable. `lightcone check` supports them. */
+const OMITTED_LEVELS: readonly string[] = [
+  "strong-session-serializable",
+  "strong-snapshot-isolation",
+  "strong-session-snapshot-isolation",
+  "cursor-stability",
+  "monotonic-atomic-view",
+];
+
+/**
+ * Returns the levels of a family that the map shows, strongest first. `implies` lists only the next weaker levels on
+ * the map.
+ */
+export function mapLevelsOf(family: Family): readonly ConsistencyLevel[] {
+  return MAP_LEVELS[family];
+}
+
+const MAP_LEVELS: Readonly<Record<Family, readonly ConsistencyLevel[]>> = {
+  objects: levelsOf("objects"),
+  transactions: removeOmittedLevels(levelsOf("transactions")),
+};
+
+function removeOmittedLevels(all: readonly ConsistencyLevel[]): readonly ConsistencyLevel[] {
+  const shown = all.filter(({ name }) => !OMITTED_LEVELS.includes(name));
+  return shown.map((level) => {
+    const weaker = weakerThan(all, level.name).filter((name) => !OMITTED_LEVELS.includes(name));
+    const further = new Set(weaker.flatMap((name) => weakerThan(all, name)));
+    return { ...level, implies: weaker.filter((name) => !further.has(name)) };
+  });
+}
+
+const levels: readonly ConsistencyLevel[] = [...mapLevelsOf("transactions"), ...mapLevelsOf("objects")];
+
+/** All models on the map, grouped by family, strongest first. */
+export const MAP_MODELS: readonly MapModel[] = [
+  ...levels.map((level) => ({ ...level, id: idOf(level) })),
+  convergence,
+];
+
+/** The only edge between families. A single-object operation is a transaction with one step. */
+const crossFamilyEdge: MapEdge = { stronger: "transactions.strict-serializable", weaker: "linearizable" };
+
+/** Direct implications between models (the transitive reduction). */
+export const MAP_EDGES: readonly MapEdge[] = [
+  ...levels.flatMap((level) =>
+    level.implies.map((weaker) => ({
+      stronger: idOf(level),
+      weaker: idOf({ family: level.family, name: weaker }),
+    })),
+  ),
+  crossFamilyEdge,
+];
+
+export function findMapModel(id: string): MapModel | undefined {
+  return MAP_MODELS.find((model) => model.id === id);
+}
+
+/**
+ * Finds a model by its CLI name, its ID, or a qualified name such as `objects.causal`. If both families use the name,
+ * `family` takes precedence.
+ */
+export function findNamedModel(name: string, family: MapModel["family"] | undefined): MapModel | undefined {
+  return (
+    MAP_MODELS.find((model) => model.family === family && model.name === name) ??
+    findMapModel(name) ??
+    MAP_MODELS.find((model) => `${model.family}.${model.name}` === name) ??
+    MAP_MODELS.find((model) => model.name === name)
+  );
+}
+
+/** Returns the IDs of the next weaker models. `strongerOf` is the inverse. */
+export const weakerOf = (id: string): string[] =>
+  MAP_EDGES.filter(({ stronger }) => stronger === id).map(({ weaker }) => weaker);
+export const strongerOf = (id: string): string[] =>
+  MAP_EDGES.filter(({ weaker }) => weaker === id).map(({ stronger }) => stronger);

@@ -1,0 +1,120 @@
+import type { Columns } from "../trace/columns.ts";
+import { isDrop } from "../../../runtime/index.ts";
+import { NO_CAUSE } from "../../../kernel/index.ts";
+
+/**
+ * The light cone of an event: its causal past and future.
+ *
+ * Happens-before is the order of events on each node plus the edges from send to delivery (Lamport 1978), so one bound
+ * per node defines each half of the cone. The past is every event on a node up to `past[node]`, and the future is every
+ * event from `future[node]` on. A dropped message creates no edge.
+ */
+export interface LightCone {
+  readonly event: number;
+  /** Each node's last record in the causal past, or −1 if there is none. */
+  readonly past: Int32Array;
+  /** Each node's first record in the causal future, or `NEVER` if none has been found yet. */
+  readonly future: Float64Array;
+  /** Lowest record that the backward scan for the causal past has reached. It is 0 when the scan is complete. */
+  reached: number;
+  /** Highest record that the forward scan for the causal future has reached. */
+  scanned: number;
+}
+
+const NEVER = Infinity;
+
+/**
+ * Creates the light cone of record `event`, scanning at most `maxRecords` records of its past. Call `extendPast` to
+ * finish the past and `extendCone` to compute the future.
+ */
+export function coneOf(columns: Columns, event: number, nodes: number, maxRecords = Infinity): LightCone {
+  const past = new Int32Array(nodes).fill(-1);
+  const future = new Float64Array(nodes).fill(NEVER);
+  const node = columns.node[event]!;
+  // A dropped message is not an event at its receiver, so only the sender's past counts.
+  if (node < nodes && !isDrop(columns.kind[event]!)) {
+    past[node] = event;
+    future[node] = event;
+  }
+  const first = columns.cause[event]!;
+  if (first !== NO_CAUSE) raise(past, columns.node[first]!, first);
+  const cone = { event, past, future, reached: event + 1, scanned: event };
+  extendPast(cone, columns, maxRecords);
+  return cone;
+}
+
+/** Scans up to `maxRecords` more records for the causal past. Returns true when the past is complete. */
+export function extendPast(cone: LightCone, columns: Columns, maxRecords: number): boolean {
+  const { past } = cone;
+  const end = Math.max(0, cone.reached - maxRecords);
+  let floor = lowest(past);
+  let record = cone.reached - 1;
+  for (; record >= end; record--) {
+    // Stop at the lowest bound in `past`. Causes precede their effects, so no earlier record can raise any node's
+    // bound.
+    if (record <= floor) return finishPast(cone);
+    if (record > (past[columns.node[record]!] ?? -1) || isDrop(columns.kind[record]!)) continue;
+    const cause = columns.cause[record]!;
+    if (cause !== NO_CAUSE && raise(past, columns.node[cause]!, cause)) floor = lowest(past);
+  }
+  cone.reached = record + 1;
+  return cone.reached === 0;
+}
+
+function finishPast(cone: LightCone): true {
+  cone.reached = 0;
+  return true;
+}
+
+/** Extends the causal future up to record `end`, resuming where the last call stopped. */
+export function extendCone(cone: LightCone, columns: Columns, end: number): void {
+  const { future } = cone;
+  // Once every node has an event in the causal future, further records cannot change the bounds.
+  const isEverywhere = future.every((first) => first <= cone.scanned);
+  for (
+    let record = isEverywhere ? end + 1 : cone.scanned + 1;
+    record < Math.min(end + 1, columns.length);
+    record++
+  ) {
+    const node = columns.node[record]!;
+    if (node >= future.length || future[node]! <= record || isDrop(columns.kind[record]!)) continue;
+    const cause = columns.cause[record]!;
+    if (cause === NO_CAUSE) continue;
+    const isCaused = cause === cone.event || (future[columns.node[cause]!] ?? NEVER) <= cause;
+    if (isCaused) future[node] = record;
+  }
+  cone.scanned = Math.max(cone.scanned, Math.min(end, columns.length - 1));
+}
+
+export function isInPast(cone: LightCone, columns: Columns, record: number): boolean {
+  if (record === cone.event) return true;
+  return !isDrop(columns.kind[record]!) && record <= (cone.past[columns.node[record]!] ?? -1);
+}
+
+export function isInFuture(cone: LightCone, columns: Columns, record: number): boolean {
+  if (record === cone.event) return true;
+  const cause = columns.cause[record]!;
+  if (isDrop(columns.kind[record]!))
+    return (
+      cause !== NO_CAUSE && (cause === cone.event || (cone.future[columns.node[cause]!] ?? NEVER) <= cause)
+    );
+  return (cone.future[columns.node[record]!] ?? NEVER) <= record;
+}
+
+/** Returns whether both the send and the delivery of a message are in the cone. */
+export function isFlightInCone(cone: LightCone, columns: Columns, record: number): boolean {
+  if (isInPast(cone, columns, record)) return true;
+  const cause = columns.cause[record]!;
+  return cause !== NO_CAUSE && isInFuture(cone, columns, record) && isInFuture(cone, columns, cause);
+}
+
+/** Raises a node's bound to `record`. Returns false if the bound is unchanged. */
+function raise(past: Int32Array, node: number, record: number): boolean {
+  if (node >= past.length || past[node]! >= record) return false;
+  past[node] = record;
+  return true;
+}
+
+function lowest(past: Int32Array): number {
+  return past.reduce((low, bound) => Math.min(low, bound), Infinity);
+}

@@ -1,0 +1,230 @@
+import { formatFaultLabel, formatTime, isLeadingRole } from "../../../base/index.ts";
+import type { ViolationInfo } from "../../api.ts";
+import { KeyEventLane } from "./key-event-lane.ts";
+import { formatClientOperation, type Operation } from "../trace/operations.ts";
+import type { Note } from "../../../runtime/index.ts";
+
+/**
+ * A notable event at which playback can stop, such as an election or a fault.
+ *
+ * - Kind `role` is any role change other than becoming leader.
+ * - Kind `told` is an event that a node's program explicitly announces.
+ */
+export interface KeyEvent {
+  readonly event: number;
+  readonly timeUs: number;
+  readonly node: number;
+  readonly kind: KeyEventKind;
+  readonly text: string;
+}
+
+export const KEY_EVENT_KINDS = [
+  "leader",
+  "role",
+  "told",
+  "fault",
+  "violation",
+  "commit",
+  "operation",
+] as const;
+export type KeyEventKind = (typeof KEY_EVENT_KINDS)[number];
+
+/**
+ * Kinds of key events that are narrated. Commits and operation completions are too frequent to narrate, but playback
+ * can still stop at them.
+ */
+export const NARRATED_KINDS: readonly KeyEventKind[] = ["leader", "role", "told", "fault", "violation"];
+
+/**
+ * Kinds of key events at which playback slows down. Program announcements are excluded because they may be frequent.
+ */
+export const MAJOR_EVENT_KINDS: readonly KeyEventKind[] = ["leader", "role", "fault", "violation"];
+
+/**
+ * Indexes the key events of a run by kind. A query costs one binary search per kind. Descriptions are formatted lazily.
+ */
+export class KeyEventIndex {
+  readonly #lanes: Readonly<Record<KeyEventKind, KeyEventLane>> = {
+    leader: new KeyEventLane(),
+    role: new KeyEventLane(),
+    told: new KeyEventLane(),
+    fault: new KeyEventLane(),
+    violation: new KeyEventLane(),
+    commit: new KeyEventLane(),
+    operation: new KeyEventLane(),
+  };
+  /**
+   * Interned texts of notes and violations. For those kinds of key events, `KeyEventLane.value` is an index into this
+   * array.
+   */
+  readonly #texts: string[] = [];
+  readonly #textIds = new Map<string, number>();
+  readonly #nameOf: (node: number) => string;
+  readonly #operationAt: (index: number) => Operation | undefined;
+  readonly #toldKinds: readonly string[];
+
+  /** @param announcedKinds - The note kinds that the run's programs announce. */
+  constructor(
+    nameOf: (node: number) => string,
+    operationAt: (index: number) => Operation | undefined,
+    announcedKinds: readonly string[],
+  ) {
+    this.#nameOf = nameOf;
+    this.#operationAt = operationAt;
+    this.#toldKinds = announcedKinds;
+  }
+
+  addNote({ kind, text, event, timeUs, node, value }: Note): void {
+    if (kind === "fault" || kind === "fault-end") {
+      this.#lanes.fault.add(event, timeUs, node, this.#textId(formatFaultLabel(text)));
+    } else if (kind === "commit") this.#lanes.commit.add(event, timeUs, node, value);
+    else if (kind === "role") {
+      const role = text.split(/[\s,;:]/, 1)[0] ?? "";
+      const leads = isLeadingRole(role);
+      const told = PROPOSER_ACTIONS[role];
+      // A node's initial role is not a key event.
+      if (!leads && timeUs === 0) return;
+      const description = told === undefined ? formatRoleChange(role, leads) : `${told} ballot ${value}`;
+      this.#lanes[leads ? "leader" : "role"].add(event, timeUs, node, this.#textId(description));
+    } else if (this.#toldKinds.includes(kind)) {
+      this.#lanes.told.add(event, timeUs, node, this.#textId(text));
+    }
+  }
+
+  addViolation({ event, timeUs, node, message }: ViolationInfo): void {
+    this.#lanes.violation.add(event, timeUs, node, this.#textId(message));
+  }
+
+  addCompletion({ completeEvent, completeUs, node, index }: Operation): void {
+    this.#lanes.operation.add(completeEvent, completeUs, node, index);
+  }
+
+  /** Counts the key events of a kind with `from ≤ event < to`. */
+  count(kind: KeyEventKind, from = 0, to = Infinity): number {
+    const lane = this.#lanes[kind];
+    return Math.max(0, lane.before(to) - lane.before(from));
+  }
+
+  /**
+   * Counts the key events of the given kinds at or before record `event`. The count changes whenever the latest key
+   * event does.
+   */
+  countUntil(event: number, kinds: readonly KeyEventKind[]): number {
+    return kinds.reduce((sum, kind) => sum + this.#lanes[kind].before(event + 1), 0);
+  }
+
+  /** Returns the key event of a kind with the given zero-based rank. */
+  at(kind: KeyEventKind, rank: number): KeyEvent | undefined {
+    const lane = this.#lanes[kind];
+    if (rank < 0 || rank >= lane.length) return undefined;
+    const node = lane.node[rank]!;
+    const text = this.#textOf(kind, node, lane.value[rank]!);
+    return { event: lane.event[rank]!, timeUs: lane.timeUs[rank]!, node, kind, text };
+  }
+
+  /**
+   * For the key event with the given rank, returns the log index that was committed or the index of the operation that
+   * completed.
+   */
+  valueAt(kind: "commit" | "operation", rank: number): number {
+    return this.#lanes[kind].value[rank]!;
+  }
+
+  /** Returns the rank of the first key event of a kind at or after record `event`. */
+  rankFrom(kind: KeyEventKind, event: number): number {
+    return this.#lanes[kind].before(event);
+  }
+
+  /** Returns the rank of the first key event of a kind after time `us`. */
+  rankAfter(kind: KeyEventKind, us: number): number {
+    return this.#lanes[kind].until(us);
+  }
+
+  /** Returns the first key event of the given kinds after record `event`. */
+  next(event: number, kinds: readonly KeyEventKind[]): KeyEvent | undefined {
+    return this.#nearest(kinds, (lane) => lane.before(event + 1), 1);
+  }
+
+  /** Returns the last key event of the given kinds before record `event`. */
+  previous(event: number, kinds: readonly KeyEventKind[]): KeyEvent | undefined {
+    return this.#nearest(kinds, (lane) => lane.before(event) - 1, -1);
+  }
+
+  /** Returns the last key event of the given kinds at or before record `event`. */
+  last(event: number, kinds: readonly KeyEventKind[]): KeyEvent | undefined {
+    return this.previous(event + 1, kinds);
+  }
+
+  /**
+   * Returns the times of the last key event at or before `us` and the first one after it, or ±Infinity if there is
+   * none.
+   */
+  around(us: number, kinds: readonly KeyEventKind[]): { readonly lastUs: number; readonly nextUs: number } {
+    let lastUs = -Infinity;
+    let nextUs = Infinity;
+    for (const kind of kinds) {
+      const lane = this.#lanes[kind];
+      const rank = lane.until(us);
+      if (rank > 0) lastUs = Math.max(lastUs, lane.timeUs[rank - 1]!);
+      if (rank < lane.length) nextUs = Math.min(nextUs, lane.timeUs[rank]!);
+    }
+    return { lastUs, nextUs };
+  }
+
+  #nearest(
+    kinds: readonly KeyEventKind[],
+    rankIn: (lane: KeyEventLane) => number,
+    sign: 1 | -1,
+  ): KeyEvent | undefined {
+    let best: { readonly kind: KeyEventKind; readonly rank: number; readonly event: number } | undefined;
+    for (const kind of kinds) {
+      const lane = this.#lanes[kind];
+      const rank = rankIn(lane);
+      if (rank < 0 || rank >= lane.length) continue;
+      const event = lane.event[rank]!;
+      if (best === undefined || (event - best.event) * sign < 0) best = { kind, rank, event };
+    }
+    return best === undefined ? undefined : this.at(best.kind, best.rank);
+  }
+
+  #textId(text: string): number {
+    const known = this.#textIds.get(text);
+    if (known !== undefined) return known;
+    this.#textIds.set(text, this.#texts.length);
+    return this.#texts.push(text) - 1;
+  }
+
+  #textOf(kind: KeyEventKind, node: number, value: number): string {
+    const name = this.#nameOf(node);
+    if (kind === "commit") return `${name} commits ${value}`;
+    if (kind === "operation") return formatCompletion(name, this.#operationAt(value));
+    const text = this.#texts[value] ?? "";
+    if (kind === "told") return `${name}: ${text}`;
+    return kind === "leader" || kind === "role" ? `${name} ${text}` : text;
+  }
+}
+
+function formatRoleChange(role: string, leads: boolean): string {
+  if (leads) return "leads";
+  if (STATE_ROLES.includes(role)) return `is ${role}`;
+  return `becomes ${/^[aeiou]/.test(role) ? "an" : "a"} ${role}`;
+}
+
+/**
+ * Two-phase commit reports a resource manager's state as its role. These roles are adjectives, so the text is "is
+ * prepared" rather than "becomes a prepared".
+ */
+const STATE_ROLES: readonly string[] = ["working", "prepared", "committed", "aborted"];
+
+/** Verb phrases for Paxos proposers, which are not elected leaders. */
+const PROPOSER_ACTIONS: Readonly<Record<string, string>> = {
+  preparing: "prepares",
+  proposer: "passes phase 1 with",
+};
+
+function formatCompletion(client: string, operation: Operation | undefined): string {
+  if (operation === undefined) return client;
+  const { outcome, completeUs, invokeUs } = operation;
+  const tookUs = completeUs - invokeUs;
+  return `${client}: ${formatClientOperation(operation, outcome)}, ${outcome} after ${formatTime(tookUs)}`;
+}

@@ -1,0 +1,136 @@
+import { percentile } from "../../../base/index.ts";
+import type { CallGroup } from "./call-graph.ts";
+import { RATE_WINDOW_US, type RunLoad } from "./run-load.ts";
+
+/** The bottleneck: the service that saturates first as the load on a system grows. */
+export interface ThroughputLimit {
+  readonly service: string;
+  /** Request rate to the system at which the service saturates. */
+  readonly perSecond: number;
+}
+
+/** Interval between estimates. */
+const ESTIMATE_INTERVAL_US = 1_000_000;
+
+/**
+ * A service that completes less than this fraction of its requests is holding back load, so its dependencies see too
+ * few calls per request.
+ */
+const MIN_COMPLETION_RATIO = 0.9;
+
+/**
+ * Estimates the maximum throughput of a system and its dependencies, given the faults and slot counts at sample `row`.
+ *
+ * The result is in requests to `system`. For example, a dependency that only one request in ten calls supports ten
+ * times its own capacity.
+ *
+ * @returns Undefined if a dependency has no estimate, if load comes from more than one source, or if the bottleneck may
+ *   be something other than concurrency slots.
+ */
+export function estimateThroughputLimit(
+  load: RunLoad,
+  system: string,
+  row: number,
+): ThroughputLimit | undefined {
+  const reached = reachableFrom(load, system);
+  const sources = reached
+    .flatMap(({ name }) => load.callersOf(name))
+    .filter((caller) => !reached.includes(caller));
+  if (sources.length > 1 || reached.some(({ nodes }) => load.hasOtherBottleneck(nodes))) return undefined;
+  const windows = comparableWindows(load, row);
+  const limits: ThroughputLimit[] = [];
+  for (const { name: service, kind } of reached) {
+    if (kind !== "service" || load.series(service).at("offered", load.rowAt(load.sampledUs)) === 0) continue;
+    const callers = new Set([service]);
+    for (const name of callers) for (const caller of load.callersOf(name)) callers.add(caller.name);
+    const upstream = reached.filter(({ name }) => name !== service && callers.has(name));
+    const measured = measurements(load, system, service, upstream, windows);
+    if (measured.length === 0) return undefined;
+    // Prefer the capacity measured over the whole period between faults. The service's label in the topology view shows
+    // that value, and the two should agree.
+    const capacity = load.periodCapacity(service, row);
+    const estimates = measured
+      .map((one) => (capacity ?? one.capacity) / one.callsPerRequest)
+      .sort((a, b) => a - b);
+    // Windows with few requests give noisy estimates, so take the median.
+    limits.push({ service, perSecond: percentile(estimates, 0.5) });
+  }
+  return limits.toSorted((a, b) => a.perSecond - b.perSecond)[0];
+}
+
+/**
+ * Returns whether the result of `estimateThroughputLimit` applies at sample `row`. It does not while the replicas of
+ * the system or of a dependency are unevenly loaded.
+ */
+export function limitApplies(load: RunLoad, system: string, row: number): boolean {
+  return !reachableFrom(load, system).some(
+    ({ name, kind }) => kind === "service" && load.isUnevenlyLoaded(name, row),
+  );
+}
+
+/** An averaging window that ends at a sample row. */
+type Window = readonly [row: number, meanUs: number];
+
+/**
+ * Returns the averaging windows that have the same faults and slot counts as sample `row`. No window spans the start or
+ * end of a fault.
+ */
+function comparableWindows(load: RunLoad, row: number): Window[] {
+  const configuration = load.configurationAt(row);
+  const windows: Window[] = [];
+  for (let timeUs = ESTIMATE_INTERVAL_US; timeUs <= load.sampledUs; timeUs += ESTIMATE_INTERVAL_US) {
+    const end = load.rowAt(timeUs);
+    // Skip a second that has no new sample. Late in a long run, samples are more than a second apart.
+    if (end === load.rowAt(timeUs - ESTIMATE_INTERVAL_US)) continue;
+    const meanUs = Math.min(RATE_WINDOW_US, load.timeAt(end) - load.periodAt(load.timeAt(end))[0]);
+    if (meanUs >= ESTIMATE_INTERVAL_US && load.configurationAt(end) === configuration)
+      windows.push([end, meanUs]);
+  }
+  return windows;
+}
+
+interface Measurement {
+  readonly capacity: number;
+  readonly callsPerRequest: number;
+}
+
+/**
+ * For each window, measures a service's capacity and how often it is called per request to `system`.
+ *
+ * - Retries inflate the calls per request, so windows with retries are used only if there are no others.
+ * - An `upstream` system that queues or rejects requests deflates the calls per request, so such windows are skipped.
+ */
+function measurements(
+  load: RunLoad,
+  system: string,
+  service: string,
+  upstream: readonly CallGroup[],
+  windows: readonly Window[],
+): readonly Measurement[] {
+  const [withoutRetries, all]: [Measurement[], Measurement[]] = [[], []];
+  for (const [row, meanUs] of windows) {
+    const rate = (name: string, measure: string): number => load.rate(name, measure, row, meanUs) ?? 0;
+    const [offered, systemOffered] = [rate(service, "offered"), rate(system, "offered")];
+    const capacity = load.slotCapacity(service, row, meanUs);
+    if (capacity === undefined || offered === 0 || systemOffered === 0) continue;
+    // Only a service can hold back load. A cache always forwards the requests that it cannot answer itself.
+    const isHeldBack = upstream.some(
+      ({ name, kind }) =>
+        kind === "service" && rate(name, "served") < MIN_COMPLETION_RATIO * rate(name, "offered"),
+    );
+    if (isHeldBack) continue;
+    const measured = { capacity, callsPerRequest: offered / systemOffered };
+    all.push(measured);
+    const isAmplified = load.groups.some(({ name }) => rate(name, "offered retries") > 0);
+    if (!isAmplified) withoutRetries.push(measured);
+  }
+  return withoutRetries.length > 0 ? withoutRetries : all;
+}
+
+/** Returns a system and its transitive dependencies. */
+function reachableFrom(load: RunLoad, system: string): readonly CallGroup[] {
+  const found = new Set([system]);
+  // Set iteration also visits the elements added along the way.
+  for (const name of found) load.group(name)?.calls.forEach((to) => found.add(to));
+  return load.groups.filter(({ name }) => found.has(name));
+}

@@ -1,0 +1,105 @@
+import { addToGroup } from "../../../base/index.ts";
+import type { RunInfo } from "../../api.ts";
+
+/** A system or client group in the call graph. */
+export interface CallGroup {
+  readonly name: string;
+  /**
+   * The kind of group. Services, caches, queues, and streams report load metrics. A `load-balancer` sits between other
+   * groups. A `store` is any other system.
+   */
+  readonly kind: "clients" | "service" | "cache" | "queue" | "stream" | "load-balancer" | "store";
+  /** Node IDs in ascending order. */
+  readonly nodes: readonly number[];
+  /** Names of the systems that it calls, in scenario order. A load balancer is replaced by its backend. */
+  readonly calls: readonly string[];
+  /** The load balancers that it calls through, keyed by backend name. */
+  readonly through: ReadonlyMap<string, string>;
+  /** Length of the longest call path from a root of the graph. Clients are at layer 0. */
+  readonly layer: number;
+}
+
+/** Returns all groups of a run in scenario order. As in the node list, clients come last. */
+export function callGraphOf({ nodes, calls, measures }: RunInfo): readonly CallGroup[] {
+  const members = new Map<string, number[]>();
+  for (const [id, node] of nodes.entries()) {
+    const name = node.group ?? (node.kind === "client" ? CLIENTS : node.program);
+    const known = members.get(name);
+    if (known === undefined) members.set(name, [id]);
+    else known.push(id);
+  }
+  // Identify services by their `arrived` counter. Other measures would not work, because a store also reports a backlog
+  // and delayed requests.
+  const measured = new Set(measures.filter(({ name }) => name === "arrived").map(({ node }) => node));
+  const kindOf = (id: number): CallGroup["kind"] => {
+    const { kind, program } = nodes[id]!;
+    if (kind === "client") return "clients";
+    return SPECIALIZED_KINDS.find((own) => own === program) ?? (measured.has(id) ? "service" : "store");
+  };
+  const names = Array.from(members.keys());
+  // A single-system run declares no calls, so add an edge from its clients.
+  const edges =
+    calls.length > 0
+      ? calls
+      : names
+          .filter((name) => kindOf(members.get(name)![0]!) !== "clients" && members.has(CLIENTS))
+          .map((to) => ({ from: CLIENTS, to }));
+  const isBalancer = (name: string): boolean => kindOf(members.get(name)![0]!) === "load-balancer";
+  const direct = edges
+    .filter(({ from }) => !isBalancer(from))
+    .map((edge) => resolveBackend(edge, edges, isBalancer));
+  const layers = layersOf(names, direct);
+  const outgoing = new Map<string, typeof direct>();
+  for (const edge of direct) addToGroup(outgoing, edge.from, edge);
+  return names.map((name) => {
+    const called = outgoing.get(name) ?? [];
+    const own = members.get(name)!;
+    const kind = kindOf(own[0]!);
+    return {
+      name,
+      kind,
+      nodes: own,
+      calls: called.flatMap(({ to }) => (members.has(to) ? [to] : [])),
+      through: new Map(called.flatMap(({ to, by }) => (by === undefined ? [] : [[to, by]]))),
+      layer: kind === "clients" ? 0 : Math.max(1, layers.get(name)!),
+    };
+  });
+}
+
+const CLIENTS = "clients";
+/** Programs that have a dedicated visualization. */
+const SPECIALIZED_KINDS = ["load-balancer", "cache", "queue", "stream"] as const;
+
+/** Returns whether a group reports load metrics. Only such groups have charts and an incident timeline. */
+export function isMeasured({ kind }: CallGroup): boolean {
+  return kind !== "clients" && kind !== "load-balancer" && kind !== "store";
+}
+
+type Edge = RunInfo["calls"][number];
+
+/** Resolves an edge through load balancers to the backend. Each load balancer has exactly one backend system. */
+function resolveBackend(
+  { from, to }: Edge,
+  edges: readonly Edge[],
+  isBalancer: (name: string) => boolean,
+): Edge & { readonly by?: string } {
+  const next = isBalancer(to) ? edges.find((edge) => edge.from === to) : undefined;
+  if (next === undefined) return { from, to };
+  return { by: to, ...resolveBackend({ from, to: next.to }, edges, isBalancer) };
+}
+
+/** Returns the longest-path depth of each name. Depth is capped below the number of names so that cycles terminate. */
+export function layersOf(names: readonly string[], edges: readonly Edge[]): ReadonlyMap<string, number> {
+  const layers = new Map(names.map((name) => [name, 0]));
+  for (let round = 1, hasChanged = true; hasChanged && round < names.length; round++) {
+    hasChanged = false;
+    for (const { from, to } of edges) {
+      const next = (layers.get(from) ?? 0) + 1;
+      if (next > (layers.get(to) ?? Infinity) && next < names.length) {
+        layers.set(to, next);
+        hasChanged = true;
+      }
+    }
+  }
+  return layers;
+}

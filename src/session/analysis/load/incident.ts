@@ -1,0 +1,73 @@
+import type { FaultSpan } from "../../api.ts";
+import type { RunData } from "../run-data.ts";
+import type { RunLoad } from "./run-load.ts";
+
+/** Faults separated by less than this are treated as one incident. */
+const INCIDENT_GAP_US = 5_000_000;
+
+/** Conditions that last fewer samples than this are treated as noise. */
+const MIN_SUSTAINED_SAMPLES = 5;
+
+/** Minimum fraction of retries worth reporting. */
+const MIN_RETRY_FRACTION = 0.05;
+
+/**
+ * Returns the faults of the latest incident. Starts at the latest fault and includes the preceding fault as long as
+ * either of these holds:
+ *
+ * - The service still had a queue when the later fault began.
+ * - The gap between the two faults is less than `INCIDENT_GAP_US`.
+ */
+export function latestIncidentFaults(
+  load: RunLoad,
+  data: RunData,
+  service: string,
+  untilUs: number,
+  missedIds: readonly number[] | undefined,
+): readonly FaultSpan[] {
+  const missed = new Set(missedIds);
+  const begun = data.faults.spans.filter(({ id, startUs }) => startUs <= untilUs && !missed.has(id));
+  let first = begun.length - 1;
+  const continuesIncident = (): boolean => {
+    const { startUs } = begun[first]!;
+    const isBusy = (load.series(service).at("queued", load.rowAt(startUs)) ?? 0) > 0;
+    return isBusy || startUs - (begun[first - 1]!.endUs ?? Infinity) < INCIDENT_GAP_US;
+  };
+  while (first > 0 && continuesIncident()) first--;
+  return begun.slice(Math.max(0, first));
+}
+
+/** The sample rows at which the symptoms of overload began. A row is undefined if the symptom did not begin. */
+export interface OverloadOnset {
+  /** All concurrency slots are busy. */
+  readonly saturation: number | undefined;
+  readonly retries: number | undefined;
+  /** A full queue rejects requests. */
+  readonly rejections: number | undefined;
+}
+
+/**
+ * Finds the first row in (from, to] from which each symptom lasts for `MIN_SUSTAINED_SAMPLES`. Symptoms that are already
+ * present at `from` are ignored.
+ */
+export function findOverloadOnset(load: RunLoad, service: string, from: number, to: number): OverloadOnset {
+  const series = load.series(service);
+  const hasSlots = load.groups.some(({ name, kind }) => name === service && kind === "service");
+  const level = (name: string, at: number): number => series.at(name, at) ?? 0;
+  const growth = (name: string, at: number): number => series.between(name, at - MIN_SUSTAINED_SAMPLES, at);
+  const since = (holds: (at: number) => boolean): number | undefined => {
+    if (holds(from)) return undefined;
+    for (let at = from + 1, lasts = 0; at <= to; at++) {
+      lasts = holds(at) ? lasts + 1 : 0;
+      if (lasts === MIN_SUSTAINED_SAMPLES) return at - MIN_SUSTAINED_SAMPLES + 1;
+    }
+    return undefined;
+  };
+  return {
+    saturation: since(
+      (at) => hasSlots && level("slots", at) > 0 && level("active", at) >= level("slots", at),
+    ),
+    retries: since((at) => growth("offered retries", at) > MIN_RETRY_FRACTION * growth("offered", at)),
+    rejections: since((at) => growth("refused", at) > 0),
+  };
+}

@@ -1,0 +1,639 @@
+import { sum, addToGroup, countLeading, mean, percentile } from "../../../base/index.ts";
+import { strictestSlo } from "../../../metrics/index.ts";
+import type { RunInfo } from "../../api.ts";
+import type { NodeStatus } from "../trace/node-history.ts";
+import type { RunData } from "../run-data.ts";
+import { Samples } from "../trace/samples.ts";
+import { Alerts } from "./alerts.ts";
+import { callGraphOf, type CallGroup } from "./call-graph.ts";
+import { GroupSeries } from "./group-series.ts";
+import { Latencies } from "./latencies.ts";
+import { phaseAt } from "../trace/phase-at.ts";
+
+/** Window over which rates are averaged. */
+export const RATE_WINDOW_US = 3_000_000;
+
+/** Maximum relative difference between the two sides of Little's law for a service to count as steady. */
+const MAX_LITTLE_ERROR = 0.05;
+
+/**
+ * Minimum number of completed requests per busy concurrency slot for a capacity estimate. With this many, requests that
+ * are still in progress bias the estimate by at most 10%.
+ */
+const MIN_COMPLETIONS_PER_SLOT = 10;
+/**
+ * The counters of completed work that occupied a concurrency slot. All of this work contributes to the "time in slots"
+ * measure.
+ */
+const COMPLETIONS = ["served", "failed", "checked"];
+
+/**
+ * Number of samples near the queried time that `periodCapacity` uses to validate its estimate. They must agree with the
+ * estimate within three standard errors.
+ */
+const COMPARED_SAMPLES = 30;
+
+/** Utilization at or above which a capacity estimate is a measured throughput rather than an extrapolation. */
+const SATURATED = 0.9;
+
+/** A replica whose demand exceeds the mean by up to this fraction still counts as evenly loaded. */
+const MAX_IMBALANCE = 0.1;
+
+/** Gauges whose peaks the session tracks. */
+export type ChartedGauge = "queued" | "consumer-lag" | "age" | "entries";
+
+/** A service's load at one sample. Rates are per second, averaged over the last few seconds. */
+export interface ServiceLoad {
+  /** Requests sent to the service, including while it is paused, down, or unreachable. */
+  readonly offered: number;
+  /** The retries among `offered`. */
+  readonly repeated: number;
+  /** Requests rejected by a full queue, a rate limit, or load shedding. */
+  readonly refused: number;
+  /** The part of `refused` that found the queue full. */
+  readonly overflowed: number;
+  readonly expired: number;
+  readonly failed: number;
+  readonly served: number;
+  /** Outgoing call attempts, including retries. */
+  readonly sent: number;
+  /** Requests waiting for a slot, for the CPU, or for a pause to end. */
+  readonly waiting: number;
+  readonly busy: number;
+  readonly slots: number;
+  /** Maximum number of requests in the system, or 0 if unbounded. */
+  readonly room: number;
+  /** Mean number of requests in the system over the window. */
+  readonly inside: number;
+  /** Mean time in the system of the requests that left during the window, or undefined if none left. */
+  readonly staysUs: number | undefined;
+  /** Whether Little's law relates `inside` to `staysUs`. It does not while a backlog grows or drains. */
+  readonly isSteady: boolean;
+  /**
+   * Requests per second that the running replicas can complete at their current speed. Undefined if none is running,
+   * they are unevenly loaded, or there is too little data.
+   */
+  readonly capacity: number | undefined;
+}
+
+/** A client group's request and response rates, per second. */
+export interface ClientLoad {
+  readonly begun: number;
+  readonly ok: number;
+  readonly failed: number;
+  /** Successful responses that arrived after their request had ended. */
+  readonly late: number;
+  /** The part of `sent` that is not a first attempt: retries, hedged requests and followed redirects. */
+  readonly repeated: number;
+  /** Attempts that left the clients, excluding those rejected by a circuit breaker or a client-side limit. */
+  readonly sent: number;
+  /** Attempts made by the requests that completed. */
+  readonly completedAttempts: number;
+  /** Target arrival rate in operations per second, or 0 for closed-loop clients. */
+  readonly load: number;
+}
+
+/**
+ * Computes the load on a run's systems at any time from the engine's periodic samples. Throughout this class, a "row"
+ * is the index of a sample. Query cost is independent of the number of requests.
+ */
+export class RunLoad {
+  readonly groups: readonly CallGroup[];
+  readonly alerts: Alerts;
+  readonly #info: RunInfo;
+  readonly #data: RunData;
+  readonly #systems: readonly CallGroup[];
+  readonly #groupsByName = new Map<string, CallGroup>();
+  readonly #callers = new Map<string, CallGroup[]>();
+  readonly #series = new Map<string, GroupSeries>();
+  /** Sample column index, by measure and node. */
+  readonly #columns = new Map<string, Map<number, number>>();
+  readonly #latencies = new Map<string, Latencies>();
+  readonly #latenciesByNode = new Map<number, Latencies>();
+  /** Running maximum of the queue length at each row, for each service, queue, and stream. */
+  readonly #longest = new Map<string, number[]>();
+  /** Highest request rate to or from any group in the run so far, per second. */
+  peak = 0;
+  readonly #mostLoad = new Map<string, number>();
+  #rows = 0;
+  #operations = 0;
+  #begun: { readonly system: string; readonly row: number; readonly perSecond: number } | undefined;
+  /** Total number of samples, history entries, and faults at the last call to `extend`. Used to detect new data. */
+  #processed = -1;
+
+  constructor(info: RunInfo, data: RunData) {
+    this.groups = callGraphOf(info);
+    this.#systems = this.groups.filter(({ kind }) => kind !== "clients");
+    this.#info = info;
+    this.#data = data;
+    const columnsByNode = new Map<number, number[]>();
+    for (const [column, { name, node }] of info.measures.entries()) {
+      this.#columns.set(name, (this.#columns.get(name) ?? new Map<number, number>()).set(node, column));
+      addToGroup(columnsByNode, node, column);
+    }
+    for (const group of this.groups) {
+      const { name, kind, nodes, calls } = group;
+      this.#groupsByName.set(name, group);
+      for (const system of new Set(calls)) addToGroup(this.#callers, system, group);
+      const columns = new Map<string, number[]>();
+      for (const column of nodes.flatMap((node) => columnsByNode.get(node) ?? []))
+        addToGroup(columns, info.measures[column]!.name, column);
+      this.#series.set(name, new GroupSeries(data.samples ?? NO_SAMPLES, info.measures.length, columns));
+      if (kind === "clients") {
+        const latencies = new Latencies();
+        this.#latencies.set(name, latencies);
+        for (const node of nodes) this.#latenciesByNode.set(node, latencies);
+      }
+      if (kind === "service" || kind === "queue" || kind === "stream") this.#longest.set(name, []);
+    }
+    const clients = this.groups.filter(({ kind }) => kind === "clients");
+    this.alerts = new Alerts(
+      clients.map((group) => ({
+        series: this.series(group.name),
+        nodes: group.nodes,
+        objective: this.objectiveOf(group),
+        loads: group.nodes.flatMap((node) => this.#info.nodes[node]!.load ?? []),
+      })),
+    );
+  }
+
+  /** Processes the data added to the run since the last call. */
+  extend(): void {
+    const { samples, history, faults } = this.#data;
+    if (samples === undefined) return;
+    // Every render calls this method, usually without new data.
+    const available = samples.length + history.length + faults.spans.length;
+    if (available === this.#processed) return;
+    this.#processed = available;
+    this.#addLatencies();
+    this.alerts.extend(samples, history);
+    for (; this.#rows < samples.length; this.#rows++) this.#addRow(this.#rows);
+  }
+
+  /** Returns the row of the last sample at or before a time, or -1 if there is none. */
+  rowAt(timeUs: number): number {
+    const { length, timesUs } = this.#data.samples ?? NO_SAMPLES;
+    return countLeading(length, (row) => timesUs[row]! <= timeUs) - 1;
+  }
+
+  timeAt(row: number): number {
+    return row < 0 ? 0 : (this.#data.samples?.timesUs[row] ?? 0);
+  }
+
+  /** The time of the last sample. */
+  get sampledUs(): number {
+    return this.timeAt((this.#data.samples?.length ?? 0) - 1);
+  }
+
+  /**
+   * Returns the length of the averaging window at a row. It exceeds `RATE_WINDOW_US` late in a long run, where samples are
+   * further apart.
+   */
+  windowUs(row: number): number {
+    return Math.max(
+      RATE_WINDOW_US,
+      this.timeAt(row) - this.timeAt(this.rowAt(this.timeAt(row) - RATE_WINDOW_US)),
+    );
+  }
+
+  group(name: string): CallGroup | undefined {
+    return this.#groupsByName.get(name);
+  }
+
+  /** Returns the groups that call a system, directly or through a load balancer. */
+  callersOf(system: string): readonly CallGroup[] {
+    return this.#callers.get(system) ?? [];
+  }
+
+  hasOtherBottleneck(nodes: readonly number[]): boolean {
+    return nodes.some((node) => this.#info.nodes[node]!.hasOtherBottleneck);
+  }
+
+  /**
+   * Returns the number of servers that a load balancer sends requests to. If its replicas disagree, returns the
+   * maximum.
+   */
+  serversInUse(balancer: string, row: number): number {
+    const { nodes } = this.group(balancer)!;
+    return Math.max(0, ...this.levels("healthy", nodes, Math.max(0, row)));
+  }
+
+  series(group: string): GroupSeries {
+    return this.#series.get(group)!;
+  }
+
+  latencies(group: string): Latencies {
+    return this.#latencies.get(group)!;
+  }
+
+  /**
+   * Returns a latency quantile, in microseconds, over the successful requests of `clients` that completed in bins
+   * [from, to).
+   */
+  latencyQuantile(
+    clients: readonly CallGroup[],
+    fraction: number,
+    from: number,
+    to: number,
+  ): number | undefined {
+    const all = clients.flatMap(({ name }) => this.latencies(name).between(from, to));
+    all.sort((a, b) => a - b);
+    return all.length === 0 ? undefined : percentile(all, fraction);
+  }
+
+  /** Returns the strictest SLO in a client group. */
+  objectiveOf({ nodes }: CallGroup): number {
+    return strictestSlo(nodes.map((node) => this.#info.nodes[node]!.slo));
+  }
+
+  /**
+   * Returns whether all clients in a group have a timeout. Without one, any response counts, so the label "in time"
+   * does not apply.
+   */
+  hasTimeout({ nodes }: CallGroup): boolean {
+    return nodes.every((node) => this.#info.nodes[node]!.hasNoTimeout !== true);
+  }
+
+  /** Returns a counter's per-second rate over the `meanUs` ending at a row, or undefined if it is not measured. */
+  rate(group: string, measure: string, row: number, meanUs = RATE_WINDOW_US): number | undefined {
+    const series = this.#series.get(group);
+    return series?.at(measure, row) === undefined ? undefined : this.#ratesAt(row, meanUs)(series, measure);
+  }
+
+  /**
+   * Returns a function that computes any group's rates over the `meanUs` ending at a row. An unmeasured counter has
+   * rate 0.
+   */
+  #ratesAt(
+    row: number,
+    meanUs = RATE_WINDOW_US,
+  ): (series: GroupSeries | undefined, measure: string) => number {
+    const from = this.rowAt(this.timeAt(row) - meanUs);
+    const spanUs = this.timeAt(row) - this.timeAt(from);
+    return (series, measure) =>
+      spanUs <= 0 ? 0 : ((series?.between(measure, from, row) ?? 0) * 1e6) / spanUs;
+  }
+
+  /**
+   * Returns the operations started per second by all callers of a system. The last result is cached because it is
+   * queried once per caller.
+   */
+  callerRequestRate(system: string, row: number): number {
+    if (this.#begun?.system !== system || this.#begun.row !== row) {
+      const rate = this.#ratesAt(row);
+      const perSecond = sum(this.callersOf(system).map(({ name }) => rate(this.series(name), "begun")));
+      this.#begun = { system, row, perSecond };
+    }
+    return this.#begun.perSecond;
+  }
+
+  service(group: string, row: number, meanUs = RATE_WINDOW_US): ServiceLoad {
+    const rate = (measure: string): number => this.rate(group, measure, row, meanUs) ?? 0;
+    // Slot counts and queue limits also apply before the first sample (row -1), so they are read from row 0 in that
+    // case.
+    const level = (measure: string, at = row): number => this.#series.get(group)?.at(measure, at) ?? 0;
+    const [served, failed, slots] = [rate("served"), rate("failed"), level("slots", Math.max(0, row))];
+    const expired = rate("expired");
+    const inside = rate("time inside") / 1e6;
+    const refused = rate("refused") + rate("throttled") + rate("shed");
+    const departed = rate("departed");
+    const departedUs = rate("time of departed");
+    return {
+      offered: rate("offered"),
+      repeated: rate("offered retries"),
+      refused,
+      overflowed: rate("refused"),
+      expired,
+      failed,
+      served,
+      sent: rate("sent"),
+      waiting: level("queued"),
+      busy: level("active"),
+      slots,
+      room: level("limit", Math.max(0, row)),
+      inside,
+      staysUs: departed > 0 ? departedUs / departed : undefined,
+      isSteady: Math.abs(departedUs / 1e6 - inside) < MAX_LITTLE_ERROR * inside,
+      capacity: this.#capacity(group, row, meanUs, !this.#callsOthers(group)),
+    };
+  }
+
+  /** Like `ServiceLoad.capacity`, but assumes that downstream latency does not change with load. */
+  slotCapacity(group: string, row: number, meanUs: number): number | undefined {
+    return this.#capacity(group, row, meanUs, true);
+  }
+
+  #callsOthers(group: string): boolean {
+    return (this.group(group)?.calls.length ?? 0) > 0;
+  }
+
+  clients(group: string, row: number, meanUs = RATE_WINDOW_US): ClientLoad {
+    const [series, rateOf] = [this.#series.get(group), this.#ratesAt(row, meanUs)];
+    const rate = (measure: string): number => rateOf(series, measure);
+    return {
+      begun: rate("begun"),
+      ok: rate("ok"),
+      failed: rate("failed") + rate("unknown"),
+      late: rate("late"),
+      repeated: rate("resent"),
+      sent: rate("attempts"),
+      completedAttempts: rate("completed attempts"),
+      // The target load also applies before the first sample (row -1), so read it from row 0 in that case.
+      load: series?.at("load", Math.max(0, row)) ?? 0,
+    };
+  }
+
+  /** Returns the mean of a gauge over the `RATE_WINDOW_US` ending at a row. */
+  meanOf(group: string, measure: string, row: number): number {
+    const from = Math.max(0, this.rowAt(this.timeAt(row) - RATE_WINDOW_US) + 1);
+    let total = 0;
+    for (let at = from; at <= row; at++) total += this.#series.get(group)?.at(measure, at) ?? 0;
+    return row < from ? 0 : total / (row - from + 1);
+  }
+
+  /** Returns a gauge's maximum at any single node over the `spanUs` ending at a row, including between samples. */
+  peakOf(measure: ChartedGauge, nodes: readonly number[], row: number, spanUs: number): number {
+    // The peak that the engine tracks for an interval excludes events at the very end of that interval. The sample
+    // itself includes them, so start from its value.
+    let peak = Math.max(0, ...this.levels(measure, nodes, row));
+    for (let at = this.rowAt(this.timeAt(row) - spanUs) + 1; at <= row; at++)
+      peak = Math.max(peak, ...this.levels(`peak ${measure}`, nodes, at));
+    return peak;
+  }
+
+  /** Returns the maximum queue length up to a row. */
+  maxQueueLength(group: string, row: number): number {
+    return this.#longest.get(group)?.[row] ?? 0;
+  }
+
+  /** Returns a client group's highest target arrival rate in the run so far, per second. */
+  maxLoad(group: string): number {
+    return this.#mostLoad.get(group) ?? 0;
+  }
+
+  /** Returns each node's value of a measure at a row, in the order of `nodes`. */
+  levels(measure: string, nodes: readonly number[], row: number): readonly number[] {
+    const { values } = this.#data.samples ?? NO_SAMPLES;
+    const columns = this.#columns.get(measure);
+    return nodes.flatMap((node) => {
+      const column = columns?.get(node);
+      return column === undefined ? [] : (values[row * this.#info.measures.length + column] ?? 0);
+    });
+  }
+
+  /** Returns whether a node is up, paused, or down at a time. */
+  statusOf(node: number, timeUs: number): NodeStatus {
+    return phaseAt(this.#data, node, timeUs)?.status ?? "up";
+  }
+
+  /** Returns the time of the latest sample, status change, or role change at or before `timeUs`. */
+  lastChangeUs(timeUs: number): number {
+    return this.#info.nodes.reduce(
+      (lastUs, _, node) => Math.max(lastUs, phaseAt(this.#data, node, timeUs)?.timeUs ?? 0),
+      this.timeAt(this.rowAt(timeUs)),
+    );
+  }
+
+  /**
+   * Returns whether any of `nodes` has a different status (up, paused, or down) at `timeUs` than at the last sample. If
+   * so, that sample's gauges are out of date.
+   */
+  isStale(nodes: readonly number[], timeUs: number): boolean {
+    // For a time before the first sample, compare with the first sample, because its slot counts and queue limits are
+    // the ones shown.
+    const sampleUs = this.timeAt(Math.max(0, this.rowAt(timeUs)));
+    return nodes.some((node) => this.statusOf(node, sampleUs) !== this.statusOf(node, timeUs));
+  }
+
+  /** Returns whether a load balancer has taken a node out of rotation at a row. */
+  isEjected(node: number, row: number): boolean {
+    return this.#data.takenOut.isOut(this.#info.nodes[node]!.name, this.timeAt(row));
+  }
+
+  /**
+   * Returns whether one replica gets more work per concurrency slot than the others. Unless traffic is rebalanced, that
+   * replica saturates before the service reaches its total capacity.
+   *
+   * Checks both the last `RATE_WINDOW_US` before `row` and the whole period between faults that contains `row`.
+   */
+  isUnevenlyLoaded(group: string, row: number): boolean {
+    const { nodes } = this.group(group)!;
+    if (nodes.length === 1) return false;
+    const timeUs = this.timeAt(row);
+    const [fromUs, toUs] = this.periodAt(timeUs);
+    const [from, to] = [this.rowAt(fromUs), this.rowAt(toUs)];
+    const running = nodes.filter((node) => this.statusOf(node, timeUs) === "up");
+    // Traffic that keeps going to stopped replicas also counts as uneven, because the running replicas do not receive
+    // it.
+    const offered = sum(this.#growth("offered", running, from, to));
+    return (
+      offered < (1 - MAX_IMBALANCE) * this.series(group).between("offered", from, to) ||
+      this.#isUneven(running, from, to) ||
+      this.#isUneven(running, this.rowAt(timeUs - RATE_WINDOW_US), row)
+    );
+  }
+
+  /** Returns the period around a time in which no fault starts or ends. */
+  periodAt(timeUs: number): readonly [fromUs: number, toUs: number] {
+    let [fromUs, toUs] = [0, Infinity];
+    for (const { startUs, endUs = Infinity } of this.#data.faults.spans)
+      for (const edgeUs of [startUs, endUs])
+        if (edgeUs <= timeUs) fromUs = Math.max(fromUs, edgeUs);
+        else toUs = Math.min(toUs, edgeUs);
+    return [fromUs, toUs];
+  }
+
+  /**
+   * Returns a key for the configuration at sample `row`. Two rows have the same key if the same faults and
+   * reconfigurations are in effect and all services have the same number of slots.
+   */
+  configurationAt(row: number): string {
+    const timeUs = this.timeAt(row);
+    const faults = this.#data.faults.spans.filter(
+      ({ kind, startUs, endUs = Infinity }) =>
+        kind !== "load" &&
+        startUs <= timeUs &&
+        (timeUs < endUs || (kind === "reconfigure" && endUs === startUs)),
+    );
+    const slots = this.#systems.map(({ name }) => this.series(name).at("slots", Math.max(0, row)));
+    return `${faults.map(({ id }) => id).join()} ${slots.join()}`;
+  }
+
+  /** Returns the increase in each node's counter between two rows. */
+  #growth(measure: string, nodes: readonly number[], from: number, to: number): number[] {
+    const before = this.levels(measure, nodes, from);
+    return this.levels(measure, nodes, to).map((value, index) => value - before[index]!);
+  }
+
+  /**
+   * Returns whether any replica's demand between two rows is significantly above the mean. Demand is requests offered ×
+   * mean time in a slot ÷ number of slots.
+   */
+  #isUneven(nodes: readonly number[], from: number, to: number): boolean {
+    const growth = (measure: string): number[] => this.#growth(measure, nodes, from, to);
+    const [offered, slotUs] = [growth("offered"), growth("time in slots")];
+    const parts = COMPLETIONS.map(growth);
+    const done = nodes.map((_, index) => sum(parts.map((part) => part[index]!)));
+    const demands = this.levels("slots", nodes, Math.floor((from + to) / 2)).flatMap((slots, index) =>
+      slots === 0 ? [] : (offered[index]! * slotUs[index]!) / Math.max(1, done[index]!) / slots,
+    );
+    // The standard error of a replica's demand relative to the mean, for a random split and exponential service times.
+    const error = Math.sqrt((2 * (demands.length - 1)) / Math.max(1, sum(done)));
+    const limit = mean(demands) * (1 + Math.max(MAX_IMBALANCE, 3 * error));
+    return demands.some((demand) => demand > limit);
+  }
+
+  /**
+   * Estimates a service's capacity in requests per second: its number of concurrency slots times the completions per
+   * second that one busy slot achieves.
+   *
+   * - The estimate from `periodCapacity` is used if there is one.
+   * - Otherwise, the estimate comes from a window that ends at `row` and is initially `meanUs` long. Requests in
+   *   progress at the window's edges distort the rate, so the window doubles until they are negligible.
+   * - If that estimate is inconsistent with the completions in the initial window, the result is undefined.
+   * - Replicas that are paused at `row` are excluded, as is any time that the others spent paused.
+   *
+   * If `extrapolates` is false or the service has a bottleneck other than its slots, there is an estimate only while
+   * the slots are saturated.
+   */
+  #capacity(group: string, row: number, meanUs: number, extrapolates: boolean): number | undefined {
+    if (!this.#series.has(group)) return undefined;
+    const { nodes } = this.group(group)!;
+    const paused = nodes.filter((node) => this.statusOf(node, this.timeAt(row)) === "paused");
+    if (paused.length === nodes.length) return undefined;
+    const running = nodes.filter((node) => !paused.includes(node));
+    const at = this.#totalsWithout(group, paused);
+    const [slots, busyAtEnd] = [at("slots", row), at("active", row)];
+    if (slots === 0 || this.isUnevenlyLoaded(group, row)) return undefined;
+    const windowOf = (spanUs: number): { from: number; done: number; busy: number; slotSeconds: number } => {
+      const from = this.rowAt(this.timeAt(row) - spanUs);
+      const growth = (measure: string): number => at(measure, row) - at(measure, from);
+      return {
+        from,
+        done: sum(COMPLETIONS.map(growth)),
+        busy: at("active", from),
+        slotSeconds: (growth("time in slots") - this.#pausedSlotUs(running, from, row)) / 1e6,
+      };
+    };
+    const recent = windowOf(meanUs);
+    if (recent.slotSeconds <= 0) return undefined;
+    if (
+      (!extrapolates || this.hasOtherBottleneck(nodes)) &&
+      recent.slotSeconds < (SATURATED * slots * meanUs) / 1e6
+    )
+      return undefined;
+    const overPeriod = this.periodCapacity(group, row);
+    if (overPeriod !== undefined) return overPeriod;
+    const min = (recent.done - recent.busy) / recent.slotSeconds;
+    const max = (recent.done + busyAtEnd) / recent.slotSeconds;
+    for (let spanUs = meanUs; ; spanUs *= 2) {
+      const { from, done, busy, slotSeconds } = windowOf(spanUs);
+      if (done > 0 && done >= MIN_COMPLETIONS_PER_SLOT * Math.max(busy, busyAtEnd)) {
+        const perSlot = done / slotSeconds;
+        return perSlot >= min && perSlot <= max ? slots * perSlot : undefined;
+      }
+      if (from < 0) return undefined;
+    }
+  }
+
+  /**
+   * Returns a service's capacity, measured over the whole period between faults that contains sample `row`. This has
+   * far less sampling error than a short window.
+   *
+   * Returns undefined in these cases:
+   *
+   * - The service's speed depends on its load.
+   * - The period has too few completions.
+   * - The samples near `row` disagree with the estimate, as when the request mix changes.
+   */
+  periodCapacity(group: string, row: number): number | undefined {
+    const { nodes } = this.group(group)!;
+    if (this.#callsOthers(group) || this.hasOtherBottleneck(nodes)) return undefined;
+    const at = this.#totalsWithout(
+      group,
+      nodes.filter((node) => this.statusOf(node, this.timeAt(row)) === "paused"),
+    );
+    const [fromUs, toUs] = this.periodAt(this.timeAt(row));
+    const [from, to] = [fromUs === 0 ? -1 : this.rowAt(fromUs - 1) + 1, this.rowAt(toUs - 1)];
+    const done = (first: number, last: number): number =>
+      sum(COMPLETIONS.map((measure) => at(measure, last) - at(measure, first)));
+    const slotUs = (first: number, last: number): number =>
+      at("time in slots", last) - at("time in slots", first);
+    if (done(from, to) < MIN_COMPLETIONS_PER_SLOT * Math.max(1, at("active", from), at("active", to)))
+      return undefined;
+    const meanUs = slotUs(from, to) / done(from, to);
+    const start = Math.max(from, row - COMPARED_SAMPLES);
+    const residuals = Array.from(
+      { length: Math.min(COMPARED_SAMPLES, to - start) },
+      (_, index) =>
+        slotUs(start + index, start + index + 1) - meanUs * done(start + index, start + index + 1),
+    );
+    return meanUs > 0 && Math.abs(sum(residuals)) <= 3 * Math.hypot(...residuals)
+      ? (at("slots", Math.max(0, row)) * 1e6) / meanUs
+      : undefined;
+  }
+
+  /** Returns a function that sums a measure over the nodes of a group other than `excluded`. */
+  #totalsWithout(group: string, excluded: readonly number[]): (measure: string, row: number) => number {
+    const series = this.series(group);
+    return (measure, row) =>
+      (series.at(measure, row) ?? 0) - (excluded.length === 0 ? 0 : sum(this.levels(measure, excluded, row)));
+  }
+
+  /**
+   * Returns the total time between two rows for which requests occupied concurrency slots on paused nodes. If no sample
+   * falls within a pause, the number of busy slots is taken from the preceding sample.
+   */
+  #pausedSlotUs(nodes: readonly number[], from: number, to: number): number {
+    const [fromUs, toUs] = [this.timeAt(from), this.timeAt(to)];
+    let sumUs = 0;
+    for (const node of nodes) {
+      const phases = this.#data.nodes.phases(node);
+      const first = countLeading(phases.length, (index) => phases[index]!.timeUs <= fromUs) - 1;
+      for (let index = Math.max(0, first); (phases[index]?.timeUs ?? toUs) < toUs; index++) {
+        const { status, timeUs } = phases[index]!;
+        if (status !== "paused") continue;
+        const endUs = Math.min(toUs, phases[index + 1]?.timeUs ?? toUs);
+        const last = phases[index + 1]?.timeUs === endUs ? this.rowAt(endUs - 1) : to;
+        sumUs += (this.levels("active", [node], last)[0] ?? 0) * (endUs - Math.max(fromUs, timeUs));
+      }
+    }
+    return sumUs;
+  }
+
+  #addLatencies(): void {
+    const { operations, moments, history } = this.#data;
+    for (const ended = moments.count("operation"); this.#operations < ended; this.#operations++) {
+      const { node, invokeUs, completeUs, completeEntry } =
+        operations.all[moments.valueAt("operation", this.#operations)]!;
+      this.#latenciesByNode.get(node)?.add(invokeUs, completeUs, history[completeEntry]!);
+    }
+  }
+
+  #addRow(row: number): void {
+    const rate = this.#ratesAt(row);
+    for (const name of this.#latencies.keys()) {
+      const series = this.series(name);
+      const load = series.at("load", row) ?? 0;
+      if (load > this.maxLoad(name)) this.#mostLoad.set(name, load);
+      this.peak = Math.max(this.peak, rate(series, "begun") + rate(series, "resent"));
+    }
+    for (const [name, longest] of this.#longest) {
+      const series = this.series(name);
+      this.peak = Math.max(this.peak, rate(series, "offered"), rate(series, "sent"));
+      longest.push(Math.max(longest[row - 1] ?? 0, series.at("queued", row) ?? 0));
+    }
+  }
+}
+
+const NO_SAMPLES = new Samples();
+
+const loads = new WeakMap<RunData, RunLoad>();
+
+/** Returns the up-to-date `RunLoad` of a run. It is cached for the lifetime of `data`. */
+export function loadOf(info: RunInfo, data: RunData): RunLoad {
+  let load = loads.get(data);
+  if (load === undefined) loads.set(data, (load = new RunLoad(info, data)));
+  load.extend();
+  return load;
+}

@@ -1,0 +1,227 @@
+import { countLeading, percentile } from "../../base/index.ts";
+import type { RunInfo, TagInfo } from "../api.ts";
+import { copyIntoLarger } from "./trace/columns.ts";
+import { isDrop, isMessage } from "../../runtime/index.ts";
+import { NO_CAUSE } from "../../kernel/index.ts";
+import type { Outcome } from "./trace/operations.ts";
+import type { RunData } from "./run-data.ts";
+import { BinCounter, binOf, timeBins, type TimeBins } from "./time-bins.ts";
+
+export type MessageFamily = Exclude<TagInfo["family"], "timer">;
+export const MESSAGE_FAMILIES: readonly MessageFamily[] = ["append", "vote", "client", "other"];
+export type Completion = Exclude<Outcome, "open">;
+
+/** Number of records to process between deadline checks. */
+const BATCH_SIZE = 8_192;
+
+/**
+ * Binned data for a run's charts. Stores one number per operation and one per event, so quantiles and peaks are exact.
+ */
+export class RunBins {
+  readonly bins: TimeBins;
+  readonly #untilUs: number;
+  /** Message counts by send time, including messages still pending at the end of the run. */
+  readonly sent: Readonly<Record<MessageFamily, BinCounter>>;
+  readonly lost: BinCounter;
+  readonly completed: Readonly<Record<Completion, BinCounter>>;
+  readonly #ended: BinCounter;
+  readonly #latencies: number[][];
+  /** Index of the slowest operation completed in each bin, or -1 if none. */
+  readonly #slowest: Int32Array;
+  readonly #slowestUs: Float64Array;
+  readonly #termIn: Float64Array;
+  readonly #termEvent: Int32Array;
+  readonly #data: RunData;
+  readonly #families: readonly TagInfo["family"][];
+  readonly #nodes: number;
+  readonly #phasesRead: number[];
+  readonly #peakInFlight: Float64Array;
+  /**
+   * For each trace record, the net change in the number of messages in flight: the messages that the event sent, minus
+   * 1 if the event is a delivery or a drop.
+   */
+  #netSent = new Int32Array(0);
+  /** Number of messages without a causing event. */
+  #sentAtStart = 0;
+  /**
+   * First bin of `#peakInFlight` that must be recomputed. A message appears in the trace only when it is delivered or
+   * dropped, so counting it changes every bin since it was sent.
+   */
+  #firstStaleBin = 0;
+  #records = 0;
+  #completions = 0;
+  #pending = 0;
+  #isSorted = true;
+
+  constructor(info: RunInfo, data: RunData) {
+    this.bins = timeBins(info.untilUs);
+    this.#untilUs = info.untilUs;
+    const { count } = this.bins;
+    const counter = (): BinCounter => new BinCounter(count);
+    this.sent = { append: counter(), vote: counter(), client: counter(), other: counter() };
+    this.completed = { ok: counter(), fail: counter(), info: counter() };
+    this.lost = counter();
+    this.#ended = counter();
+    this.#peakInFlight = new Float64Array(count);
+    this.#latencies = Array.from({ length: count }, () => []);
+    this.#slowest = new Int32Array(count).fill(-1);
+    this.#slowestUs = new Float64Array(count);
+    this.#termIn = new Float64Array(count);
+    this.#termEvent = new Int32Array(count).fill(-1);
+    this.#data = data;
+    this.#families = info.tags.map(({ family }) => family);
+    this.#nodes = info.nodes.length;
+    this.#phasesRead = new Array<number>(this.#nodes).fill(0);
+  }
+
+  /**
+   * Processes run data added since the last call, stopping early if `isLate` returns true. Returns whether all data has
+   * been processed.
+   */
+  extend(isLate: () => boolean): boolean {
+    const { columns, moments, pending } = this.#data;
+    const completions = moments.count("operation");
+    if (this.#netSent.length < columns.length)
+      this.#netSent = copyIntoLarger(this.#netSent, new Int32Array(columns.length * 2));
+    while (this.#records < columns.length) {
+      if (isLate()) return false;
+      const end = Math.min(columns.length, this.#records + BATCH_SIZE);
+      while (this.#records < end) this.#addRecord(this.#records++);
+    }
+    while (this.#pending < pending.length) {
+      const { tag, cause } = pending[this.#pending++]!;
+      this.#addSend(tag, cause, 0);
+    }
+    while (this.#completions < completions) {
+      if (isLate()) return false;
+      const end = Math.min(completions, this.#completions + BATCH_SIZE);
+      while (this.#completions < end) this.#addCompletion(moments.valueAt("operation", this.#completions++));
+    }
+    for (let node = 0; node < this.#nodes; node++) this.#addPhases(node);
+    return true;
+  }
+
+  /** Fraction of the available run data that has been processed, in [0, 1]. */
+  get progress(): number {
+    const { columns, moments } = this.#data;
+    const all = columns.length + moments.count("operation");
+    return all === 0 ? 1 : (this.#records + this.#completions) / all;
+  }
+
+  /** Returns the given latency quantile of a bin in microseconds, or null if no operation completed in it. */
+  latency(bin: number, fraction: number): number | null {
+    if (!this.#isSorted) for (const list of this.#latencies) list.sort((a, b) => a - b);
+    this.#isSorted = true;
+    const latencies = this.#latencies[bin]!;
+    return latencies.length === 0 ? null : percentile(latencies, fraction);
+  }
+
+  /** Converts counts to rates per second. The last bin is shorter if the run ends inside it. */
+  perSecond({ counts }: BinCounter): Float64Array {
+    const { widthUs } = this.bins;
+    return counts.map(
+      (count, bin) => (count * 1e6) / Math.max(1, Math.min(widthUs, this.#untilUs - bin * widthUs)),
+    );
+  }
+
+  slowestOperation(bin: number): number {
+    return this.#slowest[bin]!;
+  }
+
+  /** Returns the highest number of messages in flight in each bin: at its start, or after any of its events. */
+  peakInFlight(): Float64Array {
+    const { timeUs } = this.#data.columns;
+    const binAt = (record: number): number => binOf(this.bins, timeUs[record]!);
+    let record = countLeading(this.#records, (at) => binAt(at) < this.#firstStaleBin);
+    let atStart = 0;
+    for (let bin = 0; bin < this.bins.count; bin++) {
+      if (bin >= this.#firstStaleBin) {
+        let count = atStart + (bin === 0 ? this.#sentAtStart : 0);
+        let peak = count;
+        for (; record < this.#records && binAt(record) === bin; record++)
+          peak = Math.max(peak, (count += this.#netSent[record]!));
+        this.#peakInFlight[bin] = peak;
+      }
+      for (const family of MESSAGE_FAMILIES) atStart += this.sent[family].counts[bin]!;
+      atStart -= this.#ended.counts[bin]!;
+    }
+    this.#firstStaleBin = this.bins.count;
+    return this.#peakInFlight.slice();
+  }
+
+  /** Returns the highest term that any node has reached by the end of each bin. */
+  terms(): Float64Array {
+    const terms = new Float64Array(this.bins.count);
+    let highest = 0;
+    for (let bin = 0; bin < terms.length; bin++) {
+      highest = Math.max(highest, this.#termIn[bin]!);
+      terms[bin] = highest;
+    }
+    return terms;
+  }
+
+  /** Describes the most recent leader change as of the end of a bin, such as `n3 leads`. */
+  leader(bin: number): string {
+    const { moments } = this.#data;
+    const endUs = (bin + 1) * this.bins.widthUs;
+    let rank = moments.rankAfter("leader", endUs) - 1;
+    // An event exactly on the boundary belongs to the next bin.
+    while ((moments.at("leader", rank)?.timeUs ?? -Infinity) >= endUs) rank--;
+    return moments.at("leader", rank)?.text ?? "";
+  }
+
+  /** Returns the event of the last role change in a bin, or -1 if none. */
+  roleEvent(bin: number): number {
+    return this.#termEvent[bin]!;
+  }
+
+  #addRecord(record: number): void {
+    const { columns } = this.#data;
+    const kind = columns.kind[record]!;
+    if (!isMessage(kind)) return;
+    this.#addSend(columns.tag[record]!, columns.cause[record]!, record);
+    const ends = binOf(this.bins, columns.timeUs[record]!);
+    this.#ended.add(ends, record);
+    this.#netSent[record]!--;
+    if (isDrop(kind)) this.lost.add(ends, record);
+  }
+
+  /**
+   * Counts a sent message. Clicking its bin in the chart goes to the event that sent it, or to `record` if the message
+   * has no causing event.
+   */
+  #addSend(tag: number, cause: number, record: number): void {
+    const family = this.#families[tag] ?? "other";
+    const sentUs = cause === NO_CAUSE ? 0 : this.#data.columns.timeUs[cause]!;
+    const counter = family === "timer" ? this.sent.other : this.sent[family];
+    const bin = binOf(this.bins, sentUs);
+    counter.add(bin, cause === NO_CAUSE ? record : cause);
+    if (cause === NO_CAUSE) this.#sentAtStart++;
+    else this.#netSent[cause]!++;
+    this.#firstStaleBin = Math.min(this.#firstStaleBin, bin);
+  }
+
+  #addCompletion(index: number): void {
+    const { completeUs, invokeUs, completeEvent, outcome } = this.#data.operations.all[index]!;
+    if (outcome === "open") return;
+    const bin = binOf(this.bins, completeUs);
+    const tookUs = completeUs - invokeUs;
+    this.completed[outcome].add(bin, completeEvent);
+    this.#latencies[bin]!.push(tookUs);
+    this.#isSorted = false;
+    if (this.#slowest[bin]! >= 0 && tookUs <= this.#slowestUs[bin]!) return;
+    this.#slowest[bin] = index;
+    this.#slowestUs[bin] = tookUs;
+  }
+
+  #addPhases(node: number): void {
+    const phases = this.#data.nodes.phases(node);
+    for (let at = this.#phasesRead[node]!; at < phases.length; at++) {
+      const { timeUs, term, event } = phases[at]!;
+      const bin = binOf(this.bins, timeUs);
+      this.#termIn[bin] = Math.max(this.#termIn[bin]!, term);
+      this.#termEvent[bin] = Math.max(this.#termEvent[bin]!, event);
+    }
+    this.#phasesRead[node] = phases.length;
+  }
+}

@@ -1,0 +1,173 @@
+import { countLeading, percentile } from "../../base/index.ts";
+import type { Progress, RunInfo, ViolationInfo } from "../api.ts";
+import { Columns } from "./trace/columns.ts";
+import { EventClasses } from "./trace/event-classes.ts";
+import type { FaultSpans } from "./trace/active-faults.ts";
+import { FlightIndex } from "./trace/flight-index.ts";
+import { isMessage, type Note, type RecordedEntry } from "../../runtime/index.ts";
+import { NO_CAUSE } from "../../kernel/index.ts";
+import { LaneIndex } from "./trace/lane-index.ts";
+import { KeyEventIndex } from "./key-events/key-events.ts";
+import { NodeHistory } from "./trace/node-history.ts";
+import { Operations } from "./trace/operations.ts";
+import { Samples } from "./trace/samples.ts";
+import { BackendHealthHistory } from "./trace/backend-health.ts";
+
+/** The trace data in one engine response. */
+export type RunChunk = Pick<Progress, "columns" | "notes" | "history" | "violations" | "faults" | "pending">;
+
+/** Number of records copied per chunk, which takes a few milliseconds. */
+const CHUNK_SIZE = 20_000;
+
+/** Number of messages sampled to estimate the median latency. */
+const SAMPLE_SIZE = 512;
+
+/**
+ * The recorded data of one run, with incrementally maintained indexes. Appending costs time proportional to the new data,
+ * and no query scans the whole run. The object is mutated in place, and `version` in the run store signals changes.
+ */
+export class RunData {
+  readonly columns = new Columns();
+  readonly lanes: LaneIndex;
+  readonly classes: EventClasses;
+  readonly flights = new FlightIndex();
+  readonly nodes: NodeHistory;
+  readonly faults: FaultSpans = { spans: [], texts: new Map() };
+  readonly takenOut = new BackendHealthHistory();
+  readonly operations = new Operations();
+  readonly moments: KeyEventIndex;
+  readonly violations: ViolationInfo[] = [];
+  /** Time series samples. Undefined if the run has no services. */
+  readonly samples: Samples | undefined;
+  /** Timestamps that the nodes assigned to events, keyed by event. Empty unless the program demonstrates clocks. */
+  readonly stamps = new Map<number, string>();
+  /** Raw notes and history entries, retained so that a branch with a common prefix can copy them. */
+  readonly #notes: Note[] = [];
+  readonly #history: RecordedEntry[] = [];
+  /** Messages that were neither handled nor dropped when the run stopped. Empty until then. */
+  pending: NonNullable<RunChunk["pending"]> = [];
+  /** The longest time that any message was in flight. */
+  longestFlightUs = 0;
+  /** Median message latency, which sets the time scale of all views. */
+  usualFlightUs = 5_000;
+  /**
+   * Nodes that are the only replica of their system. Their roles do not come from an election, so their role changes
+   * are not key events.
+   */
+  readonly #soleReplicas: ReadonlySet<number>;
+  #measured = 0;
+  readonly #sample: number[] = [];
+  #isSampling = true;
+
+  constructor(info: RunInfo) {
+    const names = info.nodes.map((node) => node.name);
+    this.lanes = new LaneIndex(names.length);
+    this.classes = new EventClasses(names.length, info.tags.length);
+    this.nodes = new NodeHistory(
+      names.length,
+      info.nodes.map((node) => node.termLabel),
+    );
+    this.samples = info.measures.length > 0 ? new Samples() : undefined;
+    const soleBySystem = new Map<string | undefined, number>();
+    for (const [node, { kind, group }] of info.nodes.entries())
+      if (kind === "replica") soleBySystem.set(group, soleBySystem.has(group) ? -1 : node);
+    this.#soleReplicas = new Set(soleBySystem.values());
+    this.moments = new KeyEventIndex(
+      (node) => names[node] ?? "",
+      (index) => this.operations.all[index],
+      info.moments,
+    );
+  }
+
+  /** The recorded client history. The array grows in place. */
+  get history(): readonly RecordedEntry[] {
+    return this.#history;
+  }
+
+  append(progress: RunChunk): void {
+    this.columns.append(progress.columns);
+    this.lanes.extend(this.columns);
+    this.classes.extend(this.columns);
+    this.flights.extend(this.columns);
+    this.#measureFlights();
+    this.pending = progress.pending ?? this.pending;
+    for (const note of progress.notes) {
+      this.#notes.push(note);
+      this.nodes.add(note);
+      if (note.kind === "fault" || note.kind === "fault-end") this.faults.texts.set(note.event, note.text);
+      this.takenOut.add(note);
+      if (note.kind !== "role" || !this.#soleReplicas.has(note.node)) this.moments.addNote(note);
+      if (note.kind === "stamp") this.stamps.set(note.event, note.text.replace(/^.* is stamped /, ""));
+    }
+    if (progress.faults !== undefined)
+      this.faults.spans = progress.faults.map((span) => ({
+        ...span,
+        text: span.text.replace(/ for \S+(?= \[|$)/, ""),
+      }));
+    for (const entry of progress.history) {
+      this.#history.push(entry);
+      const completed = this.operations.add(entry);
+      if (completed !== undefined) this.moments.addCompletion(completed);
+    }
+    for (const violation of progress.violations) this.#addViolation(violation);
+  }
+
+  /**
+   * Yields a prefix of this run in chunks, to be appended to a run with the same prefix. Violations are omitted because
+   * the engine resends them for that run.
+   */
+  *prefixChunks(records: number, notes: number, history: number): Generator<RunChunk> {
+    let noteEnd = 0;
+    let entryEnd = 0;
+    for (let from = 0; from < records; from += CHUNK_SIZE) {
+      const end = Math.min(records, from + CHUNK_SIZE);
+      const isLast = end === records;
+      const firstNote = noteEnd;
+      const firstEntry = entryEnd;
+      noteEnd = isLast ? notes : Math.min(notes, countBefore(this.#notes, end));
+      entryEnd = isLast ? history : Math.min(history, countBefore(this.#history, end));
+      yield {
+        columns: this.columns.slice(from, end),
+        notes: this.#notes.slice(firstNote, noteEnd),
+        history: this.#history.slice(firstEntry, entryEnd),
+        violations: [],
+        faults: this.faults.spans
+          .filter(({ event }) => event < end)
+          .map(({ endUs, endEvent = end, ...span }) =>
+            endEvent < end ? { ...span, endUs: endUs!, endEvent } : span,
+          ),
+      };
+    }
+  }
+
+  #measureFlights(): void {
+    const { columns } = this;
+    for (let record = this.#measured; record < columns.length; record++) {
+      const cause = columns.cause[record]!;
+      if (cause === NO_CAUSE || !isMessage(columns.kind[record]!)) continue;
+      const lengthUs = columns.timeUs[record]! - columns.timeUs[cause]!;
+      if (lengthUs > this.longestFlightUs) this.longestFlightUs = lengthUs;
+      if (this.#sample.length < SAMPLE_SIZE) this.#sample.push(lengthUs);
+    }
+    if (this.#isSampling && this.#sample.length > 0) {
+      this.#sample.sort((a, b) => a - b);
+      this.usualFlightUs = Math.max(1, percentile(this.#sample, 0.5));
+    }
+    this.#isSampling = this.#sample.length < SAMPLE_SIZE;
+    this.#measured = columns.length;
+  }
+
+  #addViolation(violation: ViolationInfo): void {
+    const isKnown = this.violations.some(
+      ({ event, invariant }) => event === violation.event && invariant === violation.invariant,
+    );
+    if (isKnown) return;
+    this.violations.push(violation);
+    this.moments.addViolation(violation);
+  }
+}
+
+/** Counts the entries before record `event` in a list sorted by event. */
+function countBefore(list: readonly { readonly event: number }[], event: number): number {
+  return countLeading(list.length, (index) => list[index]!.event < event);
+}

@@ -1,0 +1,46 @@
+import type { Columns } from "./columns.ts";
+import { isMessage } from "../../../runtime/index.ts";
+import { NO_CAUSE } from "../../../kernel/index.ts";
+
+/** Records are grouped in blocks of 2^10. */
+const BLOCK_BITS = 10;
+
+/**
+ * Finds the messages in flight at any record: those sent at or before it and delivered or dropped after it.
+ *
+ * The index is an interval tree over blocks of records. A message that crosses a block boundary is stored once, in the
+ * smallest aligned group of blocks that contains its whole flight. Level 1 has groups of two blocks, level 2 groups of
+ * four, and so on. A query scans the rest of its own block and one list per level, so its cost depends on the number of
+ * messages in flight, not on the length of the run.
+ */
+export class FlightIndex {
+  /** Delivery and drop records in ascending order, indexed by level − 1 and then by group. */
+  readonly #levels: number[][][] = [];
+  #indexed = 0;
+
+  /** Indexes the records appended since the last call. */
+  extend(columns: Columns): void {
+    for (let record = this.#indexed; record < columns.length; record++) {
+      const cause = columns.cause[record]!;
+      if (cause === NO_CAUSE || !isMessage(columns.kind[record]!)) continue;
+      const block = record >>> BLOCK_BITS;
+      const level = 32 - Math.clz32((cause >>> BLOCK_BITS) ^ block);
+      if (level > 0) ((this.#levels[level - 1] ??= [])[block >>> level] ??= []).push(record);
+    }
+    this.#indexed = columns.length;
+  }
+
+  /** Returns the delivery or drop records of the messages in flight just after `event`, in no particular order. */
+  at(columns: Columns, event: number): number[] {
+    if (event < 0) return [];
+    const found: number[] = [];
+    const block = event >>> BLOCK_BITS;
+    const blockEnd = Math.min(columns.length, (block + 1) << BLOCK_BITS);
+    for (let record = event + 1; record < blockEnd; record++)
+      if (columns.cause[record]! <= event && isMessage(columns.kind[record]!)) found.push(record);
+    for (const [index, groups] of this.#levels.entries())
+      for (const record of groups?.[block >>> (index + 1)] ?? [])
+        if (record >= blockEnd && columns.cause[record]! <= event) found.push(record);
+    return found;
+  }
+}

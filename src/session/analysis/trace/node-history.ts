@@ -1,0 +1,59 @@
+import { countLeading } from "../../../base/index.ts";
+import type { Note } from "../../../runtime/index.ts";
+
+export type NodeStatus = "up" | "down" | "paused";
+
+/** A node's role, term, and status from a given event onward, derived from the run's notes. */
+export interface NodePhase {
+  readonly event: number;
+  readonly timeUs: number;
+  readonly role: string;
+  readonly term: number;
+  readonly status: NodeStatus;
+  /** The protocol's name for a term. Default: "term". */
+  readonly termLabel?: string | undefined;
+}
+
+const UNKNOWN: NodePhase = { event: -1, timeUs: 0, role: "", term: 0, status: "up" };
+
+/** The sequence of phases of every node, built from `role` notes (whose value is the term) and `status` notes. */
+export class NodeHistory {
+  readonly #phases: NodePhase[][];
+  readonly #termLabels: readonly (string | undefined)[];
+
+  constructor(nodes: number, termLabels: readonly (string | undefined)[] = []) {
+    this.#termLabels = termLabels;
+    this.#phases = Array.from({ length: nodes }, () => []);
+  }
+
+  add(note: Note): void {
+    const phases = this.#phases[note.node];
+    if (phases === undefined || (note.kind !== "role" && note.kind !== "status")) return;
+    const last = phases[phases.length - 1] ?? UNKNOWN;
+    const termLabel = this.#termLabels[note.node];
+    const at = { ...last, event: note.event, timeUs: note.timeUs, termLabel };
+    if (note.kind === "role") phases.push({ ...at, role: firstWord(note.text), term: note.value });
+    else phases.push({ ...at, status: note.text as NodeStatus });
+  }
+
+  /** Returns the node's phase just after record `event`. */
+  at(node: number, event: number): NodePhase {
+    const phases = this.#phases[node];
+    if (phases === undefined) return UNKNOWN;
+    return phases[this.indexAt(node, event)] ?? UNKNOWN;
+  }
+
+  phases(node: number): readonly NodePhase[] {
+    return this.#phases[node] ?? [];
+  }
+
+  /** Returns the index of the phase in effect after record `event`, or −1 before the first phase. */
+  indexAt(node: number, event: number): number {
+    const phases = this.#phases[node] ?? [];
+    return countLeading(phases.length, (index) => phases[index]!.event <= event) - 1;
+  }
+}
+
+function firstWord(text: string): string {
+  return text.split(/[\s,;:]/, 1)[0] ?? "";
+}

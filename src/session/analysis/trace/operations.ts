@@ -1,0 +1,191 @@
+import { countLeading } from "../../../base/index.ts";
+import { formatTransactionSteps, TRANSACTION, type Value } from "../../../history/index.ts";
+import type { RecordedEntry } from "../../../runtime/index.ts";
+import { rank } from "./rank.ts";
+
+/** Outcomes of finished operations. */
+type FinalOutcome = "ok" | "fail" | "info";
+
+/** Indexes one client's completion events by outcome, so that they can be counted without scanning. */
+class OutcomeCounts {
+  readonly #events: Readonly<Record<FinalOutcome, number[]>> = { ok: [], fail: [], info: [] };
+
+  /** Records a completion. Events must be added in ascending order. */
+  add(outcome: FinalOutcome, event: number): void {
+    this.#events[outcome].push(event);
+  }
+
+  /** Counts the operations that completed with `outcome` at a record in [from, end). */
+  count(outcome: FinalOutcome, from: number, end: number): number {
+    const events = this.#events[outcome];
+    return Math.max(0, rank(events, end) - rank(events, from));
+  }
+}
+
+export type Outcome = "open" | "ok" | "fail" | "info";
+
+/**
+ * A client operation. `invokeEntry` and `completeEntry` are indices into the run's history. `completeEntry` is −1 until
+ * the operation completes.
+ */
+export interface Operation {
+  readonly index: number;
+  readonly process: number;
+  /** The client node that invoked the operation. */
+  readonly node: number;
+  readonly f: string;
+  readonly key: string;
+  readonly input: unknown;
+  readonly invokeUs: number;
+  readonly invokeEvent: number;
+  readonly invokeEntry: number;
+  outcome: Outcome;
+  output?: unknown;
+  error?: string;
+  completeUs: number;
+  completeEvent: number;
+  completeEntry: number;
+}
+
+/** Pairs invocations with their completions incrementally, and indexes the operations by client. */
+export class Operations {
+  readonly all: Operation[] = [];
+  readonly #byNode = new Map<number, Operation[]>();
+  /** Clients with more than one process. */
+  readonly #several = new Set<number>();
+  readonly #open = new Map<number, Operation>();
+  /** Indexed by history entry. Undefined for a completion without a matching invocation. */
+  readonly #byEntry: (Operation | undefined)[] = [];
+  readonly #outcomes = new Map<number, OutcomeCounts>();
+
+  /** Adds the next history entry. Returns the operation that it completes, if any. */
+  add(entry: RecordedEntry): Operation | undefined {
+    const at = this.#byEntry.length;
+    const isInvocation = entry.type === "invoke";
+    const operation = isInvocation ? this.#invoke(entry, at) : this.#complete(entry, at);
+    this.#byEntry.push(operation);
+    return isInvocation ? undefined : operation;
+  }
+
+  ofNode(node: number): readonly Operation[] {
+    return this.#byNode.get(node) ?? [];
+  }
+
+  /** Returns whether a client has more than one process. A sequential client has only one. */
+  hasMultipleProcesses(node: number): boolean {
+    return this.#several.has(node);
+  }
+
+  /** Returns a client's outcome counts, or undefined if none of its operations has completed. */
+  outcomesOf(node: number): OutcomeCounts | undefined {
+    return this.#outcomes.get(node);
+  }
+
+  /** Returns the operation that a history entry invokes or completes. */
+  ofEntry(entry: number): Operation | undefined {
+    return this.#byEntry[entry];
+  }
+
+  /** Counts the operations invoked at or before record `event`. `list` must be in invocation order. */
+  static countUntil(list: readonly Operation[], event: number): number {
+    return countLeading(list.length, (index) => list[index]!.invokeEvent <= event);
+  }
+
+  #invoke(entry: RecordedEntry, at: number): Operation {
+    const operation: Operation = {
+      index: this.all.length,
+      process: entry.process,
+      node: entry.node,
+      f: entry.f,
+      key: entry.key ?? "",
+      input: entry.value,
+      invokeUs: entry.timeUs,
+      invokeEvent: entry.event,
+      invokeEntry: at,
+      outcome: "open",
+      completeUs: Infinity,
+      completeEvent: Infinity,
+      completeEntry: -1,
+    };
+    this.all.push(operation);
+    this.#open.set(entry.process, operation);
+    const lane = this.#byNode.get(entry.node);
+    if (lane === undefined) this.#byNode.set(entry.node, [operation]);
+    else lane.push(operation);
+    if (lane !== undefined && lane[0]!.process !== entry.process) this.#several.add(entry.node);
+    return operation;
+  }
+
+  #complete(entry: RecordedEntry, at: number): Operation | undefined {
+    const operation = this.#open.get(entry.process);
+    if (operation === undefined) return undefined;
+    this.#open.delete(entry.process);
+    operation.outcome = entry.type as FinalOutcome;
+    this.#countOutcome(operation.node, operation.outcome, entry.event);
+    if (entry.type === "ok") operation.output = entry.value;
+    if (entry.error !== undefined) operation.error = entry.error;
+    operation.completeUs = entry.timeUs;
+    operation.completeEvent = entry.event;
+    operation.completeEntry = at;
+    return operation;
+  }
+
+  #countOutcome(node: number, outcome: FinalOutcome, event: number): void {
+    let counts = this.#outcomes.get(node);
+    if (counts === undefined) this.#outcomes.set(node, (counts = new OutcomeCounts()));
+    counts.add(outcome, event);
+  }
+}
+
+/** Returns an operation's outcome as of record `event`, which is `open` if it completes later. */
+export function outcomeAt(operation: Operation, event: number): Outcome {
+  return operation.completeEvent <= event ? operation.outcome : "open";
+}
+
+/**
+ * Formats an operation, such as `write x 7`, `delete x`, `read x = 3`, `cas x 3 to 4`, `insert x "ab" at 0`, or
+ * `r x = 1 2, append y 3`.
+ */
+export function formatClientOperation(operation: Operation, outcome: Outcome): string {
+  const { f, key, input, output } = operation;
+  if (f === TRANSACTION)
+    return outcome === "ok"
+      ? formatTransactionSteps(output as Value, true)
+      : formatTransactionSteps(input as Value, false);
+  if (f === "write" && input === null) return `delete ${key}`;
+  const what = [f, key, formatInput(f, input)].filter((word) => word !== "");
+  return what.join(" ") + (outcome === "ok" ? formatResult(f, output) : "");
+}
+
+function formatInput(f: string, input: unknown): string {
+  if (!Array.isArray(input)) return formatValue(input);
+  const [first, second] = (input as readonly unknown[]).map(formatValue);
+  if (f === "cas") return `${first || "null"} to ${second || "null"}`;
+  return f === "insert" || f === "delete"
+    ? `${f === "insert" ? `"${second}"` : second} at ${first}`
+    : formatValue(input);
+}
+
+/** Formats the result of a read or the characters that a delete removed. Other operations return no new information. */
+function formatResult(f: string, output: unknown): string {
+  if (f === "read") return ` = ${formatReadValue(output) || "null"}`;
+  return f === "delete" ? ` = "${formatValue(output)}"` : "";
+}
+
+/** Formats the value of a read. A set is shown as a list of its elements. */
+function formatReadValue(output: unknown): string {
+  return Array.isArray(output) ? output.map(formatValue).join(", ") || "[]" : formatValue(output);
+}
+
+function formatValue(value: unknown): string {
+  if (value === null || value === undefined) return "";
+  return typeof value === "string" ? value : JSON.stringify(value);
+}
+
+/**
+ * Returns whether an operation got a valid response, by the same definition as the metrics: it is `ok`, or it is a
+ * compare-and-set that failed only because the value did not match.
+ */
+export function hasValidResponse({ outcome, f, error }: Operation): boolean {
+  return outcome === "ok" || (outcome === "fail" && f === "cas" && error === undefined);
+}

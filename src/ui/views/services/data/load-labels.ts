@@ -1,0 +1,38 @@
+import type { Fact } from "../../../shared/components/facts.tsx";
+import { RunLoad } from "../../../../session/index.ts";
+import type { Firing } from "../../../../metrics/index.ts";
+import { toPercent } from "../../../../base/index.ts";
+
+/** Text shown instead of a stale sample's counts (see `RunLoad.isStale`), longest variant first. */
+export const NO_COUNTS = ["no current counts", "no counts"] as const;
+
+export interface SampledFact extends Fact {
+  /** Whether this is a gauge reading rather than a rate or a total. */
+  readonly isLevel?: boolean;
+}
+
+/**
+ * Describes the nodes that are not running at a time: `down` if all are down, and otherwise counts such as
+ * `1 of 3 paused`.
+ */
+export function describeStopped(load: RunLoad, nodes: readonly number[], timeUs: number): string[] {
+  return ["down", "paused"].flatMap((status) => {
+    const count = nodes.filter((node) => load.statusOf(node, timeUs) === status).length;
+    return count === 0 ? [] : count === nodes.length ? status : `${count} of ${nodes.length} ${status}`;
+  });
+}
+
+/** Shortens the text of `describeStopped`: `1 of 3 down` becomes `1 down`. */
+export function withoutTotals(text: string): string {
+  return text.replaceAll(/ of \d+/g, "");
+}
+
+/** Formats an alert, such as `alert: 14.4× over 1 h`. */
+export function formatAlertLabel({ alert }: Firing): string {
+  return `alert: ${alert.burnRate}× over ${alert.name.replace(/\D/, " $&")}`;
+}
+
+/** Formats the fraction of completed requests that a percentile covers. It is rounded down, so 100% means all of them. */
+export function formatCovered(fraction: number): string {
+  return `${toPercent(fraction, 0, Math.floor)}% of completed`;
+}

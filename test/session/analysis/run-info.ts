@@ -1,0 +1,38 @@
+import type { RunInfo } from "../../../src/session/index.ts";
+
+/** Returns the run info for the given nodes. Nodes whose names start with `c` are clients. */
+export function infoOf(names: readonly string[], change: Partial<RunInfo> = {}): RunInfo {
+  return {
+    title: "A run",
+    file: "run.yaml",
+    concept: "",
+    seed: "1",
+    engine: "0",
+    untilUs: 100,
+    nodes: names.map((name) => ({ name, kind: name.startsWith("c") ? "client" : "replica", program: "p" })),
+    positions: {},
+    tags: [],
+    faults: [],
+    params: [],
+    assumptions: [],
+    moments: [],
+    keepRecords: 0,
+    keepNotes: 0,
+    calls: [],
+    isCounted: false,
+    measures: [],
+    claimsElsewhere: [],
+    keepHistory: 0,
+    canUndo: false,
+    isEdited: false,
+    branch: 0,
+    branches: [],
+    keepFrom: 0,
+    set: [],
+    fileName: "test.yaml",
+    canRedo: false,
+    text: "",
+    command: "",
+    ...change,
+  };
+}
