@@ -7,7 +7,7 @@ export function midpoints(low: number, high: number, count = 24): number[] {
 export function exactSobolIndices(
   axes: readonly (readonly number[])[],
   f: (point: readonly number[]) => number,
-): { readonly alone: number; readonly total: number }[] {
+): { readonly firstOrder: number; readonly total: number }[] {
   const grid = axes.reduce<number[][]>(
     (points, axis) => points.flatMap((point) => axis.map((x) => [...point, x])),
     [[]],
@@ -28,7 +28,7 @@ export function exactSobolIndices(
     const digit = (index: number): number => Math.floor(index / stride) % length;
     const rounded = (share: number): number => Math.round(1e6 * Math.max(0, share)) / 1e6;
     return {
-      alone: rounded(varianceOfMeans(digit) / variance),
+      firstOrder: rounded(varianceOfMeans(digit) / variance),
       total: rounded(1 - varianceOfMeans((index) => index - digit(index) * stride) / variance),
     };
   });

@@ -21,7 +21,7 @@ interface Loss {
   readonly system: string;
   readonly kind: "message" | "write";
   /** The outcomes of the lost items, such as "dropped". */
-  readonly fates: readonly string[];
+  readonly outcomes: readonly string[];
   readonly count: number;
   readonly isLowerBound: boolean;
 }
@@ -36,11 +36,11 @@ export function addRequests(
 ): RequestCounts {
   const { succeeded = 0, failed = 0 } = requests ?? {};
   const losses = new Map(counts?.losses?.map((loss) => [loss.system, loss]));
-  for (const { name, discarded, fates, unflushed, consumerGroups } of discards)
+  for (const { name, discarded, outcomes, unflushed, consumerGroups } of discards)
     losses.set(name, {
       system: name,
       kind: unflushed > 0 ? "write" : "message",
-      fates: Array.from(new Set([...(losses.get(name)?.fates ?? []), ...Object.keys(fates)])).sort(),
+      outcomes: Array.from(new Set([...(losses.get(name)?.outcomes ?? []), ...Object.keys(outcomes)])).sort(),
       count: (losses.get(name)?.count ?? 0) + discarded + unflushed,
       // The count is a lower bound for a write-behind cache, which counts only the latest write of each key, and for a
       // stream with several consumer groups.
@@ -71,7 +71,7 @@ export function formatFailedRequests(setting: string, counts: RequestCounts | un
   return findings.length === 0 ? undefined : `With ${setting}, ${findings.join(", and ")}.`;
 }
 
-function formatLoss({ system, kind, fates, count, isLowerBound }: Loss): string {
-  const verb = kind === "write" ? "lost" : fates.join(" or ");
+function formatLoss({ system, kind, outcomes, count, isLowerBound }: Loss): string {
+  const verb = kind === "write" ? "lost" : outcomes.join(" or ");
   return `"${system}" ${verb} ${isLowerBound ? "at least " : ""}${pluralize(count, kind)}`;
 }

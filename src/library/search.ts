@@ -119,7 +119,7 @@ export async function fuzz(scenario: ScenarioInput, options: FuzzOptions = {}): 
       ...(why === undefined ? { verdict: hasFailed ? "invalid" : "valid" } : { verdict: "unknown", why }),
       runs: result.runs,
       properties: properties.value,
-      skippedChecks: Object.fromEntries(subject.spared),
+      skippedChecks: Object.fromEntries(subject.skippedChecks),
       failures: result.failures.map(toCounterexample),
     };
   });
@@ -154,7 +154,7 @@ export async function modelCheck(
     let ended;
     while ((ended = exploration.advanceWithin(limits)) === undefined) yield;
     const result = exploration.finish(ended);
-    const { counterExample: counterexample } = exploration;
+    const { counterexample } = exploration;
     return {
       verdict: modelCheckVerdict(result),
       ...result,

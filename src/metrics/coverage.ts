@@ -62,11 +62,13 @@ const MIN_HEALTHY_COVERAGE = 0.95;
 
 /** Explains why a quantile has no value. `coverage` is that of its requests, summed over the runs. */
 export function formatTooFew(
-  { operations, atLeast }: { operations: number; atLeast: number },
+  { operations, required }: { operations: number; required: number },
   coverage: Coverage | undefined,
 ): string {
-  const shortfall = `too few successful requests: ${operations} per run, but at least ${atLeast} are required`;
+  const shortfall = `too few successful requests: ${operations} per run, but at least ${required} are required`;
   if (coverage !== undefined && coverage.covered < MIN_HEALTHY_COVERAGE * coverage.requests)
     return `${shortfall}; ${formatCoverage(coverage)}; the others failed or did not complete`;
-  return operations === 0 ? shortfall : `${shortfall}; send ${Math.ceil(atLeast / operations)} times as many`;
+  return operations === 0
+    ? shortfall
+    : `${shortfall}; send ${Math.ceil(required / operations)} times as many`;
 }

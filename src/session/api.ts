@@ -584,7 +584,7 @@ export interface RunReport {
    */
   readonly baselineEndUs?: number;
   /** IDs of the faults that had no effect in this run. Absent if there are none. */
-  readonly missedFaultIds?: readonly number[];
+  readonly skippedFaultIds?: readonly number[];
   /** Settings that were never triggered in this run, with supporting measurements. Absent if there are none. */
   readonly untriggered?: readonly { readonly setting: string; readonly evidence: string }[];
   /**

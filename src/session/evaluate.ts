@@ -46,7 +46,7 @@ export function evaluateBranch(branch: Branch, frontier: Cluster): RunReport {
       ({ text, timeUs, why }) => `"${text}" at ${formatDuration(timeUs)} had no effect: ${why}.`,
     ),
   ];
-  const missedFaultIds = Array.from(skippedFaultReasons(frontier).keys());
+  const skippedFaultIds = Array.from(skippedFaultReasons(frontier).keys());
   const untriggered = evaluation.done ? untriggeredSettings(branch.scenario, frontier, warnings) : [];
   const baselineEndUs = evaluation.recovery === undefined ? Infinity : endOfBaseline(frontier);
   return {
@@ -55,7 +55,7 @@ export function evaluateBranch(branch: Branch, frontier: Cluster): RunReport {
     checks,
     metrics,
     ...(warnings.length === 0 ? {} : { warnings }),
-    ...(missedFaultIds.length === 0 ? {} : { missedFaultIds }),
+    ...(skippedFaultIds.length === 0 ? {} : { skippedFaultIds }),
     ...(untriggered.length === 0 ? {} : { untriggered }),
   };
 }

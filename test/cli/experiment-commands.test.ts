@@ -27,7 +27,7 @@ it("distinguishes influential settings from those with no effect", async () => {
   };
   const [rate, budget] = metrics.operations.effects;
   expect(code).toBe(0);
-  expect(factors).toMatchObject([{ isWhole: false }, { isWhole: true }]);
+  expect(factors).toMatchObject([{ isInteger: false }, { isInteger: true }]);
   // Each run lasts two seconds, at up to 100 operations per second.
   expect(rate!.size.value).toBeGreaterThan(140);
   expect(budget!.size.value).toBe(0);

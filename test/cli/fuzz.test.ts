@@ -37,7 +37,7 @@ it("reports its coverage and writes no file if it finds no failure", async () =>
   expect(code).toBe(0);
   expect(out).toMatch(/20 runs, .* with the seed 1\n {2}faults .*\n {2}operations .*\n/);
   // The campaigns have 16 and 4 runs.
-  expect(out).toContain("first seen in the last 4 runs\n  judged       read-committed, progress\n");
+  expect(out).toContain("first seen in the last 4 runs\n  checked      read-committed, progress\n");
   expect(out).toMatch(/Nothing found\.\n$/);
   expect(files()).not.toContain("nothing.yaml");
 });

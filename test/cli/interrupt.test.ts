@@ -88,7 +88,7 @@ it.each(["SIGINT", "SIGTERM", "SIGHUP"])("run keeps its metrics after %s", (sign
   );
   expect(code).toBe(2);
   const result = JSON.parse(out) as { metrics: Record<string, number> };
-  expect(result).toMatchObject({ verdict: "unknown", budget: "interrupted" });
+  expect(result).toMatchObject({ verdict: "unknown", exceededLimit: "interrupted" });
   expect(result.metrics["latency p99"]).toBeGreaterThan(1);
 });
 
@@ -126,7 +126,7 @@ it.each([
   const settings = ["--set", "clients.users.count=500", "--set", "clients.users.rate=2/s"];
   const { out } = runAfter(script, "run", "endless.yaml", ...settings, "--json");
   const result = JSON.parse(out) as { virtualTimeUs: number };
-  expect(result).toMatchObject({ budget: "interrupted" });
+  expect(result).toMatchObject({ exceededLimit: "interrupted" });
   expect(result.virtualTimeUs).toBeLessThan(10_000_000);
 });
 
@@ -136,7 +136,7 @@ it.each([
 ])("run notices %s within two samples, however few events they span", (_name, script, flags, budget) => {
   const settings = ["--set", "clients.users.rate=50/s", ...flags];
   const result = JSON.parse(runAfter(script, "run", "endless.yaml", ...settings, "--json").out) as RunResult;
-  expect(result.budget).toBe(budget);
+  expect(result.exceededLimit).toBe(budget);
   expect(result.virtualTimeUs).toBeLessThanOrEqual(200_000);
 });
 
@@ -144,7 +144,7 @@ it("run notices a signal within a few events if each event is slow", () => {
   const slowClock = "let nowMs = 0; performance.now = () => (nowMs += 100);";
   const { out } = runAfter(signalDuringRun("SIGINT", 1) + slowClock, "run", "endless.yaml", "--json");
   const result = JSON.parse(out) as RunResult;
-  expect(result.budget).toBe("interrupted");
+  expect(result.exceededLimit).toBe("interrupted");
   expect(result.events).toBeLessThan(50);
 });
 
@@ -155,7 +155,7 @@ it.each(["SIGINT", "SIGTERM"])("check-determinism reports the events compared be
     "endless.yaml",
     "--json",
   );
-  expect([code, JSON.parse(out)]).toMatchObject([2, { same: null, budget: "interrupted" }]);
+  expect([code, JSON.parse(out)]).toMatchObject([2, { same: null, exceededLimit: "interrupted" }]);
   expect((JSON.parse(out) as { events: number }).events).toBeGreaterThan(0);
 });
 

@@ -46,7 +46,7 @@ describe("lightcone run with several seeds", () => {
 
   it("reports that a p99 has too few samples, and how many are needed", async () => {
     expect((await repeat("--seeds", "10")).found.metrics["latency p99"]).toMatchObject({
-      tooFew: { atLeast: 299 },
+      tooFew: { required: 299 },
     });
     const { out } = await run("run", "small.yaml", "--seeds", "10");
     expect(out).toMatch(

@@ -137,7 +137,7 @@ claims: [{ description: "It is no longer linearizable", expect: "violated(linear
     expect(ran.out).toMatch(/wall time ran out \(--time-limit\)/);
     const verified = await run("check-determinism", "endless.yaml", "--time-limit", "100ms", "--json");
     expect(verified.code).toBe(2);
-    expect(JSON.parse(verified.out)).toMatchObject({ same: null, budget: "wall time" });
+    expect(JSON.parse(verified.out)).toMatchObject({ same: null, exceededLimit: "wall time" });
   });
 
   it("exits with code 2 if --time-limit stops only the recovery analysis", async () => {

@@ -72,7 +72,7 @@ it(
       const { examined, metrics } = JSON.parse(out) as SensitivityResult;
       const { effects, variance } = metrics["latency mean"]!;
       const covers = examined.every((factor, index) =>
-        (["alone", "total"] as const).every((kind) => {
+        (["firstOrder", "total"] as const).every((kind) => {
           const { low, high } = variance![kind][index]!;
           return low <= exact[factor]![kind] && exact[factor]![kind] <= high;
         }),

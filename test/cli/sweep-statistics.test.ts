@@ -107,12 +107,16 @@ describe("result tables", () => {
       "services.s.maxInFlight={ algorithm: aimd }",
     );
     expect(other.types).toEqual(one.types);
-    expect(one.types).toMatchObject({ budget: "BYTE_ARRAY", work: "BYTE_ARRAY", "network.loss": "DOUBLE" });
+    expect(one.types).toMatchObject({
+      exceededLimit: "BYTE_ARRAY",
+      work: "BYTE_ARRAY",
+      "network.loss": "DOUBLE",
+    });
     expect(one.rows).toMatchObject([
-      { "network.loss": 0.01, "work [ms]": 0, "services.s.maxInFlight [number]": 5, budget: null },
+      { "network.loss": 0.01, "work [ms]": 0, "services.s.maxInFlight [number]": 5, exceededLimit: null },
     ]);
     expect(other.rows).toMatchObject([
-      { "network.loss": 0.01, "clients.p.rate [per s]": 400, "work [ms]": null, budget: "500 events" },
+      { "network.loss": 0.01, "clients.p.rate [per s]": 400, "work [ms]": null, exceededLimit: "500 events" },
     ]);
   });
 

@@ -136,7 +136,7 @@ describe("lightcone sweep", () => {
     const { out } = await run("sweep", "small.yaml", "--rows", "--metric", metric);
     const [header, row] = out.trimEnd().split("\n");
     expect(header).toMatch(
-      /,latency p99,.*,latency p50 of c1 from 1s to 2s,.*,linearizable,.*,Nothing is lost,verdict,budget$/,
+      /,latency p99,.*,latency p50 of c1 from 1s to 2s,.*,linearizable,.*,Nothing is lost,verdict,exceededLimit$/,
     );
     expect(row).toMatch(/,valid,valid,$/);
   });
@@ -155,13 +155,13 @@ describe("lightcone sweep", () => {
     write("claim.yaml", small.replace("== valid", "== invalid"));
     const budget = await run("sweep", "budget.yaml", "--seeds", "2", "--rows");
     expect(budget.code).toBe(2);
-    expect(budget.out.split("\n")[0]).toMatch(/,verdict,budget$/);
+    expect(budget.out.split("\n")[0]).toMatch(/,verdict,exceededLimit$/);
     expect(budget.out.split("\n")[1]).toMatch(/,unknown,300 events$/);
     const claim = await run("sweep", "claim.yaml", "--seeds", "2", "--rows", "--json");
     expect(claim.code).toBe(1);
     const { rows } = JSON.parse(claim.out) as { rows: object[] };
     expect(rows[1]).toMatchObject({ verdicts: { linearizable: "valid" }, verdict: "invalid" });
-    expect(rows[1]).not.toHaveProperty("budget");
+    expect(rows[1]).not.toHaveProperty("exceededLimit");
   });
 
   it("writes a JSON file", async () => {

@@ -44,7 +44,7 @@ it("abridges long lists of warnings and ineffective faults, except in JSON", asy
   for (const text of [out, err, (await run("validate", file)).out])
     expect(text).toContain("47 more for the same reason (50 in total)");
   const all = JSON.parse((await run("run", file, "--json")).out) as Record<string, unknown[]>;
-  expect([all["warnings"]!.length, all["missedFaults"]!.length]).toEqual([50, 50]);
+  expect([all["warnings"]!.length, all["skippedFaults"]!.length]).toEqual([50, 50]);
 });
 
 it("abridges a long list of untriggered settings, except in JSON", async () => {
@@ -130,8 +130,8 @@ it.each([
 ])("%s counts the runs in which no fault had an effect", async (line) => {
   const [command, ...flags] = `${line} --workers 1 --json`.split(" ");
   const { out, err } = await run(command!, write("idle.yaml", IDLE), ...flags);
-  const { runs = 4, missedFaultRuns } = JSON.parse(out) as { runs?: number; missedFaultRuns: unknown };
-  expect(missedFaultRuns).toEqual({ some: runs, all: runs, total: runs });
+  const { runs = 4, skippedFaultRuns } = JSON.parse(out) as { runs?: number; skippedFaultRuns: unknown };
+  expect(skippedFaultRuns).toEqual({ some: runs, all: runs, total: runs });
   expect(err).toContain(`Warning: no fault had an effect in ${runs} of ${runs} runs`);
 });
 

@@ -37,7 +37,8 @@ function analyze(
           set.map(([, value]) => Number(value)),
           seed,
         );
-        const outcome = y === "stopped" ? { metrics: { y: -1000 }, budget: "9 events" } : { metrics: { y } };
+        const outcome =
+          y === "stopped" ? { metrics: { y: -1000 }, exceededLimit: "9 events" } : { metrics: { y } };
         const coverage = inFlight === 0 ? {} : { y: { requests: 100, covered: 100 - inFlight, inFlight } };
         return { ...outcome, coverage, verdicts: {}, claims: {} } as unknown as SweepRow;
       }),
@@ -63,7 +64,7 @@ it("finds the Sobol indices of the Ishigami function (Ishigami and Homma 1990)",
     },
     { points: 2048 },
   );
-  const found = [...variance!.alone, ...variance!.total, pairs[0]!.share];
+  const found = [...variance!.firstOrder, ...variance!.total, pairs[0]!.index];
   for (const [index, exact] of [0.3139, 0.4424, 0, 0.5576, 0.4424, 0.2437, 0.2437].entries())
     expect(Math.abs(found[index]!.value - exact)).toBeLessThan(0.02);
   expect(pairs.map(({ name }) => name)).toEqual(["x0 × x2"]);
@@ -177,7 +178,7 @@ it("covers the Sobol indices of generated nonlinear, noisy formulas, and rarely 
     );
     const exact = exactSobolIndices([...terms.map(() => midpoints(0, 1)), [0]], mean);
     const covers = examined.every((factor, index) =>
-      (["alone", "total"] as const).every((kind) => {
+      (["firstOrder", "total"] as const).every((kind) => {
         const { low, high } = variance![kind][index]!;
         return low <= exact[factor]![kind] && exact[factor]![kind] <= high;
       }),

@@ -46,7 +46,7 @@ describe("sweep rows", () => {
 
   it("have a verdict for each check and claim, under unique column names", () => {
     expect(csvHeader(columns)).toBe(
-      'seed,fingerprint,events,time-to-leader,time-to-leader unit,raft/election-safety,"One leader, ""at most""",claim: seed,seed (2),verdict,budget',
+      'seed,fingerprint,events,time-to-leader,time-to-leader unit,raft/election-safety,"One leader, ""at most""",claim: seed,seed (2),verdict,exceededLimit',
     );
     expect(csvRows(columns, [row!])[0]).toMatch(
       /^1,[0-9a-f]{16},\d+,[\d.]+,ms,valid,valid,invalid,valid,invalid,$/,

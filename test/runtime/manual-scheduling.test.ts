@@ -12,7 +12,7 @@ title: t
 run: { until: 1s, scheduling: manual }`),
   );
   run.advance({});
-  return { arrived: run.cluster.arrivals[2]!, missed: run.result().missedFaults.length };
+  return { arrived: run.cluster.arrivals[2]!, missed: run.result().skippedFaults.length };
 }
 
 it("handles no event under manual scheduling unless a fault triggers it", () => {

@@ -35,13 +35,13 @@ describe("targets", () => {
   });
 
   it.each(["follower", "followers"])("does not count a service as %s", (word) => {
-    const { missedFaults } = run(`services:
+    const { skippedFaults } = run(`services:
   api: { serviceTime: 1ms, calls: [db] }
   db: { program: raft, nodes: 3, options: { initialLeader: db1 } }
 clients: { users: { calls: api, rate: 100/s } }
 faults: [{ at: 500ms, crash: ${word} }, { at: 1s, restart: api1 }, { at: 1s, restart: db2 }]
 run: { until: 2s }`);
-    expect(missedFaults.map(({ why }) => why)).toEqual(["api1 is up"]);
+    expect(skippedFaults.map(({ why }) => why)).toEqual(["api1 is up"]);
   });
 });
 
@@ -167,14 +167,14 @@ run: { until: 8s }`);
     ["{ at: 0.5s, disk-stall: s, for: 4s }, { at: 0.6s, crash: s, for: 0.1s }", STORE, 3500 + 11],
     ["{ at: 0.5s, disk-stall: s, for: 4s }, { at: 0.6s, disk-slow: s, factor: 3 }", STORE, 3500 + 31],
   ])("all have an effect: %s", (faults, system, latencyMs) => {
-    const { metrics, missedFaults } = once(faults, system);
-    expect([metrics["latency max"], missedFaults]).toEqual([latencyMs, []]);
+    const { metrics, skippedFaults } = once(faults, system);
+    expect([metrics["latency max"], skippedFaults]).toEqual([latencyMs, []]);
   });
 
   it("does not report disk-lose-writes as skipped if its writes are lost during a later one", () => {
     const faults =
       "{ at: 0.5s, disk-lose-writes: s, for: 2s }, { at: 2s, disk-lose-writes: s }, { at: 3s, crash: s, for: 1s }";
-    expect(once(faults, STORE).missedFaults).toEqual([]);
+    expect(once(faults, STORE).skippedFaults).toEqual([]);
   });
 
   it("starts the ramp of a paused client at the time of the fault", () => {
@@ -213,10 +213,10 @@ metrics: [goodput]`),
   });
 
   it("reports a repeated fault whose sampled time is after `until`", () => {
-    const { missedFaults } = run(`services: { s: {} }
+    const { skippedFaults } = run(`services: { s: {} }
 clients: { users: { calls: s, rate: 10/s } }
 faults: [{ at: 1s..2s, every: 100ms, until: 1001ms, crash: s }]
 run: { until: 3s }`);
-    expect(missedFaults).toMatchObject([{ why: "the sampled time is not before `until`" }]);
+    expect(skippedFaults).toMatchObject([{ why: "the sampled time is not before `until`" }]);
   });
 });

@@ -46,7 +46,7 @@ describe.each(GALLERY)("%s with record: full and record: metrics", (name) => {
     expect(counted.fingerprint).toBe(full.fingerprint);
     expect(counted.events).toBe(full.events);
     expect(counted.operations).toEqual(full.operations);
-    expect(counted.missedFaults).toEqual(full.missedFaults);
+    expect(counted.skippedFaults).toEqual(full.skippedFaults);
   });
 
   it("gives the same metrics, with quantiles within 1/128", () => {

@@ -161,7 +161,10 @@ run: { until: 1s }
     run.advance({ maxEvents: 1_900_000 });
     const from = run.cluster.checkpoint();
     expect(run.advance()).toBe("budget");
-    expect(run.result()).toMatchObject({ verdict: "unknown", budget: "2000000 events at one instant" });
+    expect(run.result()).toMatchObject({
+      verdict: "unknown",
+      exceededLimit: "2000000 events at one instant",
+    });
     const again = createRun(scenario, { from });
     expect(again.advance()).toBe("budget");
     expect(again.cluster.events).toBe(run.cluster.events);
@@ -172,7 +175,7 @@ run: { until: 1s }
     expect(run.advance()).toBe("budget");
     const result = run.result();
     expect(result).toMatchObject({ verdict: "unknown" });
-    expect(result.budget).toMatch(/^100\d{3} pending events for \d+ operations?$/);
+    expect(result.exceededLimit).toMatch(/^100\d{3} pending events for \d+ operations?$/);
     const again = createRun(open(DOUBLING));
     let how = again.advance({ maxEvents: 7_777 });
     while (how === "running") how = again.advance({ maxEvents: again.cluster.events + 7_777 });
@@ -198,14 +201,14 @@ run: { until: 1s, record: metrics }
     ] as const;
     const run = createRun(open(RAFT, settings));
     expect(run.advance()).toBe("budget");
-    expect(run.result()).toMatchObject({ budget: "2 MB of memory" });
+    expect(run.result()).toMatchObject({ exceededLimit: "2 MB of memory" });
   });
 
   it("on events ends a run as unknown and is named in the result", () => {
     const run = createRun(open(RAFT, [["run.limits", "{ events: 500 }"]]));
     expect(run.advance()).toBe("budget");
     expect(run.advance()).toBe("budget");
-    expect(run.result()).toMatchObject({ events: 500, verdict: "unknown", budget: "500 events" });
+    expect(run.result()).toMatchObject({ events: 500, verdict: "unknown", exceededLimit: "500 events" });
     expect(run.result().claims[0]!.verdict).toBe("unknown");
   });
 
@@ -215,13 +218,13 @@ run: { until: 1s, record: metrics }
     let how = run.advance({ maxEvents: (events += 100) });
     while (how === "running") how = run.advance({ maxEvents: (events += 100) });
     expect(how).toBe("budget");
-    expect(run.result().budget).toMatch(/memory/);
+    expect(run.result().exceededLimit).toMatch(/memory/);
   });
 
   it("on wall-clock time is set by the caller", () => {
     const run = createRun(open(RAFT, [["run.until", "1min"]]));
     expect(run.advance({ shouldStop: () => true })).toBe("budget");
-    expect(run.result()).toMatchObject({ verdict: "unknown", budget: "wall time" });
+    expect(run.result()).toMatchObject({ verdict: "unknown", exceededLimit: "wall time" });
   });
 
   it("stops a program that generates events forever without advancing time", () => {
@@ -229,7 +232,11 @@ run: { until: 1s, record: metrics }
       "lightcone: 2\ntitle: T\ncluster: { program: ping, options: { interval: 0 } }\nnetwork: { latency: 0 }\nrun: { until: 1s, limits: { events: 10000 } }\n",
     );
     expect(createRun(endless).advance()).toBe("budget");
-    expect(resultOf(endless)).toMatchObject({ virtualTimeUs: 0, verdict: "unknown", budget: "10000 events" });
+    expect(resultOf(endless)).toMatchObject({
+      virtualTimeUs: 0,
+      verdict: "unknown",
+      exceededLimit: "10000 events",
+    });
   });
 });
 
@@ -300,11 +307,11 @@ it("reports the run's fingerprint from a passing determinism check", () => {
 
 it("reports a determinism check as unknown if a limit stops it", () => {
   const events = checkDeterminism(open(RAFT, [["run.limits", "{ events: 500 }"]]));
-  expect(events).toMatchObject({ same: null, events: 500, budget: "500 events" });
+  expect(events).toMatchObject({ same: null, events: 500, exceededLimit: "500 events" });
   const memory = checkDeterminism(open(RAFT, [["run.limits", "{ memory: 1kB }"]]));
-  expect(memory).toMatchObject({ same: null, budget: expect.stringMatching(/memory/) });
+  expect(memory).toMatchObject({ same: null, exceededLimit: expect.stringMatching(/memory/) });
   expect(checkDeterminism(open(RAFT), { shouldStop: () => true })).toMatchObject({
     same: null,
-    budget: "wall time",
+    exceededLimit: "wall time",
   });
 });

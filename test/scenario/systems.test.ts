@@ -124,7 +124,7 @@ checks: [primary-backup/durability]
     expect(statuses.slice(0, 3).filter((status) => status === "down")).toHaveLength(1);
     expect(statuses.slice(3)).toEqual(["paused", "paused", "up", "up", "up"]);
     expect(run.advance()).toBe("done");
-    expect(run.result().missedFaults).toEqual([]);
+    expect(run.result().skippedFaults).toEqual([]);
   });
 });
 

@@ -116,7 +116,7 @@ describe.each(files)("%s", (file) => {
   it("has no warnings, and no skipped faults unless a claim expects them", () => {
     expect(warningsOf(scenario)).toEqual([]);
     const isClaimed = scenario.claims.some((claim) => claim.expect.includes("skipped-faults"));
-    if (!isClaimed) expect(whole().result.missedFaults).toEqual([]);
+    if (!isClaimed) expect(whole().result.skippedFaults).toEqual([]);
   });
 
   it("has search keywords", () => {

@@ -13,8 +13,8 @@ const RAFT = "s: { program: raft, nodes: 3 }";
  */
 function reasonsOf(services: string, operation: string, ...commands: [string, string][]): string[] {
   const faults = commands.map(([at, fields]) => `{ at: ${at}, ${fields} }`).join(", ");
-  const { missedFaults } = runOf(services, script([operation]), `faults: [${faults}]`, "4s").result();
-  return missedFaults.map(({ timeUs, why }) => `${timeUs / 1e6} s: ${why}`);
+  const { skippedFaults } = runOf(services, script([operation]), `faults: [${faults}]`, "4s").result();
+  return skippedFaults.map(({ timeUs, why }) => `${timeUs / 1e6} s: ${why}`);
 }
 
 it("reports a purge as ineffective only while the cache is empty", () => {

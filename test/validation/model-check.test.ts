@@ -16,8 +16,8 @@ it.runIf(isThorough)(
     const bounds = "maxTerms: 2, maxEntries: 2, maxTimeouts: 3, operations: [{ write: [x, 1] }]";
     const exploration = new ModelChecker(openText(`${raft("bug: none")}\nmodelCheck: { ${bounds} }`));
     exploration.advance(Infinity);
-    const { ended, properties, lucky } = exploration.finish("complete");
-    expect({ ended, lucky }).toEqual({ ended: "complete", lucky: [] });
+    const { ended, properties, randomizedNodes } = exploration.finish("complete");
+    expect({ ended, randomizedNodes }).toEqual({ ended: "complete", randomizedNodes: [] });
     expect(properties.map(({ finding }) => finding)).toEqual(new Array(6).fill("holds"));
   },
 );

@@ -23,7 +23,7 @@ export interface ReportedElement extends Pick<ElementHistory, "key" | "outcome" 
   readonly lastRead?: ReportedOperation;
   readonly lastMissing?: ReportedOperation;
   /** The read in which the element reappeared. */
-  readonly returned?: ReportedOperation;
+  readonly reappeared?: ReportedOperation;
   /** A read that returned the element more than once. */
   readonly duplicated?: ReportedOperation;
 }
@@ -31,7 +31,7 @@ export interface ReportedElement extends Pick<ElementHistory, "key" | "outcome" 
 /** A key whose final reads disagree, although they started after all writes to it had completed. */
 export interface Disagreement {
   readonly key?: string;
-  readonly answers: readonly { readonly text: string; readonly reads: readonly ReportedOperation[] }[];
+  readonly results: readonly { readonly text: string; readonly reads: readonly ReportedOperation[] }[];
 }
 
 export interface ConvergenceReport {
@@ -47,7 +47,7 @@ const MAX_ELEMENTS = 100;
 const MAX_KEYS = 20;
 const MAX_READS = 5;
 
-const RANKS = ["lost", "unexpected", "duplicated", "returned", "stale", "never-read"];
+const RANKS = ["lost", "unexpected", "duplicated", "reappeared", "stale", "never-read"];
 
 type LocateFn = (operation: Operation) => ReportedOperation;
 
@@ -68,16 +68,16 @@ export function reportElements(operations: readonly Operation[], locate: LocateF
       ...at("firstRead", story.firstRead),
       ...at("lastRead", story.lastRead),
       ...at("lastMissing", story.lastMissing),
-      ...at("returned", story.returned),
+      ...at("reappeared", story.reappeared),
       ...at("duplicated", story.duplicated),
     })),
   };
 }
 
-function rankOf({ outcome, duplicated, returned, isStale }: ElementHistory): string {
+function rankOf({ outcome, duplicated, reappeared, isStale }: ElementHistory): string {
   if (outcome === "lost" || outcome === "unexpected") return outcome;
   if (duplicated !== undefined) return "duplicated";
-  if (returned !== undefined) return "returned";
+  if (reappeared !== undefined) return "reappeared";
   return isStale ? "stale" : outcome;
 }
 
@@ -94,7 +94,7 @@ export function reportConvergence(
     agreeing: checked.length - diverged.length,
     disagreements: diverged.slice(0, MAX_KEYS).map(({ key, answers }) => ({
       ...(key === undefined ? {} : { key }),
-      answers: answers.map(({ value, reads }) => ({
+      results: answers.map(({ value, reads }) => ({
         text: describeValue(value),
         reads: reads.slice(0, MAX_READS).map((index) => locate(operations[index]!)),
       })),

@@ -31,7 +31,7 @@ export interface ElementHistory {
   /** Whether the element is stable but was missing from a read that began after it was known to be present. */
   readonly isStale: boolean;
   /** The read in which the element reappeared after having been observed and then missing. */
-  readonly returned?: number;
+  readonly reappeared?: number;
   /** A read that returned the element more than once. */
   readonly duplicated?: number;
   /**
@@ -51,7 +51,7 @@ export interface ElementsReport {
   readonly lost: number;
   readonly neverRead: number;
   readonly unexpected: number;
-  readonly returned: number;
+  readonly reappeared: number;
   readonly duplicated: number;
   /** The minimum, median, p95, p99 and maximum latency of stable elements and of lost elements. */
   readonly stableLatenciesUs?: readonly number[];
@@ -81,7 +81,7 @@ export function describeElements(operations: readonly Operation[]): ElementsRepo
     lost: 0,
     neverRead: 0,
     unexpected: 0,
-    returned: 0,
+    reappeared: 0,
     duplicated: 0,
   };
   let attempted = 0;
@@ -96,7 +96,7 @@ export function describeElements(operations: readonly Operation[]): ElementsRepo
       if (adds[elementIndex]! >= 0 && layout.operations[adds[elementIndex]!]!.type === "ok") acknowledged++;
       counts[outcome === "never-read" ? "neverRead" : outcome]++;
       if (isStale) counts.stale++;
-      if (columns.returned[elementIndex]! >= 0) counts.returned++;
+      if (columns.returned[elementIndex]! >= 0) counts.reappeared++;
       if (columns.duplicated.has(elementIndex)) counts.duplicated++;
       if (latencyUs !== undefined) latencies[outcome === "lost" ? "lost" : "stable"].push(latencyUs);
       const isPlain =
@@ -141,7 +141,7 @@ function toElementHistory(
     ...optionalIndex("lastRead", lastRead[elementIndex]),
     ...optionalIndex("lastMissing", lastMissing[elementIndex]),
     isStale,
-    ...optionalIndex("returned", returned[elementIndex]),
+    ...optionalIndex("reappeared", returned[elementIndex]),
     ...optionalIndex("duplicated", duplicated.get(elementIndex)),
     ...(latencyUs === undefined ? {} : { latencyUs }),
   };

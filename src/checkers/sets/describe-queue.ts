@@ -48,7 +48,7 @@ export function describeQueue(operations: readonly Operation[]): ElementsReport 
     acknowledged: stories.reduce((sum, { acknowledged }) => sum + acknowledged, 0),
     stable: 0,
     stale: 0,
-    returned: 0,
+    reappeared: 0,
     ...counts,
     elements,
   };

@@ -54,9 +54,17 @@ function describeComparison(comparison: Comparison | undefined): string[] {
   return comparison === undefined ? [] : [`${verdictMark(comparison.verdict)}  ${comparison.text}`];
 }
 
-function describeVerification({ same, events, fingerprint, difference, budget }: DeterminismReport): string {
+function describeVerification({
+  same,
+  events,
+  fingerprint,
+  difference,
+  exceededLimit,
+}: DeterminismReport): string {
   const why =
-    budget === "interrupted" ? `stopped ${STOP_REASON_TEXT.interrupted}` : `the budget of ${budget} ran out`;
+    exceededLimit === "interrupted"
+      ? `stopped ${STOP_REASON_TEXT.interrupted}`
+      : `the budget of ${exceededLimit} ran out`;
   if (same === null)
     return `? unknown  ${why}; no difference in the ${formatThousands(events)} events until then`;
   if (same) return `✓ same  ${formatThousands(events)} events, fingerprint ${fingerprint}`;

@@ -99,13 +99,13 @@ async function runOptimize(name: string, options: OptimizeFlags): Promise<ExitCo
   });
   if (outcome.errors !== undefined) return printInputErrors(outcome.errors, json);
   const result = search.result();
-  const { ended, wallMs, missedFaultRuns } = outcome;
+  const { ended, wallMs, skippedFaultRuns } = outcome;
   if (json)
     printJson({
       title,
       ...resultRecordOf(loaded.value, options, "1 to the number of runs of each combination"),
       ...toJson(options, result),
-      missedFaultRuns,
+      skippedFaultRuns,
       ...(ended === undefined ? {} : { ended }),
       wallMs,
     });
@@ -125,7 +125,7 @@ async function runOptimize(name: string, options: OptimizeFlags): Promise<ExitCo
 
 function toJson(
   { constraint, minimize, probability }: OptimizeFlags,
-  { kind, best, tried, runs, rivals, untilUs, extendedToUs }: OptimizeResult,
+  { kind, best, tried, runs, contenders, untilUs, extendedToUs }: OptimizeResult,
 ): object {
   const plain = ({ set, ...rest }: EvaluatedSetting): object => ({
     parameters: Object.fromEntries(set),
@@ -141,7 +141,7 @@ function toJson(
     runs,
     ...(untilUs === undefined ? {} : { untilUs }),
     ...(extendedToUs === undefined ? {} : { extendedToUs }),
-    ...(best === undefined ? {} : { best: plain(best), rivals }),
+    ...(best === undefined ? {} : { best: plain(best), contenders }),
     tried: tried.filter((one) => one.runs > 0).map(plain),
   };
 }

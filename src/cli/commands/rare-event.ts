@@ -167,12 +167,12 @@ function describe(
   result: RareResult,
   { ended, wallMs }: { readonly ended: StopReason | undefined; readonly wallMs: number },
 ): string {
-  const { method, inapplicable, observed, estimates, probability, everyS, isPrecise, path } = result;
+  const { method, inapplicable, observed, estimates, probability, meanTimeS, isPrecise, path } = result;
   const details = {
     between:
-      everyS &&
-      `${formatSpan(everyS.low, Math.floor)} and ${formatSpan(everyS.high, Math.ceil)}, with ${formatPercent(confidence)} confidence`,
-    precision: everyS === undefined || isPrecise ? undefined : `worse than ±${formatPercent(precision)}`,
+      meanTimeS &&
+      `${formatSpan(meanTimeS.low, Math.floor)} and ${formatSpan(meanTimeS.high, Math.ceil)}, with ${formatPercent(confidence)} confidence`,
+    precision: meanTimeS === undefined || isPrecise ? undefined : `worse than ±${formatPercent(precision)}`,
     probability:
       probability && `${probability.value.toPrecision(3)} each time that it rises above ${baseline}`,
     "direct run": observed && formatObserved(observed),
@@ -189,9 +189,9 @@ function describe(
   return [
     title,
     "",
-    everyS === undefined
+    meanTimeS === undefined
       ? `  Inconclusive: ${result.inconclusive!}.`
-      : `  ${gauge} first reaches ${threshold} after about ${formatSpan(everyS.value)} on average${method === "direct" ? ", as observed in direct runs" : ""}.`,
+      : `  ${gauge} first reaches ${threshold} after about ${formatSpan(meanTimeS.value)} on average${method === "direct" ? ", as observed in direct runs" : ""}.`,
     "",
     ...Object.entries(details).flatMap(([name, text]) =>
       text === undefined ? [] : `  ${name.padEnd(13)}${text}`,

@@ -2,7 +2,7 @@ import type { InputError } from "../../base/index.ts";
 import {
   RunWarnings,
   type Experiment,
-  type MissedFaultRuns,
+  type SkippedFaultRuns,
   type SweepRow,
   type SweepSource,
 } from "../../experiments/index.ts";
@@ -26,7 +26,7 @@ export interface ExperimentOutcome {
   readonly wallMs: number;
   /** The exit code of the worst run. */
   readonly code: ExitCode;
-  readonly missedFaultRuns: MissedFaultRuns | undefined;
+  readonly skippedFaultRuns: SkippedFaultRuns | undefined;
 }
 
 export interface ExecutionOptions {
@@ -100,6 +100,6 @@ export async function runExperiment(
     ...(cancellation.why === undefined ? {} : { ended: cancellation.why }),
     wallMs: Math.round(performance.now() - startMs),
     code,
-    missedFaultRuns: found.missedFaultRuns,
+    skippedFaultRuns: found.skippedFaultRuns,
   };
 }

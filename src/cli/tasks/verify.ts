@@ -30,7 +30,13 @@ export default function verifyFile(
   const { scenario, limits, saved } = opened.value;
   const seed = limits.seed ?? scenario.seed;
   const maxEvents = scenario.limits.events;
-  const start: DeterminismReport = { same: null, seed, events: 0, fingerprint: "", budget: "interrupted" };
+  const start: DeterminismReport = {
+    same: null,
+    seed,
+    events: 0,
+    fingerprint: "",
+    exceededLimit: "interrupted",
+  };
   publish({ result: start, maxEvents });
   const result = checkDeterminism(scenario, {
     ...limits,

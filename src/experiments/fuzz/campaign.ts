@@ -31,7 +31,7 @@ export interface CampaignResult {
   /** The coarse cluster states reached (see `abstractState`). */
   readonly states: readonly string[];
   /** The pairs of fault kind and message type that coincided in the first trial. */
-  readonly meetings: readonly string[];
+  readonly coincidences: readonly string[];
 }
 
 /**
@@ -73,7 +73,7 @@ export function runCampaign(
   const finds = new Map<string, FuzzFinding>();
   let events = 0;
   let tried = EMPTY_COVERAGE;
-  let meetings: readonly string[] = [];
+  let coincidences: readonly string[] = [];
   let trial = 0;
   while (trial < trials && finds.size === 0) {
     trial++;
@@ -85,7 +85,7 @@ export function runCampaign(
     if (run === undefined) throw new Error(`a trial is not a valid scenario: ${JSON.stringify(data)}`);
     events += run.result.events - (rare?.checkpoint.events ?? 0);
     tried = mergeCoverage(tried, trialCoverage(run));
-    if (trial === 1) meetings = faultMessagePairs(run.cluster);
+    if (trial === 1) coincidences = faultMessagePairs(run.cluster);
     for (const broken of trialViolations(run)) {
       if (finds.has(broken.property)) continue;
       const { property } = broken;
@@ -97,7 +97,7 @@ export function runCampaign(
   }
   for (const state of branchPoints.states) states.add(state);
   const found = Array.from(finds.values());
-  return { index, runs: trial, events, finds: found, tried, states: Array.from(states), meetings };
+  return { index, runs: trial, events, finds: found, tried, states: Array.from(states), coincidences };
 }
 
 interface TrialContext {

@@ -19,7 +19,7 @@ export interface FuzzTarget {
   /** Checks that must pass in every trial. */
   readonly demanded: readonly string[];
   /** Checks of the scenario that the fuzzer skips, each with the reason. */
-  readonly spared: readonly (readonly [name: string, why: string])[];
+  readonly skippedChecks: readonly (readonly [name: string, why: string])[];
   /** Length of the period in which faults can occur. */
   readonly activeUs: number;
   readonly params: readonly VariedParam[];
@@ -86,7 +86,7 @@ const MIN_ACTIVE_US = 500_000;
 export function fuzzTargetOf(scenario: Scenario): FuzzTarget {
   const data = dataOf(scenario.text);
   const { checks, untilUs } = scenario;
-  const spared = skippedChecks(scenario);
+  const skippedChecks = findSkippedChecks(scenario);
   const kept = pickKeys(data, PRESERVED_SECTIONS);
   const workload = workloadOf(scenario, data);
   return {
@@ -95,8 +95,8 @@ export function fuzzTargetOf(scenario: Scenario): FuzzTarget {
     replicas: scenario.replicas,
     hasLeader: storeCapabilities(scenario).hasRoles,
     workload,
-    demanded: checks.filter((name) => !spared.some(([one]) => one === name)),
-    spared,
+    demanded: checks.filter((name) => !skippedChecks.some(([one]) => one === name)),
+    skippedChecks,
     activeUs: Math.min(MAX_ACTIVE_US, Math.max(MIN_ACTIVE_US, untilUs)),
     params: variedParams(scenario),
   };
@@ -139,8 +139,8 @@ export function highestClientIn(kept: RawScenario): number {
  * violation the scenario expects, and consistency models that the scenario does not list. The latter are skipped
  * because not every store guarantees a consistency model.
  */
-function skippedChecks({ violations, checks, document }: Scenario): FuzzTarget["spared"] {
-  return checks.flatMap((name): FuzzTarget["spared"] => {
+function findSkippedChecks({ violations, checks, document }: Scenario): FuzzTarget["skippedChecks"] {
+  return checks.flatMap((name): FuzzTarget["skippedChecks"] => {
     if (violations.includes(name)) return [[name, "the scenario expects its violation"]];
     if (document.checks !== undefined || name.includes("/") || name === "convergence") return [];
     return [[name, "the scenario does not list it under `checks`"]];

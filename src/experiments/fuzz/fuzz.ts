@@ -32,14 +32,14 @@ export interface FuzzResult {
   readonly failures: readonly Failure[];
   /** A failure that was found but not shrunk because time ran out. */
   readonly unfinished?: FuzzFinding;
-  readonly tried: FuzzCoverage;
+  readonly coverage: FuzzCoverage;
   /** The pairs of fault kind and message type that coincided, such as `crash × AppendEntries`. */
-  readonly meetings: readonly string[];
+  readonly coincidences: readonly string[];
   /**
    * `count` is the number of distinct coarse cluster states reached (see `abstractState`). `late` is how many of them
    * were first reached in the last `lateRuns` runs, which are roughly the last quarter of the search.
    */
-  readonly states: { readonly count: number; readonly late: number; readonly lateRuns: number };
+  readonly states: { readonly count: number; readonly recent: number; readonly recentRuns: number };
 }
 
 /** Number of runs in a campaign, which is a batch of runs with the same fault kinds and traffic. */
@@ -63,7 +63,7 @@ export class Fuzzer {
   #runs = 0;
   #events = 0;
   #tried = EMPTY_COVERAGE;
-  readonly #meetings = new Set<string>();
+  readonly #coincidences = new Set<string>();
   readonly #states = new Set<string>();
   /** The totals after each campaign. */
   readonly #growth = [{ runs: 0, states: 0 }];
@@ -99,12 +99,12 @@ export class Fuzzer {
       events: this.#events,
       failures: this.#failures,
       ...(unfinished === undefined ? {} : { unfinished }),
-      tried: this.#tried,
-      meetings: Array.from(this.#meetings).sort(),
+      coverage: this.#tried,
+      coincidences: Array.from(this.#coincidences).sort(),
       states: {
         count: this.#states.size,
-        late: this.#states.size - early.states,
-        lateRuns: this.#runs - early.runs,
+        recent: this.#states.size - early.states,
+        recentRuns: this.#runs - early.runs,
       },
     };
   }
@@ -119,11 +119,11 @@ export class Fuzzer {
     }
   }
 
-  #addCoverage({ runs, events, tried, meetings, states }: CampaignResult): void {
+  #addCoverage({ runs, events, tried, coincidences, states }: CampaignResult): void {
     this.#runs += runs;
     this.#events += events;
     this.#tried = mergeCoverage(this.#tried, tried);
-    for (const pair of meetings) this.#meetings.add(pair);
+    for (const pair of coincidences) this.#coincidences.add(pair);
     for (const state of states) this.#states.add(state);
     this.#growth.push({ runs: this.#runs, states: this.#states.size });
   }
@@ -152,11 +152,11 @@ export class Fuzzer {
 export function propertiesToFuzz({
   demanded,
   workload,
-  spared,
+  skippedChecks,
 }: FuzzTarget): Result<readonly string[], string> {
   const properties = [...demanded, ...(workload === undefined ? [] : [PROGRESS])];
   if (properties.length > 0) return ok(properties);
-  const skipped = spared.map(([check, why]) => `${check} is not checked: ${why}`);
+  const skipped = skippedChecks.map(([check, why]) => `${check} is not checked: ${why}`);
   return err(["there is no property to check; list one under `checks`", ...skipped].join("; "));
 }
 
@@ -164,11 +164,14 @@ export function propertiesToFuzz({
  * Returns the reason why a search that found no failure is inconclusive, such as a check that gave no verdict in any
  * run. Returns undefined if the search is conclusive.
  */
-export function whyInconclusive({ runs, tried }: FuzzResult, judged: readonly string[]): string | undefined {
+export function whyInconclusive(
+  { runs, coverage }: FuzzResult,
+  checked: readonly string[],
+): string | undefined {
   if (runs === 0) return "no run finished";
-  const unchecked = judged.filter((name) => tried.undecided[name] === runs);
+  const unchecked = checked.filter((name) => coverage.undecided[name] === runs);
   // A program's invariants (named `program/name`) are checked by default, even those that its options turn off. An
   // invariant without a verdict therefore counts only if no other property has a verdict either.
-  const isMissing = unchecked.length === judged.length || unchecked.some((name) => !name.includes("/"));
+  const isMissing = unchecked.length === checked.length || unchecked.some((name) => !name.includes("/"));
   return isMissing ? `no run gave a verdict on ${unchecked.join(", ")}` : undefined;
 }

@@ -39,7 +39,7 @@ export class LocalSteps {
   /**
    * Nodes whose behavior, and not only timing, depends on randomness. Only one outcome of their choices is explored.
    */
-  readonly lucky = new Set<NodeId>();
+  readonly randomizedNodes = new Set<NodeId>();
   readonly #numbers = new Map<string, number>();
   readonly #specs: readonly NodeSpec[];
   readonly #contexts: readonly RecordingContext[];
@@ -157,7 +157,7 @@ export class LocalSteps {
     for (const randomValue of [0, 0.99]) {
       context.randomValue = randomValue;
       const other = this.#run(local, event);
-      if (other.local !== next || valueKey(other.sent) !== valueKey(sent)) this.lucky.add(node);
+      if (other.local !== next || valueKey(other.sent) !== valueKey(sent)) this.randomizedNodes.add(node);
     }
     context.randomValue = original;
   }

@@ -43,10 +43,10 @@ export interface ModelCheckResult {
   readonly bytes: number;
   readonly ended: ModelCheckEnd;
   /** The bounds that prevented at least one step. */
-  readonly reached: readonly string[];
+  readonly reachedBounds: readonly string[];
   readonly properties: readonly Property[];
   /** Nodes that make random choices, of which only one outcome was explored. */
-  readonly lucky: readonly string[];
+  readonly randomizedNodes: readonly string[];
   /** Settings of the scenario that apply only to runs. */
   readonly ignored: readonly string[];
 }
@@ -78,7 +78,7 @@ export class ModelChecker {
   readonly #initialGhosts: readonly number[];
   #checked = 0;
   #isViolated = false;
-  #counterExample: string | undefined;
+  #counterexample: string | undefined;
 
   constructor(scenario: Scenario) {
     this.#scenario = scenario;
@@ -143,16 +143,16 @@ export class ModelChecker {
       depth,
       bytes: table.bytes,
       ended: isComplete ? "complete" : stopped,
-      reached: this.#reached,
+      reachedBounds: this.#reached,
       properties: this.#properties,
-      lucky: Array.from(locals.lucky, (node) => this.#scenario.replicas[node]!),
+      randomizedNodes: Array.from(locals.randomizedNodes, (node) => this.#scenario.replicas[node]!),
       ignored: this.#ignored,
     };
   }
 
   /** The shortest counterexample, as scenario text. */
-  get counterExample(): string | undefined {
-    return this.#counterExample;
+  get counterexample(): string | undefined {
+    return this.#counterexample;
   }
 
   get #ignored(): readonly string[] {
@@ -195,12 +195,12 @@ export class ModelChecker {
     property.why = why;
     property.steps = steps.length;
     const check = property.kind === "invariant" ? { check: property.name } : {};
-    this.#counterExample = formatCounterexample(this.#scenario, this.search, steps, { what: why, ...check });
+    this.#counterexample = formatCounterexample(this.#scenario, this.search, steps, { what: why, ...check });
   }
 
   /** Decides the remaining properties after all states have been explored. */
   #decideRemaining(): void {
-    const isCertain = this.search.locals.lucky.size === 0;
+    const isCertain = this.search.locals.randomizedNodes.size === 0;
     // Liveness cannot be decided if a bound has kept a node from making progress.
     const isTruncated = this.#reached.some((bound) =>
       ["maxTimeouts", "maxTerms", "maxEntries"].includes(bound),

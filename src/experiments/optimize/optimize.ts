@@ -73,7 +73,7 @@ export interface EvaluatedSetting {
   readonly runs: number;
   readonly undecided: number;
   /** The probability that the constraint holds. The interval allows for either outcome of the undecided runs. */
-  readonly share?: Estimate;
+  readonly passRate?: Estimate;
   /**
    * Whether the setting meets the constraint.
    *
@@ -119,7 +119,7 @@ export interface OptimizeResult extends Scope {
   readonly tried: readonly EvaluatedSetting[];
   readonly runs: number;
   /** The number of settings that have not failed and may cost less than `best`. It is 0 if there is no `best`. */
-  readonly rivals: number;
+  readonly contenders: number;
 }
 
 interface Candidate {
@@ -256,18 +256,25 @@ export class Optimizer implements Experiment {
     const best =
       tried.find(({ verdict }) => verdict === "holds") ??
       tried.find(({ verdict, passed }) => verdict === "open" && passed > 0);
-    const rivals = best === undefined ? 0 : this.#rivalsOf(candidates[tried.indexOf(best)]!).length;
-    const isFound = best?.verdict === "holds" && Number.isFinite(best.cost) && rivals === 0;
+    const contenders = best === undefined ? 0 : this.#contendersOf(candidates[tried.indexOf(best)]!).length;
+    const isFound = best?.verdict === "holds" && Number.isFinite(best.cost) && contenders === 0;
     const kind = isFound
       ? "found"
       : tried.every(({ verdict }) => verdict === "fails")
         ? "none"
         : "inconclusive";
-    return { kind, ...(best === undefined ? {} : { best }), tried, runs: this.#runs, rivals, ...this.#scope };
+    return {
+      kind,
+      ...(best === undefined ? {} : { best }),
+      tried,
+      runs: this.#runs,
+      contenders,
+      ...this.#scope,
+    };
   }
 
   /** Returns the settings that have not failed and may cost less than `best`. Measured costs are compared seed by seed. */
-  #rivalsOf(best: Candidate): Candidate[] {
+  #contendersOf(best: Candidate): Candidate[] {
     const { cost } = this.#plan;
     const bestCost = costOf(best);
     return this.#candidates.filter((one) => {
@@ -298,13 +305,13 @@ export class Optimizer implements Experiment {
   #nextToCompare(leader: Candidate | undefined): Candidate[] {
     const { cost, mostRuns } = this.#plan;
     if (cost.kind === "known" || leader === undefined || this.#verdictOf(leader) !== "holds") return [];
-    const rivals = this.#rivalsOf(leader).filter(
+    const contenders = this.#contendersOf(leader).filter(
       (one) => Number.isFinite(costOf(one)) && this.#verdictOf(one) !== "undecided",
     );
-    const behind = rivals.filter(({ runs }) => runs < leader.runs);
+    const behind = contenders.filter(({ runs }) => runs < leader.runs);
     if (behind.length > 0) return behind;
     // More runs cannot rank two censored costs whose bounds overlap.
-    const canSeparate = rivals.some((one) => (this.#excessOf(one, leader)?.high ?? 0) >= 0);
+    const canSeparate = contenders.some((one) => (this.#excessOf(one, leader)?.high ?? 0) >= 0);
     return canSeparate && leader.runs < mostRuns ? [leader] : [];
   }
 
@@ -404,7 +411,7 @@ export class Optimizer implements Experiment {
       passed,
       runs,
       undecided: runs - decided,
-      ...(share === undefined ? {} : { share }),
+      ...(share === undefined ? {} : { passRate: share }),
       verdict,
       ...(evidence === undefined ? {} : { evidence }),
       ...(longRuns === undefined ? {} : { longRuns }),
@@ -454,7 +461,7 @@ function formatConclusion(result: OptimizeResult, formatSetting: (set: SweepSet)
   const confirmation = scope === "" ? "" : ` ${formatConfirmation(best.longRuns, best.longRunsSkipped)}`;
   return kind === "found"
     ? `The cheapest${scope}: ${found}.${confirmation}`
-    : `Inconclusive: ${found}, meets the constraint${scope}, but the runs do not rule out ${pluralize(result.rivals, "cheaper combination")}.${confirmation}`;
+    : `Inconclusive: ${found}, meets the constraint${scope}, but the runs do not rule out ${pluralize(result.contenders, "cheaper combination")}.${confirmation}`;
 }
 
 /** Returns the caveats of a measured cost, in parentheses after a space, or an empty string if there are none. */

@@ -9,7 +9,7 @@ import type { PreparedRare, RareJobResult, RareJob } from "./rare-job.ts";
 
 export interface RareResult {
   /**
-   * How `everyS` was estimated: by counting how often a direct simulation reached the target, or by splitting (forward
+   * How `meanTimeS` was estimated: by counting how often a direct simulation reached the target, or by splitting (forward
    * flux sampling). Absent if there is no estimate.
    */
   readonly method?: "direct" | "splitting";
@@ -29,7 +29,7 @@ export interface RareResult {
   /** The probability that the gauge, once above the baseline, reaches the target before it returns to the baseline. */
   readonly probability?: Estimate;
   /** Mean time from the start of a run until it first reaches the target, in seconds. */
-  readonly everyS?: Estimate;
+  readonly meanTimeS?: Estimate;
   readonly isPrecise: boolean;
   readonly path?: RarePath;
 }
@@ -40,7 +40,7 @@ interface Limits {
   readonly most: number;
 }
 
-type Finding = Pick<RareResult, "method" | "probability" | "everyS" | "isPrecise">;
+type Finding = Pick<RareResult, "method" | "probability" | "meanTimeS" | "isPrecise">;
 
 /** The search stops if none of this many estimates reaches the target. */
 const MAX_EMPTY_ESTIMATES = 50;
@@ -230,9 +230,10 @@ export class RareSearch {
     const censoredUs = hitsUs.reduce((leftUs, atUs) => leftUs - atUs, durationUs);
     if (censoredUs > 0) samples.push([censoredUs / 1e6, 0]);
     const { confidence } = this.#limits;
-    const everyS = ratioInterval(samples, confidence);
+    const meanTimeS = ratioInterval(samples, confidence);
     return (
-      everyS && this.#finding("direct", everyS, proportionInterval(hitsUs.length, excursions, confidence)!)
+      meanTimeS &&
+      this.#finding("direct", meanTimeS, proportionInterval(hitsUs.length, excursions, confidence)!)
     );
   }
 
@@ -240,13 +241,13 @@ export class RareSearch {
     const intervalOf = (sampleOf: (one: RareEstimate) => RatioSample): Estimate | undefined =>
       ratioInterval(this.#estimates.map(sampleOf), this.#limits.confidence);
     const probability = intervalOf((one) => [one.probability, 1]);
-    const everyS = intervalOf((one) => [one.cycleUs / 1e6, one.probability]);
-    if (probability === undefined || everyS === undefined) return undefined;
-    return this.#finding("splitting", everyS, { ...probability, high: Math.min(1, probability.high) });
+    const meanTimeS = intervalOf((one) => [one.cycleUs / 1e6, one.probability]);
+    if (probability === undefined || meanTimeS === undefined) return undefined;
+    return this.#finding("splitting", meanTimeS, { ...probability, high: Math.min(1, probability.high) });
   }
 
-  #finding(method: "direct" | "splitting", everyS: Estimate, probability: Estimate): Finding {
-    const isPrecise = halfWidth(everyS) <= this.#limits.precision * everyS.value;
-    return { method, probability, everyS, isPrecise };
+  #finding(method: "direct" | "splitting", meanTimeS: Estimate, probability: Estimate): Finding {
+    const isPrecise = halfWidth(meanTimeS) <= this.#limits.precision * meanTimeS.value;
+    return { method, probability, meanTimeS, isPrecise };
   }
 }

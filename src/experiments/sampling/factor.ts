@@ -17,7 +17,7 @@ export type Factor = { readonly path: string } & (
       readonly range: ValueRange;
       readonly isLogarithmic: boolean;
       /** Whether only integers in the range are allowed. */
-      readonly isWhole: boolean;
+      readonly isInteger: boolean;
     }
 );
 
@@ -41,25 +41,25 @@ export function parseFactorValues(path: string, text: string): Result<Factor, st
   const isLogarithmic = inside !== undefined;
   if (isLogarithmic && range.value.low <= 0)
     return err(`a logarithmic range requires values greater than 0, not "${inside}"`);
-  return ok({ path, kind: "range", range: range.value, isLogarithmic, isWhole: false });
+  return ok({ path, kind: "range", range: range.value, isLogarithmic, isInteger: false });
 }
 
 /** Restricts a range to integers if both of its bounds are integers. */
 export function toIntegerFactor(factor: Factor): Factor {
   const isPossible = factor.kind === "range" && [factor.range.low, factor.range.high].every(Number.isInteger);
-  return isPossible ? { ...factor, isWhole: true } : factor;
+  return isPossible ? { ...factor, isInteger: true } : factor;
 }
 
 /** Returns the value at a fraction in [0, 1] of a factor's range or list, in scenario syntax. */
 export function factorValue(factor: Factor, fraction: number): string {
   if (factor.kind === "list")
     return factor.values[Math.min(factor.values.length - 1, Math.floor(fraction * factor.values.length))]!;
-  const { range, isLogarithmic, isWhole } = factor;
+  const { range, isLogarithmic, isInteger } = factor;
   if (isLogarithmic) {
     const value = interpolateLog(range, fraction, 32);
-    return rangeValue(range, isWhole ? Math.round(value) : value);
+    return rangeValue(range, isInteger ? Math.round(value) : value);
   }
-  if (isWhole)
+  if (isInteger)
     return rangeValue(
       range,
       Math.min(range.high, range.low + Math.floor(fraction * (range.high - range.low + 1))),

@@ -26,7 +26,7 @@ export function resolveFactors(
     }
     const whole = toIntegerFactor(factor);
     const requiresIntegers =
-      whole.kind === "range" && whole.isWhole && !read(rangeValue(whole.range, whole.range.low + 0.5)).ok;
+      whole.kind === "range" && whole.isInteger && !read(rangeValue(whole.range, whole.range.low + 0.5)).ok;
     resolved.push(requiresIntegers ? whole : factor);
   }
   return ok(resolved);

@@ -7,11 +7,11 @@ import { SimultaneousIntervals } from "../statistics/simultaneous.ts";
 /** Sobol indices: fractions of the variance of a result's mean over seeds, from 0 to 1. */
 export interface VarianceIndices {
   /** The first-order index of each group of factors. */
-  readonly alone: readonly Estimate[];
+  readonly firstOrder: readonly Estimate[];
   /** The total index of each group of factors, which includes interactions. */
   readonly total: readonly Estimate[];
   /** Second-order indices: the variance that two groups explain only together. */
-  readonly pairs: readonly { readonly one: number; readonly other: number; readonly share: Estimate }[];
+  readonly pairs: readonly { readonly one: number; readonly other: number; readonly index: Estimate }[];
   /**
    * Whether the variance can be distinguished from sampling error. If not, each interval is 0 to 1, and the point
    * estimates assume that only the groups with an already detected effect matter.
@@ -115,9 +115,9 @@ export function varianceIndices(
     ).map((term) => 2 * term);
   const noises = blocks.flatMap(([x, y]) => x.map((value, at) => difference(value, y[at]!)));
   return {
-    alone: groups.map((i) => index(firstOrder(i), i)),
+    firstOrder: groups.map((i) => index(firstOrder(i), i)),
     total: groups.map((i) => index(totals[i]!, i)),
-    pairs: pairs.map(({ one, other }) => ({ one, other, share: index(secondOrder(one, other), one, other) })),
+    pairs: pairs.map(({ one, other }) => ({ one, other, index: index(secondOrder(one, other), one, other) })),
     isResolved,
     noise: Math.sqrt(mean(noises.map((one) => one * one)) / 2),
   };

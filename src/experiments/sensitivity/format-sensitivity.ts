@@ -36,7 +36,9 @@ export function rankFactors(
   return effects
     .map((effect, index): RankedFactor => {
       const factor = factors[index]!;
-      const [alone, total] = [variance?.alone, variance?.total].map((all) => all?.[examined.indexOf(index)]);
+      const [alone, total] = [variance?.firstOrder, variance?.total].map(
+        (all) => all?.[examined.indexOf(index)],
+      );
       return {
         name: factor.path,
         effect,
@@ -102,7 +104,7 @@ export function sensitivityNotes(
   if (formatCoverage(coverage) !== "") notes.push(`Over all runs, the metric ${formatCoverage(coverage)}.`);
   if (tooFew !== undefined)
     notes.push(
-      `This percentile is underestimated: it needs ${tooFew.atLeast} successful requests per run, and the runs average ${Math.round(tooFew.operations)}.`,
+      `This percentile is underestimated: it needs ${tooFew.required} successful requests per run, and the runs average ${Math.round(tooFew.operations)}.`,
     );
   if (inconclusive !== undefined)
     notes.push(`The shares of the variance are inconclusive: ${INCONCLUSIVE[inconclusive]}.`);
@@ -126,10 +128,10 @@ export function detectedPairs(
   factors: readonly Factor[],
   { examined, metrics }: SensitivityResult,
   metric: string,
-): { readonly name: string; readonly share: Estimate }[] {
+): { readonly name: string; readonly index: Estimate }[] {
   const nameOf = (group: number): string => factors[examined[group] ?? -1]?.path ?? "screened-out settings";
   return (metrics[metric]!.variance?.pairs ?? [])
-    .filter(({ share }) => share.low > 0)
-    .map(({ one, other, share }) => ({ name: `${nameOf(one)} × ${nameOf(other)}`, share }))
-    .sort((a, b) => b.share.value - a.share.value);
+    .filter(({ index }) => index.low > 0)
+    .map(({ one, other, index }) => ({ name: `${nameOf(one)} × ${nameOf(other)}`, index }))
+    .sort((a, b) => b.index.value - a.index.value);
 }

@@ -113,7 +113,7 @@ export function createCell(results: SweepColumns["results"]): Cell {
 
 export function addRow(cell: Cell, row: SweepRow): void {
   cell.runs++;
-  if (row.budget !== undefined) cell.stoppedEarly++;
+  if (row.exceededLimit !== undefined) cell.stoppedEarly++;
   else if (
     row.verdict === "unknown" &&
     ![row.verdicts, row.claims].some((all) => Object.values(all).includes("unknown"))
@@ -127,7 +127,7 @@ export function addRow(cell: Cell, row: SweepRow): void {
       const { runs = 0, width = 0 } = cell.bounded.get(name) ?? {};
       cell.bounded.set(name, { runs: runs + 1, width: width + bounds[1] - bounds[0] });
     }
-    const coverage = row.budget === undefined ? row.coverage?.[name] : undefined;
+    const coverage = row.exceededLimit === undefined ? row.coverage?.[name] : undefined;
     if (coverage !== undefined) cell.coverage.set(name, sumCoverage(coverage, cell.coverage.get(name)));
   }
   for (const [name, passed] of cell.checks) addVerdict(passed, observedValue(row, { kind: "check", name }));
@@ -141,7 +141,7 @@ export function addRow(cell: Cell, row: SweepRow): void {
  * @returns Null if the run gave no value or stopped early. A check that was violated before the run stopped is still 0.
  */
 export function observedValue(row: SweepRow, { kind, name }: SweepColumns["results"][number]): number | null {
-  if (row.budget !== undefined) return kind === "check" && row.verdicts[name] === "invalid" ? 0 : null;
+  if (row.exceededLimit !== undefined) return kind === "check" && row.verdicts[name] === "invalid" ? 0 : null;
   if (kind === "metric") return row.metrics[name] ?? null;
   const verdict = (kind === "check" ? row.verdicts : row.claims)[name];
   return verdict === "valid" ? 1 : verdict === "invalid" ? 0 : null;
@@ -156,7 +156,7 @@ export function observedBounds(
   name: string,
 ): readonly [low: number, high: number] | undefined {
   const bounds = row.metricBounds?.[name];
-  if (bounds === undefined || row.coverage?.[name] !== undefined || row.budget !== undefined)
+  if (bounds === undefined || row.coverage?.[name] !== undefined || row.exceededLimit !== undefined)
     return undefined;
   // A row that was read from JSON has null for Infinity.
   return [bounds[0], Number.isFinite(bounds[1]) ? bounds[1] : Infinity];

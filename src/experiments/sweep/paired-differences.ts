@@ -27,8 +27,8 @@ export interface MeanDifference extends Partial<SampleMean> {
 }
 
 export function recordBySeed(values: ValuesBySeed, row: SweepRow): void {
-  const { metrics, seed, budget } = row;
-  if (budget !== undefined) return;
+  const { metrics, seed, exceededLimit } = row;
+  if (exceededLimit !== undefined) return;
   for (const [name, reported] of Object.entries(metrics)) {
     const bounds = observedBounds(row, name);
     // If the metric is the time until an event that never occurred, use its lower bound. Omitting such censored runs

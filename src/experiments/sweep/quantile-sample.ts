@@ -5,7 +5,7 @@ const PERCENTILE = /^(?:(?:read|write|cas)-)?latency p([\d.]+)(?= |$)/;
 /** The mean number of successful requests per run, and the larger number that a quantile requires. */
 export interface TooFew {
   readonly operations: number;
-  readonly atLeast: number;
+  readonly required: number;
 }
 
 /**
@@ -19,5 +19,5 @@ export function tooFewFor(metric: string, confidence: number, operations: number
   const percent = PERCENTILE.exec(metric)?.[1];
   if (percent === undefined) return undefined;
   const atLeast = minSampleSize(Number(percent) / 100, confidence);
-  return operations < atLeast ? { operations, atLeast } : undefined;
+  return operations < atLeast ? { operations, required: atLeast } : undefined;
 }

@@ -43,13 +43,13 @@ class IdenticalRuns {
     if (first === undefined) candidate.first.set(key, { value, outcome });
     else if (first.value !== value) candidate.compared.add(first.value).add(value);
     // A run that stopped early says nothing about the rest of its duration.
-    const isRuledOut = (first !== undefined && first.outcome !== outcome) || row.budget !== undefined;
+    const isRuledOut = (first !== undefined && first.outcome !== outcome) || row.exceededLimit !== undefined;
     if (isRuledOut || candidate.first.size > MAX_STORED_RUNS) this.#candidates.set(path, null);
   }
 }
 
 /** Counts of the runs in which faults had no effect. */
-export interface MissedFaultRuns {
+export interface SkippedFaultRuns {
   /** Number of runs in which at least one entry of `faults` had no effect. */
   readonly some: number;
   /** Number of those runs in which no fault had an effect. */
@@ -76,17 +76,17 @@ export class RunWarnings {
   take(rows: readonly SweepRow[]): void {
     this.#identical.take(rows);
     for (const row of rows) {
-      if (row.budget === undefined) this.#missed.total++;
+      if (row.exceededLimit === undefined) this.#missed.total++;
       this.#countBounds(row);
-      if (row.missedFault === undefined) continue;
+      if (row.skippedFault === undefined) continue;
       this.#missed.some++;
-      if (row.missedFault.areAllMissed) this.#missed.all++;
+      if (row.skippedFault.areAllMissed) this.#missed.all++;
       if (this.#example === undefined || isBetterExample(row, this.#example)) this.#example = row;
     }
   }
 
   /** The counts, or undefined if every fault had an effect in every run. */
-  get missedFaultRuns(): MissedFaultRuns | undefined {
+  get skippedFaultRuns(): SkippedFaultRuns | undefined {
     return this.#missed.some === 0 ? undefined : { ...this.#missed };
   }
 
@@ -112,14 +112,14 @@ export class RunWarnings {
 }
 
 function isBetterExample(row: SweepRow, other: SweepRow): boolean {
-  const { areAllMissed } = row.missedFault!;
-  return areAllMissed === other.missedFault!.areAllMissed ? row.index < other.index : areAllMissed;
+  const { areAllMissed } = row.skippedFault!;
+  return areAllMissed === other.skippedFault!.areAllMissed ? row.index < other.index : areAllMissed;
 }
 
-function formatMissed({ some, all, total }: MissedFaultRuns, example: SweepRow): string {
+function formatMissed({ some, all, total }: SkippedFaultRuns, example: SweepRow): string {
   const subject = all === some ? "no fault had an effect" : "a fault had no effect";
   const ofAll = all === some || all === 0 ? "" : ` (all faults in ${groupDigits(all)})`;
-  return `${subject} in ${groupDigits(some)} of ${pluralize(total, "run")}${ofAll}, such as "${example.missedFault!.text}" with ${formatRun(example)}.`;
+  return `${subject} in ${groupDigits(some)} of ${pluralize(total, "run")}${ofAll}, such as "${example.skippedFault!.text}" with ${formatRun(example)}.`;
 }
 
 function formatBounded(metric: string, runs: number, total: number, example: SweepRow): string {

@@ -38,7 +38,7 @@ const BEFORE_RESULTS: readonly TableColumn[] = [
 ];
 const AFTER_RESULTS: readonly TableColumn[] = [
   { name: "verdict", type: "text", valueOf: ({ verdict }) => verdict },
-  { name: "budget", type: "text", valueOf: ({ budget }) => budget ?? null },
+  { name: "exceededLimit", type: "text", valueOf: ({ exceededLimit }) => exceededLimit ?? null },
 ];
 
 /** Returns the columns of a sweep over these scenarios. The varied values may change which metrics and checks exist. */

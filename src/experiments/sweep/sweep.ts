@@ -102,9 +102,9 @@ export interface SweepRow {
   /** The overall verdict as in `RunResult`, which accounts for claims and limits. */
   readonly verdict: RunResult["verdict"];
   /** The limit that stopped the run. */
-  readonly budget?: string;
+  readonly exceededLimit?: string;
   /** Absent if every entry of `faults` had an effect, or if the run stopped early. */
-  readonly missedFault?: SkippedFaultEntry;
+  readonly skippedFault?: SkippedFaultEntry;
   /** In a search, the values that the condition was evaluated on, or the reason that the run does not decide it. */
   readonly evidence?: string;
   /** In a search whose condition holds, a description of a growing backlog that the condition does not measure. */
@@ -131,7 +131,7 @@ export interface LongRun {
   readonly last: ClaimVerdict;
 }
 
-type JobResult = RunResult & { readonly missedFault: SkippedFaultEntry | undefined };
+type JobResult = RunResult & { readonly skippedFault: SkippedFaultEntry | undefined };
 
 type ClaimVerdict = RunResult["claims"][number]["verdict"];
 
@@ -333,7 +333,7 @@ export class JobRunner {
           ),
         );
         const claims = result.claims.slice(0, 1);
-        const decided = { ...first, metrics, metricBounds, claims, missedFault: result.missedFault };
+        const decided = { ...first, metrics, metricBounds, claims, skippedFault: result.skippedFault };
         return { ...this.#toRow(job, decided), evidence, extendedTo };
       }
       open = {
@@ -357,8 +357,8 @@ export class JobRunner {
     if (!longer.ok) return undefined;
     const claims = longer.value.claims.flatMap((claim) => [claim, delayClaim(claim, (factor - 1) * untilUs)]);
     const result = this.#execute({ ...longer.value, claims }, job);
-    if (result.budget !== undefined)
-      return `a run of ${extendedTo} exceeds the budget of ${result.budget} (see run.limits)`;
+    if (result.exceededLimit !== undefined)
+      return `a run of ${extendedTo} exceeds the budget of ${result.exceededLimit} (see run.limits)`;
     const [whole, last] = result.claims;
     const inLast =
       last?.found === whole?.found ? "" : `; in its last ${formatDuration(untilUs)}, ${last!.found}`;
@@ -379,13 +379,14 @@ export class JobRunner {
     this.#run = run;
     while (run.advance({ maxEvents: Infinity }) === "running");
     const result = run.result({ isObjective: job.isSearch === true });
-    const missedFault =
-      result.budget === undefined ? firstSkippedEntry(run.cluster, result.missedFaults) : undefined;
-    return { ...result, missedFault };
+    const skippedFault =
+      result.exceededLimit === undefined ? firstSkippedEntry(run.cluster, result.skippedFaults) : undefined;
+    return { ...result, skippedFault };
   }
 
   #toRow({ index, set, seed }: SweepJob, result: JobResult): SweepRow {
-    const { fingerprint, events, metrics, coverage, checks, claims, verdict, budget, whyUnbounded } = result;
+    const { fingerprint, events, metrics, coverage, checks, claims, verdict, exceededLimit, whyUnbounded } =
+      result;
     const growingBacklog = claims[0]?.growingBacklog;
     const row = {
       index,
@@ -404,9 +405,9 @@ export class JobRunner {
       claims: Object.fromEntries(claims.map((claim, at) => [this.#claimNames[at]!, claim.verdict])),
       verdict,
       ...(growingBacklog === undefined ? {} : { growingBacklog }),
-      ...(result.missedFault === undefined ? {} : { missedFault: result.missedFault }),
+      ...(result.skippedFault === undefined ? {} : { skippedFault: result.skippedFault }),
     };
-    return budget === undefined ? row : { ...row, budget };
+    return exceededLimit === undefined ? row : { ...row, exceededLimit };
   }
 
   #read(source: SweepSource, set: SweepSet): Result<Scenario, readonly InputError[]> {
@@ -430,8 +431,8 @@ function needsLongerRun({ claims: [claim], recovery }: RunResult): boolean {
   return claim?.isUnconfirmed === true || (isRecovering && (claim?.verdict ?? "unknown") === "unknown");
 }
 
-function evidenceOf({ budget, claims: [claim], metrics, recovery }: RunResult): string {
-  if (budget !== undefined) return `the run stopped early, at its budget of ${budget}`;
+function evidenceOf({ exceededLimit, claims: [claim], metrics, recovery }: RunResult): string {
+  if (exceededLimit !== undefined) return `the run stopped early, at its budget of ${exceededLimit}`;
   if (claim !== undefined) return claim.found;
   if (recovery !== undefined && recovery.kind !== "recovered") return recovery.reason;
   const [name, value] = Object.entries(metrics)[0] ?? ["the condition", null];

@@ -85,7 +85,7 @@ export function findSkippedFaults(scenario: Scenario, seed: string, cluster: Clu
 }
 
 /**
- * Reduces the `missedFaults` of a finished run to a constant-size summary. Returns undefined if every entry had an
+ * Reduces the `skippedFaults` of a finished run to a constant-size summary. Returns undefined if every entry had an
  * effect at least once.
  */
 export function firstSkippedEntry(

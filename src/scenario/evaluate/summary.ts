@@ -436,8 +436,8 @@ function concludeBacklog({ largeBacklog, undelivered = 0, stalled = [] }: RunFac
 
 function concludeDiscards({ discards = [], lostUpdates, lossKind }: RunFacts): Conclusion | undefined {
   const losing = discards.filter(({ discarded }) => discarded > 0);
-  const isFailureOnly = ({ discarded, fates, hasStore, consumerGroups }: Discards): boolean =>
-    hasStore && consumerGroups === 1 && fates.lost === discarded;
+  const isFailureOnly = ({ discarded, outcomes, hasStore, consumerGroups }: Discards): boolean =>
+    hasStore && consumerGroups === 1 && outcomes.lost === discarded;
   // A consumer's calls can take effect even if the consumer has timed out or crashed.
   if (lostUpdates === 0 && lossKind === "discarded" && losing.every(isFailureOnly)) {
     const failed = losing.map(({ name, discarded }): SystemCount => [discarded, `in "${name}"`]);
@@ -449,9 +449,9 @@ function concludeDiscards({ discards = [], lostUpdates, lossKind }: RunFacts): C
       }
     );
   }
-  const outcomeNames = Array.from(new Set(discards.flatMap(({ fates }) => Object.keys(fates))));
-  const counts = discards.map(({ name, discarded, fates, consumerGroups }): SystemCount => {
-    const parts = Object.entries(fates).map(([outcome, count]) => `${count} ${outcome}`);
+  const outcomeNames = Array.from(new Set(discards.flatMap(({ outcomes }) => Object.keys(outcomes))));
+  const counts = discards.map(({ name, discarded, outcomes, consumerGroups }): SystemCount => {
+    const parts = Object.entries(outcomes).map(([outcome, count]) => `${count} ${outcome}`);
     const scope = consumerGroups > 1 ? `, for the worst of its ${consumerGroups} consumer groups` : "";
     return [discarded, `in "${name}"${scope}${outcomeNames.length > 1 ? ` (${parts.join(", ")})` : ""}`];
   });
@@ -462,9 +462,9 @@ function concludeDiscards({ discards = [], lostUpdates, lossKind }: RunFacts): C
 }
 
 function concludeRejections({ discards = [] }: RunFacts): Conclusion | undefined {
-  const full = discards.filter(({ refused }) => refused > 0);
+  const full = discards.filter(({ rejected }) => rejected > 0);
   if (full.length === 0) return undefined;
-  const total = full.reduce((sum, { refused }) => sum + refused, 0);
+  const total = full.reduce((sum, { rejected }) => sum + rejected, 0);
   const detail = `capacity reached in ${formatList(
     full.map(({ name }) => `"${name}"`),
     ", ",

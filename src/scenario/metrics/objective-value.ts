@@ -328,13 +328,13 @@ function describeDiscards(
   bounded: readonly MetricRequest[],
   view: RunView,
 ): string | undefined {
-  const counts = discardsOf(view).flatMap(({ name, discarded, fates, refused, consumerGroups }) => [
+  const counts = discardsOf(view).flatMap(({ name, discarded, outcomes, rejected, consumerGroups }) => [
     ...(discarded === 0
       ? []
       : [
-          `"${name}" ${Object.keys(fates).join(" or ")} ${consumerGroups > 1 ? "at least " : ""}${pluralize(discarded, "message")}`,
+          `"${name}" ${Object.keys(outcomes).join(" or ")} ${consumerGroups > 1 ? "at least " : ""}${pluralize(discarded, "message")}`,
         ]),
-    ...(refused === 0 ? [] : [`"${name}" rejected ${pluralize(refused, "send")}`]),
+    ...(rejected === 0 ? [] : [`"${name}" rejected ${pluralize(rejected, "send")}`]),
   ]);
   if (allowsDiscards(request, bounded) || counts.length === 0) return undefined;
   const span = request.fromUs === undefined && request.toUs === undefined ? "" : " with the same time span";

@@ -28,7 +28,7 @@ export interface DeterminismReport {
   /** A one-sentence description of the difference. */
   readonly difference?: string;
   /** The limit that stopped both runs, such as `20000000 events`. */
-  readonly budget?: string;
+  readonly exceededLimit?: string;
 }
 
 /** Number of events between full state comparisons. */
@@ -69,8 +69,9 @@ export function checkDeterminism(scenario: Scenario, options: DeterminismOptions
     if (one.events < Math.min(nextCheckAt, scenario.limits.events)) continue;
     nextCheckAt = nextLimitCheck(one.events);
     onProgress?.(one);
-    const budget = findExceededLimit(scenario, one) ?? (shouldStop?.() === true ? WALL_TIME : undefined);
-    if (budget !== undefined && !isDone(one)) return { ...makeReport(), same: null, budget };
+    const exceededLimit =
+      findExceededLimit(scenario, one) ?? (shouldStop?.() === true ? WALL_TIME : undefined);
+    if (exceededLimit !== undefined && !isDone(one)) return { ...makeReport(), same: null, exceededLimit };
   }
   return one.fingerprint() === other.fingerprint() && one.stateHash() === other.stateHash()
     ? makeReport()

@@ -18,7 +18,7 @@ const BASE_PENDING_EVENTS = 100_000;
  */
 const MAX_EVENTS_PER_INSTANT = 2_000_000;
 
-/** The `budget` reported for a run whose virtual time no longer advances. */
+/** The `exceededLimit` reported for a run whose virtual time no longer advances. */
 export const LIVELOCK_LIMIT = `${MAX_EVENTS_PER_INSTANT} events at one instant`;
 
 /** Returns the event count of the next limit check. The counts are fixed, regardless of where the run was paused. */

@@ -97,7 +97,7 @@ export interface RunResult {
    */
   readonly recovery?: Recovery;
   /** Entries of `faults` that had no effect. */
-  readonly missedFaults: readonly SkippedFault[];
+  readonly skippedFaults: readonly SkippedFault[];
   /** Default checks that were skipped, if any, with the reason. They do not affect the verdict. */
   readonly skippedChecks?: readonly CheckResult[];
   /**
@@ -120,11 +120,11 @@ export interface RunResult {
   /** The queues, streams and caches that discarded messages or lost writes. Present only in a search. */
   readonly discards?: readonly Discards[];
   /** Number of acknowledged updates that the store discarded, if any. See `EvaluateOptions.countsDiscarded`. */
-  readonly discarded?: number;
+  readonly discardedWrites?: number;
   /** The worst verdict among checks and claims. It cannot be better than `unknown` if the run exceeded a limit. */
   readonly verdict: Verdict;
   /** The limit that stopped the run, such as `20000000 events`. */
-  readonly budget?: string;
+  readonly exceededLimit?: string;
 }
 
 /** One execution of a scenario. */
@@ -139,7 +139,7 @@ export interface Run {
   result(options?: EvaluateOptions): RunResult;
 }
 
-/** The `budget` reported for a run that `shouldStop` ended. */
+/** The `exceededLimit` reported for a run that `shouldStop` ended. */
 export const WALL_TIME = "wall time";
 
 export function createRun(scenario: Scenario, options: RunOptions = {}): Run {
@@ -285,10 +285,10 @@ class ScenarioRun implements Run {
       metrics: recordOf(report.metrics),
       coverage: report.coverage,
       ...(report.recovery === undefined ? {} : { recovery: report.recovery }),
-      missedFaults: findSkippedFaults(this.scenario, seed, cluster),
-      ...(report.discarded === undefined ? {} : { discarded: report.discarded }),
+      skippedFaults: findSkippedFaults(this.scenario, seed, cluster),
+      ...(report.discarded === undefined ? {} : { discardedWrites: report.discarded }),
       verdict: isComplete ? report.verdict : worstVerdict([report.verdict, "unknown"]),
-      ...(this.#budget === undefined ? {} : { budget: this.#budget }),
+      ...(this.#budget === undefined ? {} : { exceededLimit: this.#budget }),
     };
   }
 

@@ -9,7 +9,7 @@ import { isSystem, settingsOf, type Owner, type Topology } from "./topology.ts";
 
 /**
  * Warns about faults that cannot affect any run. A fault that merely has no effect in one particular run is reported by
- * that run instead (see `missedFaults`).
+ * that run instead (see `skippedFaults`).
  */
 export function ineffectiveFaults(topology: Topology): string[] {
   const planned = topology.scenario.document.faults.flatMap((fault, index) => {

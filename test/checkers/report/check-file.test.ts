@@ -269,7 +269,7 @@ it("reports the outcome of each set element, and whether the final reads agree",
   const text = record([0, "add", 1, 1], [0, "read", null, [1]], [1, "read", null, []]);
   expect(judge(text)).toMatchObject({
     elements: { attempted: 1, lost: 1, elements: [{ text: "1", outcome: "lost", add: { invokeLine: 1 } }] },
-    convergence: { keys: 1, agreeing: 0, disagreements: [{ answers: [{ text: "[1]" }, { text: "[]" }] }] },
+    convergence: { keys: 1, agreeing: 0, disagreements: [{ results: [{ text: "[1]" }, { text: "[]" }] }] },
   });
 });
 

@@ -27,7 +27,7 @@ describe("elements of a set", () => {
       lost: 1,
       neverRead: 2,
     });
-    expect(report).toMatchObject({ unexpected: 1, returned: 0, duplicated: 0 });
+    expect(report).toMatchObject({ unexpected: 1, reappeared: 0, duplicated: 0 });
     expect(report.elements).toEqual([
       {
         element: 1,
@@ -57,11 +57,11 @@ describe("elements of a set", () => {
   });
 
   it("may reappear or be duplicated", () => {
-    const { elements, returned, duplicated } =
+    const { elements, reappeared, duplicated } =
       describeText(`0 invoke add 1\n0 ok add 1\n1 invoke read\n1 ok read [1]
       1 invoke read\n1 ok read []\n1 invoke read\n1 ok read [1,1]`);
-    expect({ returned, duplicated }).toEqual({ returned: 1, duplicated: 1 });
-    expect(elements).toMatchObject([{ outcome: "stable", isStale: true, returned: 3, duplicated: 3 }]);
+    expect({ reappeared, duplicated }).toEqual({ reappeared: 1, duplicated: 1 });
+    expect(elements).toMatchObject([{ outcome: "stable", isStale: true, reappeared: 3, duplicated: 3 }]);
   });
 
   it("have the same outcomes as a naive scan of every read", () => {

@@ -80,8 +80,8 @@ it("skips checks that the scenario expects to be violated", () => {
     "linearizable",
     "linearizable: invalid",
   );
-  const { spared, demanded } = fuzzTargetOf(open(text));
-  expect(spared).toEqual([["linearizable", "the scenario expects its violation"]]);
+  const { skippedChecks, demanded } = fuzzTargetOf(open(text));
+  expect(skippedChecks).toEqual([["linearizable", "the scenario expects its violation"]]);
   expect(demanded).toEqual([]);
   expect(search(text, { runs: 50 }).failures).toEqual([]);
 });

@@ -51,7 +51,7 @@ it.each([
 it("finds no violation in any interleaving of Raft's first term", () => {
   const exploration = new ModelChecker(openText(`${raft("bug: none")}\nmodelCheck: { maxTerms: 1 }`));
   exploration.advance(Infinity);
-  const { ended, properties, lucky } = exploration.finish("complete");
-  expect({ ended, lucky }).toEqual({ ended: "complete", lucky: [] });
+  const { ended, properties, randomizedNodes } = exploration.finish("complete");
+  expect({ ended, randomizedNodes }).toEqual({ ended: "complete", randomizedNodes: [] });
   expect(properties.map(({ finding }) => finding)).toEqual(new Array(6).fill("holds"));
 });

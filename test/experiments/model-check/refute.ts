@@ -7,11 +7,11 @@ import { openText } from "./open-text.ts";
 export function refute(sections: string): readonly string[] {
   const exploration = new ModelChecker(openText(sections));
   exploration.advance(Infinity);
-  const text = exploration.counterExample;
+  const text = exploration.counterexample;
   expect(text, "nothing was violated").toBeDefined();
   const run = createRun(openText(text!), {});
   run.advance({});
-  const { checks, missedFaults } = run.result();
-  expect(missedFaults).toEqual([]);
+  const { checks, skippedFaults } = run.result();
+  expect(skippedFaults).toEqual([]);
   return checks.flatMap(({ name, verdict }) => (verdict === "invalid" ? [name] : []));
 }

@@ -61,8 +61,8 @@ function passageTimeS(birthRate: number, deathRate: (level: number) => number, t
   return totalS;
 }
 
-function covers({ everyS }: RareResult, exactS: number): boolean {
-  return everyS!.low <= exactS && exactS <= everyS!.high;
+function covers({ meanTimeS }: RareResult, exactS: number): boolean {
+  return meanTimeS!.low <= exactS && exactS <= meanTimeS!.high;
 }
 
 /** Returns a queue at 30% load by default, with additional service options and sections. */
@@ -82,9 +82,9 @@ function withWork(work: string): SweepSource {
 
 describe("when the assumptions of splitting fail", () => {
   it("directly measures a level that every periodic pause reaches", () => {
-    const { method, everyS } = search(lightQueue("pauses: { interval: 40s, duration: 1s }"), question);
+    const { method, meanTimeS } = search(lightQueue("pauses: { interval: 40s, duration: 1s }"), question);
     expect(method).toBe("direct");
-    expect(everyS!.value / 40).toBeCloseTo(1, 1);
+    expect(meanTimeS!.value / 40).toBeCloseTo(1, 1);
   });
 
   it.each([
@@ -98,13 +98,13 @@ describe("when the assumptions of splitting fail", () => {
     ["the tail of a distribution", withWork("mix(99.9999% exponential(10ms), 0.0001% 10s)"), 0],
     ["never rises above 0", lightQueue("", "faults: [{ at: 0s, crash: s }]"), 0],
   ])("gives no estimate: %s", (reason, scenario, hits) => {
-    const { everyS, inapplicable, observed, isPrecise } = search(scenario, {
+    const { meanTimeS, inapplicable, observed, isPrecise } = search(scenario, {
       ...question,
       threshold: 20,
       splits: 10,
     });
     expect(inapplicable).toContain(reason);
-    expect([everyS, isPrecise, observed!.hits]).toEqual([undefined, false, hits]);
+    expect([meanTimeS, isPrecise, observed!.hits]).toEqual([undefined, false, hits]);
   });
 
   it("gives no estimate if splitting disagrees with the direct run", () => {
@@ -114,13 +114,13 @@ describe("when the assumptions of splitting fail", () => {
     const estimate = { probability: 1e-6, cycleUs: 4e6, probes: [1e-4], maxLevel: 12, isStuck: false };
     while (!rare.isOver) rare.take({ kind: "splitting", seed: rare.next()!.seed, estimate });
     expect(rare.result().inapplicable).toContain("1 of 10000 excursions reach 9, but 50 do");
-    expect(rare.result().everyS).toBeUndefined();
+    expect(rare.result().meanTimeS).toBeUndefined();
   });
 
   it("gives no estimate if the hits are confined to the start of some runs", () => {
     const rare = new RareSearch(prepare(source, question), { confidence: 0.95, precision: 0.5, most: 100 });
     rare.take({ kind: "direct", run: { ...NO_HITS, hitsUs: Array.from({ length: 100 }, () => 1e6) } });
-    expect(rare.result().everyS).toBeUndefined();
+    expect(rare.result().meanTimeS).toBeUndefined();
   });
 
   it("does not suggest more splits if there is no load", () => {
@@ -130,7 +130,7 @@ describe("when the assumptions of splitting fail", () => {
 
   it("stops searching for a level beyond the queue's limit", () => {
     const result = search(lightQueue("maxInFlight: 3"), { ...question, splits: 5 });
-    expect([result.everyS, result.estimates]).toEqual([undefined, 50]);
+    expect([result.meanTimeS, result.estimates]).toEqual([undefined, 50]);
     expect(result.inconclusive).toContain("no branch exceeded 3");
   });
 });
@@ -182,8 +182,12 @@ describe("the mean time to a level", () => {
 
 describe("rare events", () => {
   it("gives no interval from too few splitting estimates", () => {
-    const { estimates, everyS, inconclusive } = search(source, { ...question, threshold: 20, splits: 10 }, 4);
-    expect([estimates, everyS]).toEqual([4, undefined]);
+    const { estimates, meanTimeS, inconclusive } = search(
+      source,
+      { ...question, threshold: 20, splits: 10 },
+      4,
+    );
+    expect([estimates, meanTimeS]).toEqual([4, undefined]);
     expect(inconclusive).toContain("at least 20 estimates");
   });
 
@@ -199,7 +203,7 @@ describe("rare events", () => {
   });
 
   it.each([
-    [3, { method: "direct", everyS: expect.anything() as unknown }],
+    [3, { method: "direct", meanTimeS: expect.anything() as unknown }],
     [40, { inconclusive: "the direct run did not finish; allow more time" }],
   ])("keeps the observations of a stopped direct run, for level %i", (threshold, expected) => {
     const prepared = prepare(lightQueue(""), { ...question, threshold, splits: 100_000 });
@@ -210,10 +214,10 @@ describe("rare events", () => {
     expect(result).toMatchObject({ ...expected, estimates: 0, isPrecise: false });
     expect(observed!.maxLevel).toBeGreaterThanOrEqual(3);
     expect([inapplicable, rare.next(), rare.isOver]).toEqual([undefined, undefined, false]);
-    if (result.everyS === undefined) return;
+    if (result.meanTimeS === undefined) return;
     const exactS = passageTimeS(30, () => 100, threshold);
-    expect(result.everyS.low).toBeLessThan(exactS);
-    expect(result.everyS.high).toBeGreaterThan(exactS);
+    expect(result.meanTimeS.low).toBeLessThan(exactS);
+    expect(result.meanTimeS.high).toBeGreaterThan(exactS);
   });
 
   it("observes a service that is listed after another system", () => {

@@ -23,8 +23,8 @@ run: { until: 20ms, scheduling: manual }`;
 it("does not mistake the rejection of an earlier epoch's entries for a rejection in the current epoch", () => {
   const run = createRun(openText(text), {});
   run.advance({});
-  const { checks, missedFaults } = run.result();
-  expect(missedFaults).toEqual([]);
+  const { checks, skippedFaults } = run.result();
+  expect(skippedFaults).toEqual([]);
   expect(checks.filter(({ verdict }) => verdict === "invalid")).toEqual([]);
   // The no-op entry of epoch 4 has reached n2.
   const { log } = run.cluster.nodes[1]!.state as { log: { entries: { length: number } } };

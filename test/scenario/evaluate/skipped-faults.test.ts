@@ -16,7 +16,7 @@ metrics: [skipped-faults, skipped-faults from 2s]
 
 function missed(...faults: string[]): (string | number)[][] {
   const result = resultOf(open(SOURCE.replace("FAULTS", faults.map((one) => `  - ${one}`).join("\n"))));
-  return result.missedFaults.map(({ line, text, why, count }) => [line, text, why, count]);
+  return result.skippedFaults.map(({ line, text, why, count }) => [line, text, why, count]);
 }
 
 it.each([
@@ -51,10 +51,10 @@ it("explains that a link fault on `all` does not reach clients", () => {
   const hint: unknown = expect.stringContaining("`all` does not include clients");
   expect(warningsOf(scenario("all"))).toContainEqual(hint);
   expect(resultOf(scenario("all"))).toMatchObject({
-    missedFaults: [{ why: hint }],
+    skippedFaults: [{ why: hint }],
     whyUnknown: { recovered: "no fault or load change took effect" },
   });
-  expect(resultOf(scenario("[p, all]")).missedFaults).toEqual([]);
+  expect(resultOf(scenario("[p, all]")).skippedFaults).toEqual([]);
 });
 
 it("reports a heal that finds only a crashed node", () => {
@@ -85,8 +85,8 @@ it("reports a link fault that another one made redundant", () => {
 
 it("lists a repeated fault once, but counts every occurrence in the metric", () => {
   const source = SOURCE.replace("FAULTS", "  - { at: 1s, every: 500ms, restart: n1 }");
-  const { missedFaults, metrics } = resultOf(open(source));
-  expect(missedFaults).toMatchObject([{ timeUs: 1_000_000, count: 4 }]);
+  const { skippedFaults, metrics } = resultOf(open(source));
+  expect(skippedFaults).toMatchObject([{ timeUs: 1_000_000, count: 4 }]);
   expect(metrics).toEqual({ "skipped-faults": 4, "skipped-faults from 2s": 2 });
 });
 
@@ -114,7 +114,7 @@ it.each([
     run.advance();
     // The fault shifts the numbers of later events.
     const history = valuesOf(run.cluster.history).map((entry) => ({ ...entry, event: 0 }));
-    return { history, missed: run.result().missedFaults };
+    return { history, missed: run.result().skippedFaults };
   });
   expect(stepped!.missed).toHaveLength(count);
   expect(isDeepEqual(stepped!.history, plain!.history)).toBe(count === 1);
@@ -129,7 +129,7 @@ it.each([
   const [plain, loaded] = ["  []", "  - { at: 2s, load: c1, to: 100/s }"].map((faults) =>
     resultOf(open(source.replace("FAULTS", faults))),
   );
-  expect(loaded!.missedFaults).toHaveLength(count);
+  expect(loaded!.skippedFaults).toHaveLength(count);
   expect(isDeepEqual(loaded!.operations, plain!.operations)).toBe(count === 1);
 });
 
@@ -147,12 +147,12 @@ it.each([
   ["packet-loss: all, probability: 50%", null],
   ["disk-stall: s1", 1],
 ])("has a recovery verdict only if the ineffective fault could be injected: %s", (fault, comesBack) => {
-  const { metrics, missedFaults, recovery } = resultOf(
+  const { metrics, skippedFaults, recovery } = resultOf(
     open(
       `lightcone: 2\ntitle: T\nservices: { s: {} }\nclients: { p: { calls: s, rate: 10/s } }\nfaults: [{ at: 5s, ${fault}, for: 1s }]\nmetrics: [recovered]\nrun: { until: 12s }`,
     ),
   );
-  expect(missedFaults).toHaveLength(1);
+  expect(skippedFaults).toHaveLength(1);
   expect([metrics["recovered"], recovery !== undefined]).toEqual([comesBack, comesBack !== null]);
 });
 
@@ -220,8 +220,8 @@ metrics: [recovery-time, recovered]`);
     ],
   ])("reports %s without changing the verdict", (_, effective, unapplied) => {
     const [plain, result] = [run(effective), run([...effective, ...unapplied])];
-    expect(plain.missedFaults).toEqual([]);
-    expect(result.missedFaults).toHaveLength(unapplied.length);
+    expect(plain.skippedFaults).toEqual([]);
+    expect(result.skippedFaults).toHaveLength(unapplied.length);
     expect(result.metrics).toEqual(plain.metrics);
     expect(result.recovery?.kind).toBe(plain.recovery!.kind);
   });
@@ -230,7 +230,7 @@ metrics: [recovery-time, recovered]`);
     const [plain, result] = ["s2", "[s1, s2]"].map((nodes) =>
       run([CRASH, change("20s", nodes), change("25s", "s2", "10ms")]),
     );
-    expect(result!.missedFaults).toEqual([]);
+    expect(result!.skippedFaults).toEqual([]);
     expect(result!.recovery).toEqual(plain!.recovery);
   });
 
@@ -241,7 +241,7 @@ metrics: [recovery-time, recovered]`);
   ])("counts a fault that applies after %s ends", (outage, fault) => {
     const applied = createRun(scenario([`at: 10s, ${outage}, for: 10s`, fault]));
     applied.advance();
-    expect(applied.result().missedFaults).toEqual([]);
+    expect(applied.result().skippedFaults).toEqual([]);
     expect(disturbancesOf(applied.cluster, 60_000_000).at(-1)).toMatchObject({
       fromUs: 15_000_000,
       isLasting: true,
@@ -250,7 +250,7 @@ metrics: [recovery-time, recovered]`);
   });
 
   it("finds that no fault had an effect if a reconfigured spare never starts", () => {
-    const { missedFaults, recovery } = resultOf(
+    const { skippedFaults, recovery } = resultOf(
       open(`lightcone: 2
 title: T
 services: { s: { serviceTime: 10ms, replicas: 2, initiallyDown: [s2] } }
@@ -258,7 +258,7 @@ clients: { c: { calls: s, rate: 50/s, target: s1 } }
 faults: [{ ${change("20s", "s2")} }]
 run: { until: 60s }`),
     );
-    expect(missedFaults).toHaveLength(1);
+    expect(skippedFaults).toHaveLength(1);
     expect(recovery).toMatchObject({ kind: "recovered", isWithoutEffect: true });
   });
 });
@@ -276,8 +276,8 @@ it.each([
   "{ at: 2s + exponential(1000h), every: 1s, crash: n1 }",
   "{ at: 1s..2s, every: 100ms, until: 1001ms, crash: n1 }",
 ])("counts a fault whose sampled time is too late: %s", (fault) => {
-  const { metrics, missedFaults } = resultOf(open(SOURCE.replace("FAULTS", `  - ${fault}`)));
-  expect(missedFaults).toHaveLength(1);
+  const { metrics, skippedFaults } = resultOf(open(SOURCE.replace("FAULTS", `  - ${fault}`)));
+  expect(skippedFaults).toHaveLength(1);
   expect(metrics["skipped-faults"]).toBe(1);
 });
 
@@ -286,7 +286,7 @@ it.each([
   ["a load", ", { at: 13s, load: c, to: 100/s }", []],
   ["an operation", ", { at: 13s, operation: c1, do: { read: x } }", ["operation c1 read x"]],
 ])("reports the pause of an idle client according to whether it delays %s", (_, other, expected) => {
-  const { missedFaults } = resultOf(
+  const { skippedFaults } = resultOf(
     open(`lightcone: 2
 title: T
 services: { s: { concurrency: 4, serviceTime: 10ms } }
@@ -294,7 +294,7 @@ clients: { c: { calls: s, rate: 0.1/s, arrivals: constant } }
 faults: [{ at: 12s, pause: c1, for: 2s }${other}]
 run: { until: 16s }`),
   );
-  expect(missedFaults.map(({ text }) => text)).toEqual(expected);
+  expect(skippedFaults.map(({ text }) => text)).toEqual(expected);
 });
 
 it("attributes equal faults at the same time to their own entries", () => {
@@ -340,7 +340,7 @@ run: { until: 30s }
 metrics: [latency mean]`),
     ),
   );
-  expect(withFault!.missedFaults.map(({ why }) => why)).toEqual([
+  expect(withFault!.skippedFaults.map(({ why }) => why)).toEqual([
     expect.stringContaining("another fault blocked them"),
   ]);
   expect(withFault!.metrics["latency mean"]).toBe(without!.metrics["latency mean"]);
@@ -384,14 +384,14 @@ run: { until: 20s }`),
     (first, second) => {
       for (const span of SPANS) {
         const faults = [`{ at: 5s, for: 3s, ${first} }`, `{ ${span}, ${second} }`];
-        const { missedFaults, recovery, history } = simulate(faults);
+        const { skippedFaults, recovery, history } = simulate(faults);
         // A crash ends a pause.
         const isCutShort = first === "pause: s1" && second === "crash: s1" && span === SPANS[2];
         expect(recovery).toMatchObject({ kind: "recovered", faultEndUs: isCutShort ? 6_010_000 : 8e6 });
         expect(recovery).not.toHaveProperty("isWithoutEffect");
-        if (first === second) expect(missedFaults).toHaveLength(1);
-        if (missedFaults.length === 0) continue;
-        const kept = first === second || !missedFaults[0]!.text.startsWith(first.split(":")[0]!) ? 0 : 1;
+        if (first === second) expect(skippedFaults).toHaveLength(1);
+        if (skippedFaults.length === 0) continue;
+        const kept = first === second || !skippedFaults[0]!.text.startsWith(first.split(":")[0]!) ? 0 : 1;
         expect(history).toEqual(simulate([faults[kept]!]).history);
       }
     },

@@ -404,7 +404,7 @@ run: { until: 2s, record: ${record} }`);
   });
 
   it("does not include writes that skip a store because of the call's `probability`", () => {
-    const { discarded } = run(`services:
+    const { discardedWrites: discarded } = run(`services:
   s: { serviceTime: 1ms, calls: { to: db, probability: 50% } }
   db: { program: single-node, nodes: 1 }
 clients: { c: { calls: s, rate: 10/s, mix: { write: 1 } } }
@@ -459,8 +459,8 @@ it("names at most five systems in a finding, including the one with the largest 
   const discards = Array.from({ length: 300 }, (_, index) => ({
     name: `q${index}`,
     discarded: index + 1,
-    fates: { dropped: index + 1 },
-    refused: 1,
+    outcomes: { dropped: index + 1 },
+    rejected: 1,
     unflushed: 0,
     unconfirmed: 1,
     consumerGroups: 1,

@@ -93,7 +93,7 @@ describe("updates that a queue has acknowledged", () => {
     const lost = (faults: string): number | undefined => {
       const run = createRun(open(`${QUEUE}faults: [${faults}]\n`));
       run.advance();
-      return run.result({ countsDiscarded: true }).discarded;
+      return run.result({ countsDiscarded: true }).discardedWrites;
     };
     const worker = "{ at: 1s, crash: worker1 }";
     expect(lost(worker)).toBeUndefined();
@@ -117,8 +117,8 @@ run: { until: 4s }
     };
     const { metrics } = resultOf(`${source}metrics: [discarded-writes]\n`);
     expect(metrics["discarded-writes"]).toBeGreaterThan(20);
-    expect(resultOf(source).discarded).toBe(metrics["discarded-writes"]);
-    expect(resultOf(`${source}metrics: [discarded-writes]\n`).discarded).toBeUndefined();
+    expect(resultOf(source).discardedWrites).toBe(metrics["discarded-writes"]);
+    expect(resultOf(`${source}metrics: [discarded-writes]\n`).discardedWrites).toBeUndefined();
   });
 });
 

@@ -327,7 +327,7 @@ it.each([
 
 it("does not report the inverse of a slowdown as having no effect", () => {
   const faults = ["1 slow-node: s, factor: 200", "9 slow-node: s, factor: 0.005"];
-  expect(runWith(faults).result().missedFaults).toEqual([]);
+  expect(runWith(faults).result().skippedFaults).toEqual([]);
 });
 
 it("measures from the restart that restores a majority", () => {

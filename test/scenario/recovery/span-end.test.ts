@@ -35,8 +35,8 @@ it.each([
 it.each(["pause: s, for: 4s", "slow-node: s, factor: 10, for: 4s"])(
   "reports a fault at the end of the run as too late to have an effect: %s",
   (fault) => {
-    const { metrics, missedFaults } = resultWith(fault, 20, "recovery-time from 8s");
-    expect(missedFaults).toMatchObject([{ why: "it starts when the run ends" }]);
+    const { metrics, skippedFaults } = resultWith(fault, 20, "recovery-time from 8s");
+    expect(skippedFaults).toMatchObject([{ why: "it starts when the run ends" }]);
     expect(metrics["recovery-time from 8s"]).toBeGreaterThanOrEqual(2900);
     expect(metrics["recovery-time from 8s"]).toBeLessThanOrEqual(3100);
   },

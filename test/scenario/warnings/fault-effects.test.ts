@@ -105,7 +105,7 @@ function outcomeOf(scenarioData: object) {
     ]),
     isIdle: run.cluster.nowUs < 613_000,
     warnings: warningsOf(parsed.value).filter((text) => text.startsWith("`faults")),
-    missed: run.result().missedFaults,
+    missed: run.result().skippedFaults,
   };
 }
 

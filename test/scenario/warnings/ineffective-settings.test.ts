@@ -740,7 +740,7 @@ it.each([
     const source = (rest: string) => open(scenarioText(store(program, options), "", rest));
     const stepped = source("faults: [{ at: 1ms, clock-step: s, by: 1h }]");
     expect(warningsOf(stepped)).toHaveLength(Number(isReported));
-    expect(resultOf(stepped).missedFaults).toHaveLength(Number(isReported));
+    expect(resultOf(stepped).skippedFaults).toHaveLength(Number(isReported));
     const nemesis = source("nemesis: { quietPeriod: 0s, every: 100ms, kinds: [clock-step] }");
     expect(warningsOf(nemesis)).toHaveLength(Number(isReported));
   },

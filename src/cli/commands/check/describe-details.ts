@@ -56,7 +56,7 @@ function describeElements(report: ElementsSummary, startUs: StartUs): string[] {
     [report.lost, "lost"],
     [report.unexpected, "unexpected"],
     [report.duplicated, "duplicated"],
-    [report.returned, "reappeared"],
+    [report.reappeared, "reappeared"],
     [report.stale, "seen late"],
     [report.neverRead, "never read"],
   ] as const;
@@ -97,8 +97,8 @@ function describeConvergence({ keys, agreeing, disagreements }: ConvergenceRepor
     return [`  last reads${keys === 1 ? "" : ` of ${formatThousands(keys)} keys`}: agree`];
   return [
     `  last reads${objects === "" ? ": do not agree" : `: those${objects} agree`}`,
-    ...disagreements.slice(0, MAX_LINES).map(({ key, answers }) => {
-      const parts = answers.slice(0, MAX_LINES).map(({ text, reads }) => `${text} to ${reads[0]!.caller}`);
+    ...disagreements.slice(0, MAX_LINES).map(({ key, results }) => {
+      const parts = results.slice(0, MAX_LINES).map(({ text, reads }) => `${text} to ${reads[0]!.caller}`);
       return `    ${key === undefined ? "" : `${key}: `}${parts.join(", ")}`;
     }),
   ];

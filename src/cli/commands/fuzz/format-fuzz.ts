@@ -12,18 +12,18 @@ import { formatThousands } from "../../output/print.ts";
 interface FuzzContext {
   readonly title: string;
   readonly seed: string;
-  readonly judged: readonly string[];
-  readonly spared: FuzzTarget["spared"];
+  readonly checked: readonly string[];
+  readonly skippedChecks: FuzzTarget["skippedChecks"];
   readonly ended: StopReason | undefined;
   readonly wallMs: number;
 }
 
 export function describeFuzz(result: FuzzResult, context: FuzzContext): string {
-  const { title, seed, judged, spared, ended, wallMs } = context;
+  const { title, seed, checked, skippedChecks, ended, wallMs } = context;
   const { runs, events, failures, unfinished } = result;
   const seconds = Math.round(wallMs / 100) / 10;
   const cut = ended === "interrupted" ? "; interrupted" : "";
-  const inconclusive = whyInconclusive(result, judged);
+  const inconclusive = whyInconclusive(result, checked);
   const nothingFound =
     ended === "interrupted"
       ? `Interrupted: no failure in the ${pluralize(runs, "run")} that finished, but the search is incomplete.`
@@ -33,11 +33,11 @@ export function describeFuzz(result: FuzzResult, context: FuzzContext): string {
     "",
     `  ${pluralize(runs, "run")}, ${formatThousands(events)} events in ${seconds} s with the seed ${seed}${cut}`,
     ...describeCoverage(result),
-    `  judged       ${judged.join(", ")}`,
-    ...Object.entries(result.tried.undecided)
-      .filter(([name]) => judged.includes(name))
+    `  checked      ${checked.join(", ")}`,
+    ...Object.entries(result.coverage.undecided)
+      .filter(([name]) => checked.includes(name))
       .map(([name, count]) => `  ${name} gave no verdict in ${pluralize(count, "run")}`),
-    ...spared.map(([name, why]) => `  ${name} is not checked: ${why}`),
+    ...skippedChecks.map(([name, why]) => `  ${name} is not checked: ${why}`),
     ...failures.flatMap(describeFailure),
     ...(unfinished === undefined
       ? []
@@ -59,16 +59,16 @@ export function describeFailure({ properties, why, atUs, data, isSmallest }: Fai
 }
 
 /** Formats the coverage of the search, which shows how much confidence to put in a search that found no failure. */
-function describeCoverage({ tried, meetings, states }: FuzzResult): string[] {
-  const { faults, leaders, operations } = tried;
+function describeCoverage({ coverage, coincidences, states }: FuzzResult): string[] {
+  const { faults, leaders, operations } = coverage;
   const counts = Object.entries(faults).sort(([, a], [, b]) => b - a);
   const { invoke = 0, ok = 0 } = operations;
-  const late = states.count === 0 ? 0 : toPercent(states.late / states.count, 0);
+  const late = states.count === 0 ? 0 : toPercent(states.recent / states.count, 0);
   return [
     `  faults       ${counts.map(([kind, count]) => `${formatThousands(count)} ${kind}`).join(", ") || "none"}`,
     `  operations   ${formatThousands(invoke)}, of which ${formatThousands(ok)} succeeded`,
     ...(leaders === 0 ? [] : [`  leaders      ${formatThousands(leaders)}`]),
-    `  coverage     ${pluralize(meetings.length, "pair")} of fault kind and message kind`,
-    `  states       ${formatThousands(states.count)}, ${late}% of them first seen in the last ${pluralize(states.lateRuns, "run")}`,
+    `  coverage     ${pluralize(coincidences.length, "pair")} of fault kind and message kind`,
+    `  states       ${formatThousands(states.count)}, ${late}% of them first seen in the last ${pluralize(states.recentRuns, "run")}`,
   ];
 }

@@ -79,10 +79,10 @@ async function fuzz(name: string, options: FuzzOptions): Promise<ExitCode> {
   if (seedError !== undefined) return printInputErrors([flagError("--seed", seedError)], json);
   const { scenario, source } = opened.value;
   const subject = fuzzTargetOf(scenario);
-  const { spared } = subject;
+  const { skippedChecks } = subject;
   const properties = propertiesToFuzz(subject);
   if (!properties.ok) return printInputErrors([flagError(scenario.file, properties.error)], json);
-  const judged = properties.value;
+  const checked = properties.value;
   const target = out === undefined ? undefined : AtomicFile.open("--out", out);
   if (target?.ok === false) return printInputErrors([target.error], json);
 
@@ -96,10 +96,17 @@ async function fuzz(name: string, options: FuzzOptions): Promise<ExitCode> {
   const result = search.result();
   if (target !== undefined) saveFirst(target.value, result);
   const record = resultRecordOf(source, options, `derived from ${seed}`);
-  if (json) printJson({ title: scenario.title, ...record, seed, ...result, judged, spared, ended, wallMs });
-  else printLine(describeFuzz(result, { title: scenario.title, seed, judged, spared, ended, wallMs }), false);
+  if (json)
+    printJson({ title: scenario.title, ...record, seed, ...result, checked, skippedChecks, ended, wallMs });
+  else
+    printLine(
+      describeFuzz(result, { title: scenario.title, seed, checked, skippedChecks, ended, wallMs }),
+      false,
+    );
   if (result.failures.length > 0 || result.unfinished !== undefined) return EXIT.invalid;
-  return ended === "interrupted" || whyInconclusive(result, judged) !== undefined ? EXIT.unknown : EXIT.valid;
+  return ended === "interrupted" || whyInconclusive(result, checked) !== undefined
+    ? EXIT.unknown
+    : EXIT.valid;
 }
 
 async function runFuzzer(

@@ -78,18 +78,18 @@ async function runModelCheck(name: string, options: ModelCheckFlags): Promise<Ex
     (await withCancellation((cancellation) => cancellation.runInterruptibly(() => checker.finish(ended)))) ??
     checker.finish("interrupted");
   const wallMs = Math.round(performance.now() - startMs);
-  const { counterExample } = checker;
-  if (out !== undefined && counterExample !== undefined)
-    AtomicFile.save("--out", out, withEngineComment(counterExample));
+  const { counterexample } = checker;
+  if (out !== undefined && counterexample !== undefined)
+    AtomicFile.save("--out", out, withEngineComment(counterexample));
   if (json)
     printJson({
       title: scenario.title,
       ...record,
       ...result,
       wallMs,
-      ...(counterExample === undefined ? {} : { counterExample }),
+      ...(counterexample === undefined ? {} : { counterexample }),
     });
-  else printLine(describeModelCheck(scenario, result, { wallMs, counterExample, out }), false);
+  else printLine(describeModelCheck(scenario, result, { wallMs, counterexample, out }), false);
   return exitCodeOf(modelCheckVerdict(result));
 }
 
@@ -135,7 +135,7 @@ function countAllInterleavings(scenario: Scenario): {
       interleavings: null,
       why: `too many interleavings to count: more than ${formatThousands(MAX_COUNTING_STEPS)} steps, or a run that need not end`,
     };
-  return search.locals.lucky.size > 0
+  return search.locals.randomizedNodes.size > 0
     ? { interleavings: null, why: "a program makes random choices, and only one of them is explored" }
     : { interleavings };
 }
@@ -170,7 +170,7 @@ async function exploreStates(
 
 interface FormatContext {
   readonly wallMs: number;
-  readonly counterExample: string | undefined;
+  readonly counterexample: string | undefined;
   readonly out: string | undefined;
 }
 
@@ -187,9 +187,10 @@ const END_REASONS: Readonly<Record<ModelCheckEnd, string>> = {
 function describeModelCheck(
   { title }: Scenario,
   result: ModelCheckResult,
-  { wallMs, counterExample, out }: FormatContext,
+  { wallMs, counterexample, out }: FormatContext,
 ): string {
-  const { states, transitions, depth, bytes, ended, reached, properties, lucky, ignored } = result;
+  const { states, transitions, depth, bytes, ended, reachedBounds, properties, randomizedNodes, ignored } =
+    result;
   const perSecond = formatThousands((1_000 * states) / Math.max(1, wallMs));
   return [
     title,
@@ -198,14 +199,16 @@ function describeModelCheck(
     `  transitions  ${formatThousands(transitions)}`,
     `  depth        ${depth}`,
     `  ended        ${END_REASONS[ended]}`,
-    ...(reached.length === 0
+    ...(reachedBounds.length === 0
       ? []
-      : [`  bounds met   ${reached.join(", ")}: higher bounds would reach more states`]),
-    ...lucky.map((name) => `  randomness   ${name} makes random choices; only one choice was explored`),
+      : [`  bounds met   ${reachedBounds.join(", ")}: higher bounds would reach more states`]),
+    ...randomizedNodes.map(
+      (name) => `  randomness   ${name} makes random choices; only one choice was explored`,
+    ),
     ...(ignored.length === 0 ? [] : [`  ignored      ${ignored.join(", ")} (for runs only)`]),
     "",
     ...(properties.length === 0 ? ["  There is no property to check."] : properties.map(describeProperty)),
-    ...describeCounterExample(counterExample, out),
+    ...describeCounterExample(counterexample, out),
   ].join("\n");
 }
 

@@ -82,13 +82,13 @@ export async function repeatRun(name: string, options: RepeatOptions): Promise<E
   if (outcome.errors !== undefined) return printInputErrors(outcome.errors, json);
   const result = replication.result();
   if (json) {
-    const { ended, wallMs, missedFaultRuns } = outcome;
+    const { ended, wallMs, skippedFaultRuns } = outcome;
     printJson({
       title: scenario.value.title,
       ...resultRecordOf(loaded.value, options, seedsOf(result)),
       units: unitsOf(columns),
       ...result,
-      missedFaultRuns,
+      skippedFaultRuns,
       ...(ended === undefined ? {} : { ended }),
       wallMs,
     });

@@ -82,7 +82,7 @@ const SLICE_EVENTS = 4_000;
 /** Wall-clock limit for one slice of events, in milliseconds. */
 const SLICE_MS = 50;
 
-/** The value of a result's `budget` field (the limit that ended the run) when a signal stopped the run. */
+/** The value of a result's `exceededLimit` field (the limit that ended the run) when a signal stopped the run. */
 const INTERRUPTED = "interrupted";
 
 export function defineRun(command: Command, exit: (code: ExitCode) => void): void {
@@ -261,9 +261,9 @@ function interruptedResult({ scenario, seed, cluster }: Run, isSimulated: boolea
     metrics: Object.fromEntries(names.map((name) => [name, null])),
     whyUnknown: Object.fromEntries(names.map((name) => [name, why])),
     coverage: {},
-    missedFaults: findSkippedFaults(scenario, seed, cluster),
+    skippedFaults: findSkippedFaults(scenario, seed, cluster),
     verdict: isViolated ? "invalid" : "unknown",
-    budget: INTERRUPTED,
+    exceededLimit: INTERRUPTED,
   };
 }
 
@@ -353,7 +353,7 @@ export async function evaluate(
   progress.end();
   if (full !== undefined) return full;
   const partial = await cancellation.runInterruptibly(() => simulation.result({ shouldStop: () => true }));
-  return partial && { ...partial, budget: INTERRUPTED };
+  return partial && { ...partial, exceededLimit: INTERRUPTED };
 }
 
 /** Formats a skipped fault, such as `! a.yaml:7: crash leader for 3s, at 1ms: REASON`. */
@@ -392,21 +392,21 @@ function describeResult(
     `  fingerprint  ${result.fingerprint}`,
     `  events       ${formatThousands(result.events)} in ${result.virtualTimeUs / 1e6} s of virtual time, simulated in ${wallMs} ms, evaluated in ${evaluationMs} ms`,
     `  operations   ${formatThousands(invoke)} invoked: ${formatThousands(ok)} ok, ${formatThousands(fail)} fail, ${formatThousands(info)} info${inFlight === 0 ? "" : ` (${formatThousands(inFlight)} still in flight)`}`,
-    ...(result.discarded === undefined
+    ...(result.discardedWrites === undefined
       ? []
       : [
-          `  discarded    ${formatThousands(result.discarded)} acknowledged ${result.discarded === 1 ? "update" : "updates"}, including any that later writes replaced`,
+          `  discarded    ${formatThousands(result.discardedWrites)} acknowledged ${result.discardedWrites === 1 ? "update" : "updates"}, including any that later writes replaced`,
         ]),
     ...(settings.length === 0 ? [] : [`  untriggered  ${settings.map((text) => text.trim()).join(", ")}`]),
-    ...(result.budget === undefined
+    ...(result.exceededLimit === undefined
       ? []
       : [
-          `  stopped      ${formatStopCause(result.budget)}${outcome === "done" ? " during the evaluation; the simulation was complete" : ""}`,
+          `  stopped      ${formatStopCause(result.exceededLimit)}${outcome === "done" ? " during the evaluation; the simulation was complete" : ""}`,
         ]),
     ...section(
       "Faults without effect",
       abridge(
-        result.missedFaults,
+        result.skippedFaults,
         (fault) => describeSkippedFault(fault, file),
         ({ why }) => why,
       ),

@@ -75,11 +75,11 @@ function describeMetric(
         ]
       : [],
   );
-  const pairs = detectedPairs(factors, result, metric).map(({ name, share }) => [
+  const pairs = detectedPairs(factors, result, metric).map(({ name, index }) => [
     name,
     "",
     "",
-    ...sobolCells(share),
+    ...sobolCells(index),
   ]);
   const notes = sensitivityNotes(factors, result, metric, format);
   const section = (heading: string, rows: readonly (readonly string[])[]): string[] => [

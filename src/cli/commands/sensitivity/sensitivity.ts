@@ -95,7 +95,7 @@ async function sensitivity(name: string, options: SensitivityOptions): Promise<E
   };
   const search = new Sensitivity(plan);
   const outcome = await runExperiment(search, source.value, { workers, forMs: forMs.value });
-  const { errors, ended, wallMs, missedFaultRuns } = outcome;
+  const { errors, ended, wallMs, skippedFaultRuns } = outcome;
   if (errors !== undefined) return printInputErrors(errors, json);
   const result = search.result();
   const { title } = scenario.value;
@@ -107,7 +107,7 @@ async function sensitivity(name: string, options: SensitivityOptions): Promise<E
       confidence,
       units: { metrics: Object.fromEntries(metrics.map((one) => [one, unitOfMetric(one) || "number"])) },
       ...result,
-      missedFaultRuns,
+      skippedFaultRuns,
       ...(ended === undefined ? {} : { ended }),
       wallMs,
     });

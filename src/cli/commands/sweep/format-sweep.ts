@@ -25,7 +25,7 @@ import {
 import { formatThousands } from "../../output/print.ts";
 
 /** The outcome of a sweep. `wallMs` is absent when the result was merged from shards. */
-export type SweepOutcome = Pick<ExperimentOutcome, "code" | "ended" | "missedFaultRuns"> &
+export type SweepOutcome = Pick<ExperimentOutcome, "code" | "ended" | "skippedFaultRuns"> &
   Partial<Pick<ExperimentOutcome, "wallMs">>;
 
 /** Formats a sweep result as one table of means per metric, with one row per parameter combination. */

@@ -89,7 +89,7 @@ async function merge(
     prepared.value,
     question,
     record,
-    { code, missedFaultRuns: found.missedFaultRuns },
+    { code, skippedFaultRuns: found.skippedFaultRuns },
     { rows, json },
   );
 }

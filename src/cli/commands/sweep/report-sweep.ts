@@ -37,14 +37,14 @@ function toJson(
   { vary, baseline }: SweepQuestion,
   columns: SweepColumns,
   cells: readonly CellResult[],
-  { ended, wallMs, missedFaultRuns }: SweepOutcome,
+  { ended, wallMs, skippedFaultRuns }: SweepOutcome,
 ): object {
   return {
     vary: Object.fromEntries(vary),
     ...(baseline === undefined ? {} : { baseline: Object.fromEntries([baseline]) }),
     units: unitsOf(columns),
     stoppedEarly: cells.reduce((sum, cell) => sum + cell.stoppedEarly, 0),
-    missedFaultRuns,
+    skippedFaultRuns,
     cells: cells.map(({ set, ...cell }) => ({
       parameters: Object.fromEntries(set),
       quantities: quantitiesOf(columns, set),

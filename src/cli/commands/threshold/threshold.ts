@@ -104,7 +104,7 @@ async function runThreshold(name: string, options: ThresholdFlags): Promise<Exit
   if (unwritable !== undefined) return printInputErrors([unwritable], json);
   const search = new ThresholdSearch(plan.value.plan);
   const forMs = timeUs === undefined ? undefined : timeUs.value / 1000;
-  const { errors, ended, wallMs, missedFaultRuns } = await runExperiment(search, source, { workers, forMs });
+  const { errors, ended, wallMs, skippedFaultRuns } = await runExperiment(search, source, { workers, forMs });
   if (errors !== undefined) return printInputErrors(asThresholdErrors(errors, options, condition), json);
   const result = search.result();
   const record = resultRecordOf(loaded.value, options, `1 to ${result.runs}, each used once`);
@@ -122,7 +122,7 @@ async function runThreshold(name: string, options: ThresholdFlags): Promise<Exit
       condition: condition.text,
       probability: plan.value.plan.share,
       ...result,
-      missedFaultRuns,
+      skippedFaultRuns,
       ...(ended === undefined ? {} : { ended }),
       wallMs,
       workers,

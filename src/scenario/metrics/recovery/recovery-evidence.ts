@@ -690,8 +690,8 @@ export interface Discards {
    */
   readonly discarded: number;
   /** The nonzero components of `discarded`. */
-  readonly fates: Readonly<Partial<Record<"dropped" | "lost" | "dead-lettered", number>>>;
-  readonly refused: number;
+  readonly outcomes: Readonly<Partial<Record<"dropped" | "lost" | "dead-lettered", number>>>;
+  readonly rejected: number;
   readonly unflushed: number;
   readonly unconfirmed: number;
   readonly consumerGroups: number;
@@ -715,7 +715,7 @@ export function discardsOf(view: RunView): Discards[] {
     const consumerGroups = program.consumerGroups?.(spec.options) ?? 1;
     const counts = {
       discarded: 0,
-      refused: 0,
+      rejected: 0,
       unflushed: 0,
       unconfirmed: 0,
       ...byName.get(name),
@@ -724,18 +724,19 @@ export function discardsOf(view: RunView): Discards[] {
       isBroker: program.isAsync === true,
       hasStore: byName.get(name)?.hasStore ?? reachableStores(spec.group, cluster).length > 0,
     };
-    const fates = { ...byName.get(name)?.fates };
+    const outcomes = { ...byName.get(name)?.outcomes };
     const values = measureNode(node, untilUs);
     Object.values(program.measures ?? {}).forEach(({ fate }, index) => {
       const count = values[index]!;
       if (fate === undefined || count === 0) return;
-      if (fate === "refused" || fate === "unflushed" || fate === "unconfirmed") counts[fate] += count;
+      if (fate === "refused") counts.rejected += count;
+      else if (fate === "unflushed" || fate === "unconfirmed") counts[fate] += count;
       else {
         counts.discarded += count;
-        fates[fate] = (fates[fate] ?? 0) + count;
+        outcomes[fate] = (outcomes[fate] ?? 0) + count;
       }
     });
-    byName.set(name, { ...counts, fates });
+    byName.set(name, { ...counts, outcomes });
   }
   return Array.from(byName.values());
 }

@@ -88,7 +88,7 @@ function SearchDetails({
 }): ReactNode {
   const { from, document, found } = search;
   if (from === undefined || document === undefined) return <p className="quiet">Reading the scenario…</p>;
-  const { spared } = document.subject;
+  const { skippedChecks } = document.subject;
   const properties = checkedProperties(document.subject);
   const settings = from.source.set
     .map(([path, value]) => ` --set ${shellQuote(`${path}=${value}`)}`)
@@ -107,9 +107,9 @@ function SearchDetails({
           <li key={name}>{name}</li>
         ))}
       </ul>
-      {spared.length > 0 && <h3>Not checked</h3>}
+      {skippedChecks.length > 0 && <h3>Not checked</h3>}
       <ul>
-        {spared.map(([name, why]) => (
+        {skippedChecks.map(([name, why]) => (
           <li key={name}>
             {name}: {why}
           </li>
@@ -124,13 +124,17 @@ function SearchDetails({
 }
 
 /** Shows the fuzzer's coverage, which is needed to interpret a search that found no failures. */
-function CoverageStats({ found: { tried, meetings, states } }: { readonly found: FuzzResult }): ReactNode {
-  const faults = Object.entries(tried.faults).sort(([, one], [, other]) => other - one);
+function CoverageStats({
+  found: { coverage, coincidences, states },
+}: {
+  readonly found: FuzzResult;
+}): ReactNode {
+  const faults = Object.entries(coverage.faults).sort(([, one], [, other]) => other - one);
   const facts = [
     ...faults.map(([kind, count]) => [kind, formatInteger(count)] as const),
-    ["leader changes", formatInteger(tried.leaders)] as const,
-    ["operations", formatInteger(tried.operations["invoke"] ?? 0)] as const,
-    ["fault × message pairs", formatInteger(meetings.length)] as const,
+    ["leader changes", formatInteger(coverage.leaders)] as const,
+    ["operations", formatInteger(coverage.operations["invoke"] ?? 0)] as const,
+    ["fault × message pairs", formatInteger(coincidences.length)] as const,
     ["distinct states", formatInteger(states.count)] as const,
   ];
   return (

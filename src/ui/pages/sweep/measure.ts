@@ -95,7 +95,7 @@ const MIN_RUNS_FOR_DECILE = 10;
  * there are too few runs or the measure is not a metric.
  */
 export function worstDecile(all: readonly SweepRow[], measure: Measure): number | undefined {
-  const rows = all.filter(({ budget }) => budget === undefined);
+  const rows = all.filter(({ exceededLimit }) => exceededLimit === undefined);
   if (measure.kind !== "metric" || rows.length < MIN_RUNS_FOR_DECILE) return undefined;
   const row = worstFirst(rows, measure)[Math.floor(rows.length / 10)]!;
   return observedValue(row, measure) ?? undefined;

@@ -147,7 +147,10 @@ export function RunTable(props: Props): ReactNode {
 function CheckVerdict({ row, name }: { readonly row: SweepRow; readonly name: string }): ReactNode {
   const verdict = row.verdicts[name] as CheckResult["verdict"] | undefined;
   if (verdict === undefined) return "–";
-  const check = { name, verdict: row.budget !== undefined && verdict === "valid" ? "unknown" : verdict };
+  const check = {
+    name,
+    verdict: row.exceededLimit !== undefined && verdict === "valid" ? "unknown" : verdict,
+  };
   const label = labelOfCheck(check);
   return label === undefined ? (
     <CheckMark check={check} />
@@ -162,7 +165,7 @@ function RunValue({
   units,
 }: Pick<Props, "measure" | "units"> & { readonly row: SweepRow }): ReactNode {
   const value = observedValue(row, measure);
-  if (value === null && row.budget !== undefined) return `stopped early: ${row.budget}`;
+  if (value === null && row.exceededLimit !== undefined) return `stopped early: ${row.exceededLimit}`;
   if (measure.kind === "check") return <CheckVerdict row={row} name={measure.name} />;
   if (measure.kind === "claim") {
     const verdict = row.claims[measure.name] as CheckResult["verdict"] | undefined;

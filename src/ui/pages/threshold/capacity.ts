@@ -88,10 +88,10 @@ function isShedding({ metrics, coverage }: SweepRow, baseline: number): boolean 
  * - the rate of failed or unfinished requests across all clients
  * - a margin of three standard errors
  */
-function sustainedLoad(load: number, { metrics, coverage, budget }: SweepRow): number {
+function sustainedLoad(load: number, { metrics, coverage, exceededLimit }: SweepRow): number {
   const goodput = metrics["goodput"] ?? 0;
   const counts = coverage?.["availability"];
-  if (goodput === 0 || counts === undefined || budget !== undefined) return 0;
+  if (goodput === 0 || counts === undefined || exceededLimit !== undefined) return 0;
   const succeeded = counts.covered * (metrics["availability"] ?? 0);
   // Arrivals and exponential service times each add a variance equal to the count.
   const shortfall = counts.requests - succeeded + 3 * Math.sqrt(2 * counts.requests);

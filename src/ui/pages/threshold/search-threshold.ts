@@ -7,7 +7,7 @@ import {
   DEFAULT_THRESHOLD_PROBABILITY,
   type ThresholdResult,
   type LoadSearchPlan,
-  type MissedFaultRuns,
+  type SkippedFaultRuns,
   type SweepJob,
   type SweepRow,
   type SweepSource,
@@ -40,7 +40,7 @@ export interface ThresholdSearchState {
   readonly isSettled: boolean;
   /** Present once the search has finished. */
   readonly warnings?: readonly string[];
-  readonly missedFaultRuns?: MissedFaultRuns | undefined;
+  readonly skippedFaultRuns?: SkippedFaultRuns | undefined;
   /** Measured last, and only if the system does not recover at high loads. */
   readonly capacity?: Capacity;
 }
@@ -87,7 +87,7 @@ export async function searchThreshold(
     found.take(rows);
     update({ expected: search.progress.expected, result: search.result() });
   }
-  update({ isSettled: true, warnings: found.warnings(), missedFaultRuns: found.missedFaultRuns });
+  update({ isSettled: true, warnings: found.warnings(), skippedFaultRuns: found.skippedFaultRuns });
   const { kind, holds, point = 0 } = search.result();
   const isDownAbove = (kind === "found" && holds === "up-to") || kind === "nowhere";
   if (!isDownAbove) return;
@@ -103,7 +103,7 @@ function toThresholdRun(row: SweepRow): ThresholdRun {
     at: Number.parseFloat(row.set[0]![1]),
     seed: row.seed,
     didHold: isSatisfied(RECOVERED_CONDITION, row),
-    ...(row.budget === undefined ? {} : { hasStoppedEarly: true }),
+    ...(row.exceededLimit === undefined ? {} : { hasStoppedEarly: true }),
     ...(row.extendedTo === undefined ? {} : { extendedTo: row.extendedTo }),
   };
 }

@@ -90,7 +90,7 @@ function jsonOf({ from, question, soFar }: ThresholdPageState): string {
   const { title, engine, vary } = question!;
   const [parameter, range] = vary;
   const { file, text, set } = from!.source;
-  const { result, runs, capacity, missedFaultRuns } = soFar!;
+  const { result, runs, capacity, skippedFaultRuns } = soFar!;
   const summary = {
     title,
     engine,
@@ -101,5 +101,5 @@ function jsonOf({ from, question, soFar }: ThresholdPageState): string {
     condition: RECOVERED_CONDITION.text,
     ...result,
   };
-  return `${JSON.stringify({ ...summary, missedFaultRuns, capacity, each: runs, text }, undefined, 1)}\n`;
+  return `${JSON.stringify({ ...summary, skippedFaultRuns, capacity, each: runs, text }, undefined, 1)}\n`;
 }

@@ -20,7 +20,7 @@ export function Elements({ elements: report }: { readonly elements: ElementsSumm
     [report.lost, "lost"],
     [report.unexpected, "unexpected"],
     [report.duplicated, "duplicated"],
-    [report.returned, "resurrected"],
+    [report.reappeared, "resurrected"],
     [report.stale, "stale"],
     [report.neverRead, "never read"],
   ] as const;
@@ -49,10 +49,10 @@ export function Elements({ elements: report }: { readonly elements: ElementsSumm
   );
 }
 
-function formatElementOutcome({ outcome, duplicated, returned, isStale }: ReportedElement): string {
+function formatElementOutcome({ outcome, duplicated, reappeared, isStale }: ReportedElement): string {
   if (outcome === "lost" || outcome === "unexpected") return outcome;
   if (duplicated !== undefined) return "duplicated";
-  if (returned !== undefined) return "resurrected";
+  if (reappeared !== undefined) return "resurrected";
   return isStale ? "stale" : "never read";
 }
 
@@ -82,10 +82,10 @@ export function Convergence({ convergence }: { readonly convergence: Convergence
             : `After the last write processes read different values of ${formatInteger(keys - agreeing)} of ${formatInteger(keys)} keys.`}
       </p>
       <ul>
-        {disagreements.slice(0, MAX_LISTED).map(({ key, answers }) => (
+        {disagreements.slice(0, MAX_LISTED).map(({ key, results }) => (
           <li key={key ?? ""}>
             {key !== undefined && <strong>{key} </strong>}
-            {answers.map(({ text, reads }) => `${text} to ${reads[0]!.caller}`).join(", ")}
+            {results.map(({ text, reads }) => `${text} to ${reads[0]!.caller}`).join(", ")}
           </li>
         ))}
       </ul>

@@ -28,7 +28,7 @@ export function IncidentList({ load, service, row, timeUs: nowUs }: Props): Reac
     ({ timeUs }) => judgement && !isVerdictWithheld && outcomeAt(judgement, timeUs, untilUs),
   );
   if (data === undefined) return null;
-  const incidentEvents = incidentTimeline(load, data, service, nowUs, judgement?.missedFaultIds);
+  const incidentEvents = incidentTimeline(load, data, service, nowUs, judgement?.skippedFaultIds);
   if (incidentEvents.length === 0) return null;
   const clients = clientsOf(load, service);
   const times = formatMedianLatencies(load, data, service, row, judgement);

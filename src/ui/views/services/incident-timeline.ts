@@ -101,11 +101,11 @@ export function formatMedianLatencies(
   data: RunData,
   service: string,
   row: number,
-  { missedFaultIds, baselineEndUs }: Pick<RunReport, "missedFaultIds" | "baselineEndUs"> = {},
+  { skippedFaultIds, baselineEndUs }: Pick<RunReport, "skippedFaultIds" | "baselineEndUs"> = {},
 ): { readonly now: string; readonly before: string | undefined } | undefined {
   // Use the first fault, because the time before a later one may fall within an earlier outage.
   const firstUs =
-    baselineEndUs ?? data.faults.spans.find(({ id }) => !missedFaultIds?.includes(id))?.startUs ?? Infinity;
+    baselineEndUs ?? data.faults.spans.find(({ id }) => !skippedFaultIds?.includes(id))?.startUs ?? Infinity;
   const medianAt = (at: number): string | undefined => {
     const { p50, coverage } = servicePoint(load, service, at, RATE_WINDOW_US);
     const endUs = load.timeAt(at);

@@ -63,7 +63,7 @@ it("computes the worst decile only from ten or more complete runs", () => {
   const measure = { kind: "metric", name: "elections" } as const;
   expect(worstDecile(rows, measure)).toBe(17);
   expect(worstDecile(rows.slice(0, 9), measure)).toBeUndefined();
-  const stoppedEarly = { index: 20, metrics: { elections: 0 }, budget: "5000 events" } as never;
+  const stoppedEarly = { index: 20, metrics: { elections: 0 }, exceededLimit: "5000 events" } as never;
   expect(worstDecile([...rows, stoppedEarly], measure)).toBe(17);
 });
 

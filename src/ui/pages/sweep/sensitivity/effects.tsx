@@ -28,7 +28,7 @@ export function Effects({ factors, result, metric, units }: Props): ReactNode {
   const hasSobolIndices = result.metrics[metric]!.variance !== undefined;
   const scale = 100 / (Math.max(...rows.map(({ size }) => size?.high ?? 0)) || 1);
   const pairs = detectedPairs(factors, result, metric).map(
-    ({ name, share }) => `${name}: ${formatVarianceFraction(share)}`,
+    ({ name, index }) => `${name}: ${formatVarianceFraction(index)}`,
   );
   const uniqueKey = createUniqueKeys();
   return (
