@@ -313,7 +313,7 @@ function collect(
   return ok(build(parts));
 }
 
-/** Splits `text` at each separator that is outside parentheses. */
+/** Splits `text` at each separator that is outside parentheses and is not the sign of an exponent, as in `1e+3ms`. */
 function splitTopLevel(text: string, separator: string): string[] {
   const parts: string[] = [];
   let depth = 0;
@@ -322,7 +322,7 @@ function splitTopLevel(text: string, separator: string): string[] {
     const character = text[index]!;
     if (character === "(") depth++;
     if (character === ")") depth--;
-    if (character === separator && depth === 0) {
+    if (character === separator && depth === 0 && !/^[\d.]e\+$/.test(text.slice(index - 2, index + 1))) {
       parts.push(text.slice(start, index));
       start = index + 1;
     }

@@ -99,6 +99,8 @@ describe("distributions", () => {
     ["percentiles(p0=0s, p50=1ms, p100=3ms)", 1_250],
     ["mix(50% 1ms, 50% 3ms)", 2_000],
     ["1ms + 3ms", 4_000],
+    ["1e+3ms", 1_000_000],
+    ["1e+1ms+exponential(2.e+0ms)", 12_000],
   ])("%s has the mean %d µs", (text, mean) => {
     expect(meanUs(parsed(text))).toBeCloseTo(mean, 6);
   });

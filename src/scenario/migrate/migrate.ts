@@ -317,17 +317,19 @@ function nestInBlockMap(parent: string, pairs: readonly Pair[], map: YAMLMap, pa
   const newline = text.includes("\r\n") ? "\r\n" : "\n";
   const lineStart = (offset: number): number => text.lastIndexOf("\n", offset - 1) + 1;
   const nextLine = (pair: Pair): number => text.indexOf("\n", rangeOf(pair)[1] - 1) + 1 || text.length;
+  // The map starts before its first key if that key is explicit (`? key`).
+  const [mapStart] = map.range!;
   const ranges = pairs.map((pair): [number, number] => {
     const previous = map.items[map.items.indexOf(pair) - 1];
-    return [previous === undefined ? lineStart(rangeOf(pair)[0]) : nextLine(previous), nextLine(pair)];
+    return [previous === undefined ? lineStart(mapStart) : nextLine(previous), nextLine(pair)];
   });
   const lines = ranges.map(([from, to]) =>
     cut(from, to, pass)
       .trimEnd()
       .replaceAll(/^(?=.)/gm, "  "),
   );
-  const [keyOffset] = rangeOf(pairs[0]!);
-  const heading = `${" ".repeat(keyOffset - lineStart(keyOffset))}${parent}:`;
+  const indent = /^ */.exec(text.slice(lineStart(mapStart)))![0];
+  const heading = `${indent}${parent}:`;
   const moved = [heading, ...lines, ""].join(newline);
   ranges.forEach(([from, to], index) => pass.edits.push({ from, to, text: index === 0 ? moved : "" }));
 }

@@ -244,6 +244,9 @@ const faultForms = (known: typeof workloads) => ({
             "New queue discipline of a service. Also reorders queued requests. `loadShedding.adaptiveLifo` applies only with `fifo`.",
           ),
         maxInFlight: wholeNumber(1).describe("New limit on the running plus queued requests of a service."),
+        queueSize: wholeNumber(0).describe(
+          "New limit on the queued requests of a service. Requests that are already queued stay queued.",
+        ),
         queueTimeout: distribution.describe(
           "New queue timeout of a service. Also applies to requests that are already queued.",
         ),

@@ -109,7 +109,7 @@ function systemFindings(
   const usage = usageOf(system, flows, topology, addsFaults);
   // An option is ineffective only if it is ineffective on every replica and no `reconfigure` fault can make it
   // effective.
-  const isFixed = !topology.isChanged(system, "concurrency", "maxInFlight", "queueDiscipline", "rateLimit");
+  const isFixed = !topology.isChanged(system, "concurrency", "maxInFlight", "queueSize", "queueDiscipline", "rateLimit");
   // On a node without peers, timers do nothing but still consume CPU time, so an unused option can still change the
   // run.
   const chargesTimers =
@@ -276,11 +276,13 @@ function createChangeCheck(
   // Assume the combination of changes that queues the most requests.
   const slots = states.reduce((min, state) => Math.min(min, state.concurrency ?? Infinity), Infinity);
   const isMaxInFlightFixed = all.every((change) => change.maxInFlight === undefined);
+  const isQueueSizeFixed = all.every((change) => change.queueSize === undefined);
   const check = (change: Change): Ineffective =>
     program.ineffectiveOptions?.(
       {
         ...initial,
         ...(!isMaxInFlightFixed && { maxInFlight: undefined }),
+        ...(!isQueueSizeFixed && { queueSize: undefined }),
         ...change,
         ...(slots < Infinity && { concurrency: slots }),
       },

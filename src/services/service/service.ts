@@ -44,6 +44,7 @@ const RECONFIGURABLE_OPTIONS: readonly (keyof ServiceOptions)[] = [
   "serviceTime",
   "queueDiscipline",
   "maxInFlight",
+  "queueSize",
   "queueTimeout",
   "rateLimit",
 ];

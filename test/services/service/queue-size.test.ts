@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { open, resultOf } from "../../scenario/open.ts";
 
-function run(service: string, clients: string) {
+function run(service: string, clients: string, rest = "") {
   return resultOf(
     open(`lightcone: 2
 title: Queue size
@@ -12,6 +12,7 @@ clients: { users: { calls: api, policy: { timeout: 10s }, ${clients} } }
 metrics: [requests-rejected of api, queue-length max of api]
 checks: []
 run: { until: 20s }
+${rest}
 `),
   );
 }
@@ -33,4 +34,12 @@ it("does not count requests that have released their slot to wait for a call", (
   const clients = "rate: 10/s, arrivals: constant";
   expect(run(`${service}, queueSize: 1`, clients).metrics["requests-rejected of api"]).toBe(0);
   expect(run(`${service}, maxInFlight: 3`, clients).metrics["requests-rejected of api"]).toBeGreaterThan(100);
+});
+
+it("applies a reconfigured queueSize like the equivalent maxInFlight", () => {
+  const reconfigure = (to: string) =>
+    run("serviceTime: exponential(10ms)", "rate: 300/s", `faults: [{ at: 0s, reconfigure: api, to: { ${to} } }]`);
+  const { metrics } = reconfigure("queueSize: 5");
+  expect(metrics["queue-length max of api"]).toBe(5);
+  expect(metrics).toEqual(reconfigure("maxInFlight: 7").metrics);
 });
