@@ -61,4 +61,3 @@ export * from "./statistics.ts";
 export * from "./text/svg-text.ts";
 export * from "./collections/take.ts";
 export * from "./collections/with-item.ts";
-export { migrateScenarioName } from "./renamed-scenarios.ts";

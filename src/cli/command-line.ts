@@ -1,7 +1,7 @@
 import { Command, CommanderError } from "commander";
 import manifest from "../../package.json" with { type: "json" };
 import { InvalidInputError } from "../base/index.ts";
-import { resolveAliases } from "./aliases.ts";
+import { migrateArguments } from "../scenario/migrate/v1-commands.ts";
 import { StoppedAtStartup } from "./cancellation.ts";
 import { COMMAND_GROUPS } from "./commands/index.ts";
 import { EXIT, type ExitCode } from "./exit-code.ts";
@@ -61,8 +61,8 @@ function createProgram(exit: (code: ExitCode) => void): Command {
 
 /** Replaces old names, and rewrites `help COMMAND` as `COMMAND --help`. */
 function resolveArguments(args: readonly string[]): readonly string[] {
-  if (args[0] !== "help") return resolveAliases(args);
-  const [topic] = resolveAliases(args.slice(1));
+  if (args[0] !== "help") return migrateArguments(args);
+  const [topic] = migrateArguments(args.slice(1));
   if (topic === undefined) return ["--help"];
   const isKnown = COMMAND_GROUPS.some(({ commands }) => commands.some(({ name }) => name === topic));
   // With `--help`, Commander would not report an unknown command.

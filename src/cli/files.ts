@@ -1,7 +1,8 @@
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, isAbsolute, relative, resolve, sep } from "node:path";
 import { buffer } from "node:stream/consumers";
-import { err, migrateScenarioName, nearestName, ok, type InputError, type Result } from "../base/index.ts";
+import { err, nearestName, ok, type InputError, type Result } from "../base/index.ts";
+import { migrateScenarioName } from "../scenario/migrate/v1-scenarios.ts";
 import { StoppedAtStartup, withCancellation } from "./cancellation.ts";
 import { listScenarios, scenarioFolder } from "./gallery.ts";
 import { fileProblem } from "./io-error.ts";

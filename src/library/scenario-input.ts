@@ -1,7 +1,8 @@
 /** Turns the first argument of a library function into scenario text, and runs engine code on it. */
 import { LineCounter, isMap, isSeq, isNode, parseDocument, stringify } from "yaml";
 import * as z from "zod";
-import { InvalidInputError, migrateScenarioName, nearestName, type InputError } from "../base/index.ts";
+import { InvalidInputError, nearestName, type InputError } from "../base/index.ts";
+import { migrateScenarioName } from "../scenario/migrate/v1-scenarios.ts";
 import type { SweepSource } from "../experiments/index.ts";
 import {
   decodeScenarioFile,

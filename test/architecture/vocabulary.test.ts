@@ -21,7 +21,7 @@ const REPLACEMENTS: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** The conversion from version 1 must name the old terms. */
-const EXEMPT = /^src\/(?:scenario\/migrate\/|base\/renamed-scenarios\.ts$)/;
+const EXEMPT = /^src\/scenario\/migrate\//;
 
 function findPhrases(file: string, text: string): string[] {
   return text.split("\n").flatMap((line, index) =>

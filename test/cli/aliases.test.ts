@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { resolveAliases } from "../../src/cli/aliases.ts";
+import { migrateArguments } from "../../src/scenario/migrate/v1-commands.ts";
 import { createCliSandbox } from "./command.ts";
 import { small } from "./scenarios.ts";
 
@@ -31,7 +31,7 @@ it.each([
   ["fuzz --time --runs", "fuzz --time-limit --max-runs"],
   ["shrink --runs", "shrink --max-runs"],
 ])("accepts `%s`, but lists only the current names", async (old, current) => {
-  expect(resolveAliases(old.split(" ")).join(" ")).toBe(current);
+  expect(migrateArguments(old.split(" ")).join(" ")).toBe(current);
   const { out } = await run("help", old.split(" ")[0]!);
   expect(out).toContain(`Usage: lightcone ${current.split(" ")[0]!} `);
   expect(flagsIn(out)).toEqual(expect.arrayContaining(flagsIn(current)));
@@ -40,7 +40,7 @@ it.each([
 
 it.each(["run verify --until 1s", "run -- --why", "fuzz --keep-going", "list --time", "constructor --time"])(
   "leaves `%s` unchanged",
-  (line) => expect(resolveAliases(line.split(" ")).join(" ")).toBe(line),
+  (line) => expect(migrateArguments(line.split(" ")).join(" ")).toBe(line),
 );
 
 it("gives the same output under the old and the current names", async () => {
@@ -48,4 +48,16 @@ it("gives the same output under the old and the current names", async () => {
   const current = await run("check-determinism", "small.yaml", "--time-limit", "1h");
   expect(current.code).toBe(0);
   expect(await run("verify", "small.yaml", "--time", "1h")).toEqual(current);
+});
+
+it.each([
+  ["run|--why|--metric|throughput of c1", "run|--explain|--metric|goodput of c1"],
+  ["sweep|--metric=throughput|--time=1s", "sweep|--metric=goodput|--time-limit=1s"],
+  ["boundary|--until|metric(throughput) > 5/s", "threshold|--condition|metric(goodput) > 5/s"],
+  ["cheapest|--keep|comes-back|--cost|inside mean", "optimize|--constraint|recovered|--minimize|in-flight mean"],
+  ["rare|--watch|waiting + busy of lag", "rare-event|--gauge|queue-length + active of lag"],
+  ["run|throughput|--why|--|--metric|throughput", "run|throughput|--explain|--|--metric|throughput"],
+  ["run|--explain|--metric|throughput", "run|--explain|--metric|throughput"],
+])("converts metric names only next to an old command or flag: %s", (old, current) => {
+  expect(migrateArguments(old.split("|"))).toEqual(current.split("|"));
 });

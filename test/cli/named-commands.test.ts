@@ -38,7 +38,7 @@ it("source and docs mention only commands and flags that exist", async () => {
   );
   for (const file of [
     "README.md",
-    ...files.filter((one) => /\.(tsx?|md)$/.test(one) && one !== "src/cli/aliases.ts"),
+    ...files.filter((one) => /\.(tsx?|md)$/.test(one) && one !== "src/scenario/migrate/v1-commands.ts"),
   ]) {
     const text = readFileSync(root + file, "utf8");
     for (const [, command, rest] of text.matchAll(/(?:`|npx |: )lightcone ([a-z][a-z-]*)([^`|#\n]*)/g)) {

@@ -120,6 +120,11 @@ export function migrateGaugeName(text: string): string {
   return GAUGES.get(text) ?? text;
 }
 
+/** Converts the gauges in a sum, such as `waiting + busy of orders`. */
+export function migrateGaugeSum(text: string): string {
+  return text.replaceAll(/(?<=(?:^|\+)\s*)(?:dead letters|[a-z-]+)/g, migrateGaugeName);
+}
+
 /** Converts the name of a check, such as `abd/tags-rise`. Returns any other text unchanged. */
 export function migrateCheckName(text: string): string {
   return CHECKS.get(text) ?? text;
@@ -136,6 +141,23 @@ export function migrateExpression(text: string): string {
     if (name === "answer") return `result${open}${args})`;
     const migrated = name === "metric" ? migrateMetricName(args) : args.replace(/[^\s"']+/, migrateCheckName);
     return `${name}${open}${migrated})`;
+  });
+}
+
+/**
+ * Converts the query string of a link to a sweep. Current links have `lightcone=2` and are returned unchanged, because
+ * `throughput` has another meaning in them.
+ */
+export function migrateSweepQuery(
+  query: readonly (readonly [name: string, value: string])[],
+): [name: string, value: string][] {
+  const isCurrent = query.some(([name]) => name === "lightcone");
+  return query.map(([name, value]) => {
+    if (isCurrent) return [name, value];
+    if (name === "keep" || name === "cost") return [name, migrateExpression(value)];
+    if (name === "show" && !query.some(([key, metric]) => key === "metric" && metric === value))
+      return [name, migrateMetricName(migrateCheckName(value))];
+    return [name, ["metric", "show", "against"].includes(name) ? migrateMetricName(value) : value];
   });
 }
 

@@ -1,6 +1,6 @@
 /** The differences between versions 1 and 2 of the scenario format. No code outside this folder uses a version 1 name. */
 import { migrateCheckName, migrateExpression, migrateMetricName } from "./v1-names.ts";
-import { migrateScenarioName } from "../../base/index.ts";
+import { migrateScenarioName } from "./v1-scenarios.ts";
 
 /** Describes how a value and its key change. The rule for a list applies to each of its items. */
 export interface Rule {

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { migrateScenarioName } from "../../../src/base/index.ts";
+import { parse } from "yaml";
+import { migrateScenarioName } from "../../../src/scenario/migrate/v1-scenarios.ts";
 import { lineOf } from "../../../src/scenario/compile/fault-lines.ts";
 import { parseFaultYaml } from "../../../src/scenario/edit/append-fault.ts";
 import { migrateSource, parseScenario, type Scenario } from "../../../src/scenario/index.ts";
@@ -109,6 +110,19 @@ describe("migrateSource", () => {
         halfOpenCalls: 2`;
     const withNewline = (text: string): string => text.replaceAll("\n", newline);
     expect(migrate(withNewline(scenario(1, before)))).toBe(withNewline(scenario(2, after)));
+  });
+
+  it.each([
+    "{ of: 1s, ? late : counts, ? keeps : all }",
+    "\n        ? late\n        : counts\n        of: 1s\n        keeps: all",
+    "\n        ?\n          late\n        : counts\n        of: 1s\n        keeps: all",
+    "\n        of: 1s\n        ? late\n        : counts\n        ? keeps\n        : all",
+  ])("moves an explicit key under compat: %j", (breaker) => {
+    const migrated = migrate(scenario(1, `\n    calls: db\n    policy:\n      breaker: ${breaker}`));
+    expect(parse(migrated!)).toHaveProperty("services.api.policy.circuitBreaker", {
+      window: "1s",
+      compat: { lateResults: "counts", retainOnClose: "all" },
+    });
   });
 
   it("preserves an alias that needs the same edits as its anchor", () => {

@@ -1,6 +1,6 @@
 import { gallery, type GalleryHead } from "virtual:gallery";
 import type { Prediction } from "virtual:gallery-details";
-import { migrateScenarioName } from "../../../base/index.ts";
+import { migrateScenarioName } from "../../../scenario/migrate/v1-scenarios.ts";
 
 export type { GalleryHead } from "virtual:gallery";
 export type { Prediction } from "virtual:gallery-details";

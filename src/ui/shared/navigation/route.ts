@@ -1,4 +1,5 @@
-import { migrateScenarioName } from "../../../base/index.ts";
+import { migrateScenarioName } from "../../../scenario/migrate/v1-scenarios.ts";
+
 /** A route, parsed from the URL fragment. */
 export type Route =
   | { readonly page: "gallery" }

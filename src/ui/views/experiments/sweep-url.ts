@@ -1,3 +1,4 @@
+import { migrateSweepQuery } from "../../../scenario/migrate/v1-names.ts";
 import type { ScenarioRef } from "../../run/worker-pool/run-source.ts";
 import { parseRunUrlParams, type Settings } from "../../shared/navigation/route.ts";
 
@@ -35,6 +36,8 @@ export function sweepHash({ of, seed, set = [], vary, metrics = [], ...rest }: S
   for (const metric of metrics) query.append("metric", metric);
   for (const [name, value] of Object.entries(rest))
     if (value !== undefined && value !== "") query.set(name, String(value));
+  // Without the format version, metric names are read as version 1 names.
+  if (["metric", "show", "against", "keep", "cost"].some((name) => query.has(name))) query.set("lightcone", "2");
   const text = query.toString();
   return `#/sweep/${of}${text === "" ? "" : `?${text}`}`;
 }
@@ -42,7 +45,7 @@ export function sweepHash({ of, seed, set = [], vary, metrics = [], ...rest }: S
 /** Parses the path after `#/sweep/` and its query string. Inverse of `sweepHash`. */
 export function parseSweepUrl(of: string, query: string): SweepUrl {
   const { seed, set } = parseRunUrlParams(of, query);
-  const fields = new URLSearchParams(query);
+  const fields = new URLSearchParams(migrateSweepQuery([...new URLSearchParams(query)]));
   const vary = fields.getAll("vary").flatMap((text): [string, string][] => {
     const at = text.indexOf("=");
     return at > 0 ? [[text.slice(0, at), text.slice(at + 1)]] : [];

@@ -9,7 +9,7 @@ test.each([
     seed: "7",
     set: [["loss", "0.1"]] as const,
     vary: [["network.latency", "1ms, lognormal(5ms, 0.4)"]] as const,
-    metrics: ["latency p99 of c1", "elections"],
+    metrics: ["latency p99 of c1", "elections", "throughput"],
     seeds: 200,
     cell: 0,
     show: "latency p99 of c1",
@@ -21,4 +21,15 @@ test.each([
   const route = parseRoute(sweepHash(address), "");
   const read = route.page === "sweep" && parseSweepUrl(route.of, route.query);
   expect(read).toEqual(address);
+});
+
+test("converts the metrics of a version 1 link", () => {
+  const query = "metric=throughput&metric=delivered&show=delivered&against=inside+mean&keep=metric(answered)>0.9";
+  expect(parseSweepUrl("a/b", query)).toMatchObject({
+    metrics: ["goodput", "network-delivered"],
+    show: "network-delivered",
+    against: "in-flight mean",
+    keep: "metric(availability)>0.9",
+  });
+  expect(parseSweepUrl("a/b", "show=delivered").show).toBe("at-least-once");
 });

@@ -1,8 +1,5 @@
-/**
- * Maps the old names of the gallery scenarios that were renamed in version 2 to their current names. The rest of the
- * migration is in `scenario/migrate`. This table is separate because the web app resolves scenario links before it
- * loads the engine.
- */
+/** Converts the names of gallery scenarios from version 1 to version 2. */
+
 const NAMES: ReadonlyMap<string, string> = new Map([
   ["caches/a-purge-storm", "caches/purge-storm"],
   ["caches/a-scan-empties-the-cache", "caches/scan-resistance"],

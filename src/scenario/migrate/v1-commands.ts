@@ -1,4 +1,5 @@
-/** Command and flag names from version 0.6. They still work, but do not appear in help text or in any other module. */
+/** Converts a command line from version 0.6. Its command and flag names still work, but do not appear in help text. */
+import { migrateExpression, migrateGaugeSum, migrateMetricName } from "./v1-names.ts";
 
 const COMMANDS = new Map([
   ["boundary", "threshold"],
@@ -53,17 +54,48 @@ const FLAGS: Readonly<Record<string, FlagAliases>> = {
   threshold: { ...TIME, ...RUNS, "--until": "--condition", "--share": "--probability" },
 };
 
-/** Replaces old command and flag names in the arguments that follow `lightcone`. Arguments after `--` are unchanged. */
-export function resolveAliases(args: readonly string[]): string[] {
+/** Converts the value of a flag that names metrics or gauges, by the flag's current name. */
+const VALUES = new Map([
+  ["--metric", migrateMetricName],
+  ["--condition", migrateExpression],
+  ["--constraint", migrateExpression],
+  ["--minimize", migrateExpression],
+  ["--gauge", migrateGaugeSum],
+]);
+
+/**
+ * Converts the arguments that follow `lightcone`. Arguments after `--` are unchanged.
+ *
+ * Metric names are converted only if an old command or flag shows that the line was written for version 0.6, because
+ * `throughput` is valid in both versions with different meanings.
+ */
+export function migrateArguments(args: readonly string[]): readonly string[] {
+  const end = args.includes("--") ? args.indexOf("--") : args.length;
+  const renamed = renameCommandAndFlags(args.slice(0, end));
+  if (renamed.every((arg, index) => arg === args[index])) return args;
+  const converted = renamed.map((arg, index) => {
+    const [flag, inlineValue] = splitFlag(arg);
+    const convertInline = inlineValue === "" ? undefined : VALUES.get(flag);
+    if (convertInline !== undefined) return `${flag}=${convertInline(inlineValue.slice(1))}`;
+    return VALUES.get(renamed[index - 1] ?? "")?.(arg) ?? arg;
+  });
+  return [...converted, ...args.slice(end)];
+}
+
+function renameCommandAndFlags(args: readonly string[]): string[] {
   const given = args[0] ?? "";
   const command = COMMANDS.get(given) ?? given;
-  const end = args.includes("--") ? args.indexOf("--") : args.length;
   return args.map((arg, index) => {
     if (index === 0) return command;
-    if (index >= end || !arg.startsWith("--")) return arg;
-    const flag = arg.split("=", 1)[0]!;
-    const inlineValue = arg.slice(flag.length);
+    if (!arg.startsWith("--")) return arg;
+    const [flag, inlineValue] = splitFlag(arg);
     const alias = FLAGS[command]?.[flag] ?? flag;
     return (typeof alias === "string" ? alias : alias(inlineValue || (args[index + 1] ?? ""))) + inlineValue;
   });
+}
+
+/** Splits `--flag=value` before the equals sign. */
+function splitFlag(arg: string): [flag: string, inlineValue: string] {
+  const flag = arg.split("=", 1)[0]!;
+  return [flag, arg.slice(flag.length)];
 }
