@@ -5,10 +5,15 @@ import { extendRegistry, isCustomProgram, setPrograms } from "../src/scenario/in
 /** The key under which new threads inherit the URLs of the plugins. */
 const PLUGIN_URLS = "lightcone:plugins";
 
-/** Imports a module and registers the programs that it exports, for this thread and for threads that start later. */
-export async function loadPlugin(url: string): Promise<void> {
-  await register(url);
+/**
+ * Imports a module and registers the programs that it exports, for this thread and for threads that start later.
+ *
+ * @returns The names of the programs.
+ */
+export async function loadPlugin(url: string): Promise<string[]> {
+  const names = await register(url);
   setEnvironmentData(PLUGIN_URLS, [...pluginUrls(), url]);
+  return names;
 }
 
 /** Registers the main thread's plugins in a worker thread. */
@@ -20,7 +25,7 @@ function pluginUrls(): readonly string[] {
   return (getEnvironmentData(PLUGIN_URLS) as string[] | undefined) ?? [];
 }
 
-async function register(url: string): Promise<void> {
+async function register(url: string): Promise<string[]> {
   const exported = Object.values((await import(/* @vite-ignore */ url)) as Record<string, unknown>);
   const programs = exported.filter(isCustomProgram);
   if (programs.length === 0)
@@ -28,4 +33,5 @@ async function register(url: string): Promise<void> {
   const registry = extendRegistry(programs);
   if (!registry.ok) throw new Error(registry.error);
   setPrograms(registry.value);
+  return programs.map(({ name }) => name);
 }

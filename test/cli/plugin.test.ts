@@ -18,11 +18,30 @@ test("run, sweep and rerun agree on a custom program's fingerprint", () => {
     fingerprint,
   );
   write("result.json", single.out);
-  expect(runAlone("rerun", "result.json", ...PLUGIN).out).toContain(fingerprint);
+  expect(runAlone("rerun", "result.json", ...PLUGIN)).toMatchObject({
+    out: expect.stringContaining(fingerprint),
+    err: "",
+  });
   // A result file never loads code.
   expect(runAlone("rerun", "result.json")).toMatchObject({
     code: 3,
-    err: expect.stringContaining('unknown program "election"'),
+    err: expect.stringMatching(/requires --plugin \S*election\.js'?, which defines election\./),
+  });
+});
+
+test("rerun warns about a changed plugin, and merge rejects its shards", () => {
+  const reexport = `export { default } from "${pathToFileURL(PLUGIN[1]!).href}";`;
+  const changed = ["--plugin", write("changed.mjs", reexport)];
+  const sweep = ["sweep", SCENARIO, "--seeds", "2", "--workers", "1"];
+  runAlone(...sweep, ...PLUGIN, "--shard", "1/2", "--out", "1.json");
+  runAlone(...sweep, ...changed, "--shard", "2/2", "--out", "2.json");
+  expect(runAlone("rerun", "1.json", ...changed)).toMatchObject({
+    code: 0,
+    err: expect.stringContaining("a different version of the plugin"),
+  });
+  expect(runAlone("merge", "1.json", "2.json", ...PLUGIN)).toMatchObject({
+    code: 3,
+    err: expect.stringContaining("different plugins"),
   });
 });
 

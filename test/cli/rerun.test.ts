@@ -117,6 +117,14 @@ it.each([
   ["a.json", record({ command: "serve" }), "invalid record at rerun.command"],
   ["a.json", record({ text: 1 }), "invalid record at rerun.text"],
   ["a.csv", "seed\n1\n", "a.csv.meta.json: there is no such file"],
+  ["a.json", record({}).slice(0, -20), "a.json: the file is not valid JSON; it may be truncated"],
+  ["a.json", '{"file":"a.edn"}\n{"file":"b.edn"}\n', "The output of check, cache-replay"],
+  ["a.txt", "loss,seed,fingerprint,events\n", "CSV from standard output has no record"],
+  [
+    "a.json",
+    record({ plugins: [{ file: "my plugin.js", sha256: "00", programs: ["gossip"] }] }),
+    "requires --plugin 'my plugin.js', which defines gossip",
+  ],
   ["a.parquet", "PAR1", "the file is damaged"],
 ])("rejects a bad %s (%#)", async (file, content, problem) => {
   const { code, err } = await run("rerun", write(file, content));

@@ -2,12 +2,17 @@ import { existsSync } from "node:fs";
 import type { Command } from "commander";
 import { parquetMetadata } from "hyparquet";
 import { z } from "zod";
-import { err, ok, type InputError, type Result } from "../../base/index.ts";
+import { err, ok, shellQuote, type InputError, type Result } from "../../base/index.ts";
 import { ENGINE } from "../../scenario/index.ts";
+import { isRunFile, readTraceFile } from "../../session/index.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { pipedInputs, readInput } from "../files.ts";
+import { hashPlugin } from "../options/plugin-option.ts";
 import { printInputErrors, printLine } from "../output/print.ts";
 import { RECORDED_COMMANDS, RECORDED_FLAGS, sidecarOf } from "../results/result-record.ts";
+
+/** Text that is safe to print to a terminal. */
+const printable = z.string().regex(/^\P{C}+$/u);
 
 const recordSchema = z.object({
   engine: z.string(),
@@ -18,12 +23,20 @@ const recordSchema = z.object({
         error: ({ input }) => `the flag ${String(input)} is not allowed in a result file`,
       }),
     ),
+    plugins: z
+      .array(z.object({ file: printable, sha256: z.string(), programs: z.array(printable) }))
+      .default([]),
     file: z.string().min(1),
     text: z.string(),
   }),
 });
 
 type Recorded = z.infer<typeof recordSchema>;
+
+interface RerunOptions {
+  readonly out?: string;
+  readonly plugin?: readonly string[];
+}
 
 export function defineRerun(command: Command, exit: (code: ExitCode) => void): void {
   command
@@ -33,16 +46,55 @@ export function defineRerun(command: Command, exit: (code: ExitCode) => void): v
     .argument("<file>", "File written by --out or --trace, or saved --json output")
     .argument("[flags...]", "Additional flags for the recorded command, such as --json or --workers")
     .option("--out <file>", "Write the new result to this file")
+    .option(
+      "--plugin <file>",
+      "Plugin that the result was computed with; it runs with your permissions (repeatable)",
+      (plugin: string, previous: readonly string[] | undefined) => [...(previous ?? []), plugin],
+    )
     .allowUnknownOption()
-    .action(async (file: string, flags: string[], { out }: { out?: string }) => {
+    .action(async (file: string, flags: string[], { out, plugin = [] }: RerunOptions) => {
       const record = readRecord(file);
       if (!record.ok) return exit(printInputErrors(record.error, flags.includes("--json")));
-      const extra = out === undefined ? flags : [...flags, "--out", out];
+      const missing = checkPlugins(file, record.value?.rerun.plugins ?? [], plugin);
+      if (missing.length > 0) return exit(printInputErrors(missing, flags.includes("--json")));
+      const extra = [
+        ...flags,
+        ...(out === undefined ? [] : ["--out", out]),
+        ...plugin.map((one) => `--plugin=${one}`),
+      ];
       // A result file records the command that produced it. A file without that record (a scenario, saved run or trace)
       // is passed to `lightcone run`, which can open it directly.
       const args = record.value === undefined ? ["run", ...extra, "--", file] : prepare(record.value, extra);
       await command.parent!.parseAsync(args, { from: "user" });
     });
+}
+
+/**
+ * Compares the recorded plugins with those on the command line, by hash. Returns errors if some are missing, and only
+ * warns if they have changed.
+ */
+function checkPlugins(
+  file: string,
+  recorded: Recorded["rerun"]["plugins"],
+  given: readonly string[],
+): InputError[] {
+  const hashes = given.map(hashPlugin);
+  // The command reports a plugin that cannot be read.
+  if (hashes.includes(undefined)) return [];
+  const unmatched = recorded.filter(({ sha256 }) => !hashes.includes(sha256));
+  if (given.length < new Set(recorded.map(({ sha256 }) => sha256)).size)
+    return unmatched.map((plugin) => ({
+      file,
+      line: 0,
+      column: 0,
+      problem: `the result requires --plugin ${shellQuote(plugin.file)}, which defines ${plugin.programs.join(", ")}. A result file never loads code, so pass the flag yourself if you trust the plugin`,
+    }));
+  for (const plugin of unmatched)
+    printLine(
+      `Warning: the result was computed with a different version of the plugin ${plugin.file}. The new result may differ.`,
+      true,
+    );
+  return [];
 }
 
 /** Makes the recorded scenario readable under its original name, and returns the command line that runs it. */
@@ -65,19 +117,46 @@ function readRecord(name: string): Result<Recorded | undefined, readonly InputEr
   const file = sidecar ?? name;
   const fail = (problem: string): Result<never, InputError[]> => err([{ file, line: 0, column: 0, problem }]);
   if (sidecar !== undefined && !existsSync(sidecar))
-    return fail(`there is no such file; rerun requires this record, which --out writes next to ${name}`);
+    return fail(
+      `there is no such file; rerun requires this record, which --out writes next to ${name}. CSV from standard output or from the web app has no record`,
+    );
   const bytes = readInput(file);
   if (!bytes.ok) return bytes;
   const isParquet = file.endsWith(".parquet");
   const data = parseRecord(bytes.value, isParquet);
-  if (data === undefined)
-    return sidecar !== undefined || isParquet
-      ? fail("the file is damaged or was not written by Lightcone")
-      : ok(undefined);
+  if (data === undefined) {
+    const problem =
+      sidecar !== undefined || isParquet
+        ? "the file is damaged or was not written by Lightcone"
+        : explainMissingRecord(new TextDecoder().decode(bytes.value), file);
+    return problem === undefined ? ok(undefined) : fail(problem);
+  }
   const parsed = recordSchema.safeParse(data);
   if (parsed.success) return ok(parsed.data);
   const { path, message } = parsed.error.issues[0]!;
   return fail(`invalid record at ${path.join(".")}: ${message}`);
+}
+
+/** Explains why output without a record cannot be rerun. Returns undefined for a file that `lightcone run` may open. */
+function explainMissingRecord(text: string, file: string): string | undefined {
+  if (/\.ya?ml$/.test(file) || isRunFile(text) || readTraceFile(text, file) !== undefined) return undefined;
+  if (/^(?:.*,)?seed,fingerprint,/.test(text))
+    return "CSV from standard output has no record of how it was computed; write it with --out, or save the --json output";
+  if (!/^\s*\{\s*"/.test(text)) return undefined;
+  // `check` prints one line of JSON for each history.
+  const data = parseJson(text) ?? parseJson(text.split("\n", 1)[0]!);
+  if (data === undefined) return "the file is not valid JSON; it may be truncated";
+  return Object.hasOwn(data, "lightcone")
+    ? undefined
+    : "the file has no record of how it was computed. The output of check, cache-replay, check-determinism and validate cannot be rerun; run the command again on its input";
+}
+
+function parseJson(text: string): object | undefined {
+  try {
+    return JSON.parse(text) as object;
+  } catch {
+    return undefined;
+  }
 }
 
 /** Returns the JSON object in the file, or undefined if it is malformed or has no `rerun` field. */

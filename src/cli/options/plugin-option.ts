@@ -1,20 +1,22 @@
 import { spawnSync } from "node:child_process";
+import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { basename, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { Command } from "commander";
 import { loadPlugin } from "../../../workers/plugins.node.ts";
 import { InvalidInputError, type InputError } from "../../base/index.ts";
+import type { Invoked } from "../results/result-record.ts";
 
 type Location = Pick<InputError, "file" | "line" | "column">;
 
 /**
- * Commands that have no `--plugin` option because they run no scenario themselves. `rerun` forwards the flag to the
+ * Commands that load no plugins because they run no scenario themselves. `rerun` forwards `--plugin` to the
  * command that it repeats, and the web app that `serve` hosts never loads plugins.
  */
 const WITHOUT_PLUGINS = ["list", "serve", "check", "cache-replay", "rerun"];
 
-/** Adds `--plugin`. Its hook must precede every hook that parses a scenario. */
+/** Adds `--plugin`, and records the plugins in the `invocation` option. Its hook must precede every hook that parses a scenario. */
 export function addPluginOption(command: Command): void {
   if (WITHOUT_PLUGINS.includes(command.name())) return;
   command.option(
@@ -23,18 +25,38 @@ export function addPluginOption(command: Command): void {
     (file: string, previous: readonly string[] | undefined) => [...(previous ?? []), file],
   );
   command.hook("preAction", async () => {
-    for (const file of command.opts<{ plugin?: string[] }>().plugin ?? []) await load(file);
+    const { plugin: files = [], invocation } = command.opts<{ plugin?: string[] } & Invoked>();
+    if (files.length === 0) return;
+    const plugins = [];
+    for (const file of files) {
+      const programs = await load(file);
+      plugins.push({ file, sha256: hashPlugin(file)!, programs });
+    }
+    command.setOptionValue("invocation", { ...invocation, plugins } satisfies Invoked["invocation"]);
   });
 }
 
-/** @throws InvalidInputError with the source location of the failure. */
-async function load(file: string): Promise<void> {
+/** Returns the SHA-256 hash of a plugin without executing it, or undefined if the file cannot be read. */
+export function hashPlugin(file: string): string | undefined {
+  try {
+    return createHash("sha256").update(readFileSync(file)).digest("hex");
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Loads a plugin and returns the names of its programs.
+ *
+ * @throws InvalidInputError with the source location of the failure.
+ */
+async function load(file: string): Promise<string[]> {
   const whole = { file, line: 0, column: 0 };
   if (!existsSync(file))
     throw new InvalidInputError([{ ...whole, problem: "cannot load the plugin: there is no such file" }]);
   const url = pathToFileURL(resolve(file)).href;
   try {
-    await loadPlugin(url);
+    return await loadPlugin(url);
   } catch (error) {
     const location = error instanceof Error ? locate(error, url) : undefined;
     const problem = `cannot load the plugin: ${error instanceof Error ? error.message : String(error)}`;

@@ -45,6 +45,7 @@ export function differencesOf(one: RowsHeader, other: RowsHeader): string[] {
   return [
     ...diff("engine", one.engine, other.engine),
     ...(one.source.text === other.source.text ? [] : ["different scenario text"]),
+    ...(pluginHashes(one) === pluginHashes(other) ? [] : ["different plugins"]),
     ...diff("--set", one.question.set, other.question.set),
     ...diff("--vary", one.question.vary, other.question.vary),
     ...diff("--metric", one.question.metric, other.question.metric),
@@ -52,6 +53,13 @@ export function differencesOf(one: RowsHeader, other: RowsHeader): string[] {
     ...diff("--max-runs", one.question.maxRuns, other.question.maxRuns),
     ...diff("shards", one.shard.of, other.shard.of),
   ];
+}
+
+function pluginHashes({ rerun }: RowsHeader): string {
+  return (rerun.plugins ?? [])
+    .map(({ sha256 }) => sha256)
+    .toSorted()
+    .join();
 }
 
 function formatValue(value: unknown): string {

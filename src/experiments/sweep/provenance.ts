@@ -20,6 +20,13 @@ export function provenanceOf({ file, text, set }: SweepSource): Provenance {
 export interface Invocation {
   readonly command: string;
   readonly flags: readonly string[];
+  /** The `--plugin` files. They only identify the code: `rerun` never loads a file that a record names. */
+  readonly plugins?: readonly {
+    readonly file: string;
+    /** The SHA-256 hash of the file, in hexadecimal. It does not cover the modules that the file imports. */
+    readonly sha256: string;
+    readonly programs: readonly string[];
+  }[];
 }
 
 /** The record in a result file of how it was computed. It contains everything that `lightcone rerun` needs. */

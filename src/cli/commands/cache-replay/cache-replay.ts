@@ -1,5 +1,6 @@
 import { InvalidArgumentError, Option, type Command } from "commander";
 import { pluralize, nearestName, parseRate, validateSeed, toPercent } from "../../../base/index.ts";
+import { ENGINE } from "../../../scenario/index.ts";
 import { POLICY_NAMES, type PolicyName } from "../../../services/index.ts";
 import { parseKeyTrace, type KeyTrace } from "../../input/key-trace/read-trace.ts";
 import { STOP_REASON_TEXT, startUp } from "../../cancellation.ts";
@@ -86,7 +87,16 @@ async function replay(file: string, options: CacheOptions): Promise<ExitCode> {
     AtomicFile.save("--svg", svg, renderChart(file, trace.value, capacity, finished));
   for (const warning of traceWarnings(trace.value, column)) printLine(warning, json);
   const requests = trace.value.keys.length;
-  if (json) printJson({ file, requests, keys: trace.value.distinct, capacity, policies: rows });
+  if (json)
+    printJson({
+      engine: ENGINE,
+      file,
+      seed: options.seed,
+      requests,
+      keys: trace.value.distinct,
+      capacity,
+      policies: rows,
+    });
   else printLine(formatReport(file, trace.value, capacity, rows), false);
   if (finished.length === rows.length) return EXIT.valid;
   printLine(`Stopped ${STOP_REASON_TEXT.interrupted}: only the finished replays are shown.`, true);

@@ -10,6 +10,7 @@ import {
   type Comparison,
   type HistoryCheckOptions,
 } from "../../../checkers/report/index.ts";
+import { ENGINE } from "../../../scenario/index.ts";
 import { parseStalenessBound } from "./check-staleness.ts";
 import { describeCheck } from "./describe-check.ts";
 import { GRACE_MS, isStopped, STOP_REASON_TEXT } from "../../cancellation.ts";
@@ -256,8 +257,8 @@ async function runChecker(
  * Converts a report to its JSON form. If only linearizability was checked, its details move to the top level. The
  * operation list is omitted because only HTML reports use it.
  */
-function toJson({ linearization, ...judgement }: CheckReport): object {
-  return { ...linearization, ...judgement, operations: linearization?.operations };
+function toJson({ linearization, ...report }: CheckReport): object {
+  return { engine: ENGINE, ...linearization, ...report, operations: linearization?.operations };
 }
 
 async function compare(
@@ -281,7 +282,7 @@ async function compare(
   if (!other.ok) return reportFileErrors(b, other.error, json);
   all.push(one.value, other.value);
   const comparison = compareCheckReports(one.value, other.value);
-  if (json) printJson({ files: [a, b], ...comparison });
+  if (json) printJson({ engine: ENGINE, files: [a, b], ...comparison });
   else printWrapped(describeComparison([one.value, other.value], comparison));
   return { same: EXIT.valid, different: EXIT.invalid, unknown: EXIT.unknown }[comparison.verdict];
 }
