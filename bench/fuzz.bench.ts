@@ -1,11 +1,13 @@
-import { withCancellation } from "../src/cli/cancellation.ts";
-import { searchOnThreads, type Search } from "../src/cli/execution/search-on-threads.ts";
+import { startThreadExecutor } from "../src/cli/execution/threads.ts";
 import {
   formatScenarioYaml,
+  FUZZ_JOBS,
   reduce,
+  runExperiment,
   runFuzzJob,
   fuzzTargetOf,
   TrialRunner,
+  type Experiment,
   type FuzzFinding,
   type FuzzJobResult,
   type FuzzJob,
@@ -21,7 +23,7 @@ import { reportFigure, reportTimes } from "./row.ts";
 const TIME_LIMIT_MS = 60_000;
 
 const runner = new TrialRunner();
-const worker = await buildWorker("fuzz");
+const worker = await buildWorker("experiment");
 
 await reportFindRate();
 reportShrinkConvergence("transactional-dirty-read", "read-committed");
@@ -52,16 +54,17 @@ async function reportFindRate(): Promise<void> {
 async function findsBug(subject: FuzzTarget): Promise<boolean> {
   let index = 0;
   let isFound = false;
-  const search: Search<FuzzJob, FuzzJobResult> = {
-    next: () => (isFound ? undefined : { campaign: { index: index++, seed: "1", trials: 16, subject } }),
-    take(response) {
-      if ("campaign" in response) isFound ||= response.campaign.finds.some(isCausedByBug);
+  const search: Experiment<FuzzJob, FuzzJobResult> = {
+    isPipelined: true,
+    progress: { runs: 0, expected: Infinity },
+    next: () => (isFound ? [] : [{ campaign: { index: index++, seed: "1", trials: 16, subject } }]),
+    take(results) {
+      isFound ||= results.some((result) => "campaign" in result && result.campaign.finds.some(isCausedByBug));
     },
   };
-  await withCancellation(
-    (ending) => searchOnThreads(search, worker, 2, () => undefined, ending),
-    TIME_LIMIT_MS,
-  );
+  const executor = startThreadExecutor(FUZZ_JOBS, { threads: 2, worker });
+  await runExperiment(search, executor, { signal: AbortSignal.timeout(TIME_LIMIT_MS) });
+  await executor.close();
   return isFound;
 }
 

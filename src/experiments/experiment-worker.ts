@@ -2,8 +2,6 @@ import { assert, formatInputError, ok, type InputError, type Result } from "../b
 import { ENGINE, findKeyEvent, type RunPosition } from "../scenario/index.ts";
 import type { Factor } from "./sampling/factor.ts";
 import { resolveFactors } from "./sampling/resolve-factors.ts";
-import { runFuzzJob, type FuzzJobResult, type FuzzJob } from "./fuzz/fuzz.ts";
-import { TrialRunner } from "./fuzz/run-trial.ts";
 import { fuzzTargetOf, type FuzzTarget } from "./fuzz/fuzz-target.ts";
 import {
   findHistory,
@@ -21,6 +19,8 @@ import {
   type Mitigation,
   type MitigationRun,
 } from "./mitigations.ts";
+import { BatchRunner, type JobBatch } from "./runner/jobs.ts";
+import type { BatchResult } from "./runner/run-experiment.ts";
 import {
   prepareSweep,
   readSweepFormInfo,
@@ -28,14 +28,7 @@ import {
   type InvalidSweep,
   type SweepFormInfo,
 } from "./sweep/prepare-sweep.ts";
-import {
-  JobRunner,
-  parseCombination,
-  type SweepJob,
-  type SweepRow,
-  type SweepSource,
-  type Variations,
-} from "./sweep/sweep.ts";
+import { parseCombination, type SweepJob, type SweepSource, type Variations } from "./sweep/sweep.ts";
 import { withMetrics } from "./sweep/with-metrics.ts";
 
 /**
@@ -45,19 +38,19 @@ import { withMetrics } from "./sweep/with-metrics.ts";
  */
 export interface ExperimentWorker {
   /** Runs one cell of the store-by-fault matrix. `store` and `fault` are the IDs of its row and column. */
-  cell(store: string, fault: string, seed: string): MatrixCell;
+  runMatrixCell(store: string, fault: string, seed: string): MatrixCell;
   /**
    * Searches for a history that satisfies one consistency model and violates another, for at most `budgetMs` of
    * wall-clock time.
    */
-  find(
-    wanted: HistoryQuery,
+  findHistory(
+    query: HistoryQuery,
     budgetMs: number,
     onProgress: (progress: SearchProgress) => void,
   ): HistorySearchResult;
   /** Prepares a search for the recovery threshold. See `planLoadSearch`. */
-  loadQuestion(source: SweepSource, range?: string): Result<LoadSearchPlan, string>;
-  sweepable(source: SweepSource): Result<SweepFormInfo, readonly InputError[]>;
+  planLoadSearch(source: SweepSource, range?: string): Result<LoadSearchPlan, string>;
+  readSweepFormInfo(source: SweepSource): Result<SweepFormInfo, readonly InputError[]>;
   /** Prepares a sweep that measures `metrics` in addition to the scenario's own. */
   prepareSweep(
     source: SweepSource,
@@ -65,34 +58,25 @@ export interface ExperimentWorker {
     metrics: readonly string[],
   ): Result<PreparedSweep, InvalidSweep>;
   /** Validates the factors of a sensitivity analysis and adapts them to the values that the scenario accepts. */
-  settleFactors(
+  resolveFactors(
     source: SweepSource,
     factors: readonly Factor[],
   ): Result<readonly Factor[], readonly InputError[]>;
-  /**
-   * Runs the jobs in order until `budgetMs` has elapsed, and returns the rows of those that ran (at least one). Throws
-   * if a job's settings are invalid.
-   */
-  rows(source: SweepSource, jobs: readonly SweepJob[], budgetMs: number): SweepRow[];
+  /** Runs the jobs in order until `budgetMs` has elapsed, and returns the results of those that ran (at least one). */
+  runBatch(batch: JobBatch, budgetMs: number): BatchResult<unknown>;
   /**
    * Returns the position at which the UI should open a run: the key event for the metric, check or claim named by
    * `about`.
    */
-  moment(source: SweepSource, job: SweepJob, about: string): RunPosition;
+  findKeyEvent(source: SweepSource, job: SweepJob, about: string): RunPosition;
   /** Returns the fuzz target of a scenario, with its title and the engine version. */
-  subject(source: SweepSource): Result<FuzzedScenario, readonly InputError[]>;
-  fuzz(job: FuzzJob): FuzzJobResult;
-  /**
-   * Executes one run of an experiment. Throws if its settings are invalid, because the planner must validate them
-   * first.
-   */
-  row(source: SweepSource, job: SweepJob): SweepRow;
+  readFuzzTarget(source: SweepSource): Result<FuzzedScenario, readonly InputError[]>;
   /**
    * Returns the mitigations to try on a run that does not recover. They come from the scenario's lesson or from the
    * next lesson.
    */
-  mitigations(source: SweepSource, next: SweepSource | undefined): MitigationSet | undefined;
-  mitigationRun(source: SweepSource, mitigation: Mitigation, seed: string): MitigationRun;
+  findMitigations(source: SweepSource, next: SweepSource | undefined): MitigationSet | undefined;
+  runMitigation(source: SweepSource, mitigation: Mitigation, seed: string): MitigationRun;
 }
 
 export interface FuzzedScenario {
@@ -103,36 +87,32 @@ export interface FuzzedScenario {
 
 /** Creates the worker API. `now` returns wall-clock time in milliseconds. */
 export function createExperimentWorker(now: () => number): ExperimentWorker {
-  const runner = new JobRunner();
-  const trials = new TrialRunner();
-  const run = (source: SweepSource, jobs: readonly SweepJob[], shouldStop?: () => boolean): SweepRow[] =>
-    unwrap(runner.run(source, jobs, shouldStop));
+  const runner = new BatchRunner();
   return {
-    loadQuestion: planLoadSearch,
-    mitigations: findMitigations,
-    mitigationRun: runMitigation,
-    sweepable: readSweepFormInfo,
-    settleFactors: resolveFactors,
+    planLoadSearch,
+    findMitigations,
+    runMitigation,
+    readSweepFormInfo,
+    resolveFactors,
     prepareSweep(source, vary, metrics) {
       const extended = withMetrics(ok(source), metrics, vary);
       return prepareSweep(extended.ok ? extended.value : source, vary);
     },
-    rows(source, jobs, budgetMs) {
+    runBatch(batch, budgetMs) {
       const endMs = now() + budgetMs;
-      return run(source, jobs, () => now() > endMs);
+      return runner.run(batch, { shouldYield: () => now() > endMs });
     },
-    moment: (source, { set, seed }, about) =>
+    findKeyEvent: (source, { set, seed }, about) =>
       findKeyEvent(unwrap(parseCombination(source, set)), seed, about),
-    subject(source) {
+    readFuzzTarget(source) {
       const read = parseCombination(source, []);
       return read.ok
         ? ok({ title: read.value.title, engine: ENGINE, subject: fuzzTargetOf(read.value) })
         : read;
     },
-    fuzz: (job) => runFuzzJob(job, trials),
-    row: (source, job) => run(source, [job])[0]!,
-    cell: (store, fault, seed) => runCell(byId(MATRIX_STORES, store), byId(MATRIX_FAULTS, fault), seed),
-    find(query, budgetMs, onProgress) {
+    runMatrixCell: (store, fault, seed) =>
+      runCell(byId(MATRIX_STORES, store), byId(MATRIX_FAULTS, fault), seed),
+    findHistory(query, budgetMs, onProgress) {
       const endMs = now() + budgetMs;
       let reportedMs = 0;
       return findHistory(query, {

@@ -1,17 +1,41 @@
 import type { SweepJob, SweepRow } from "./sweep/sweep.ts";
 
 /**
- * An adaptive experiment, whose next runs depend on earlier results. The caller executes the runs: on threads, in a
- * worker or sequentially. The experiment depends only on the resulting rows, not on where or how fast they were
+ * An adaptive experiment: a sequence of rounds of independent jobs, in which a round may depend on earlier results.
+ * `runExperiment` executes the jobs. The experiment depends only on their results, not on where or how fast they were
  * computed.
  */
-export interface Experiment {
-  /** Returns the next runs in order, or an empty list when the experiment is finished. */
-  next(): readonly SweepJob[];
-  /** Accepts the rows of those runs in order. If the experiment was stopped early, this may be only a prefix. */
-  take(rows: readonly SweepRow[]): void;
-  /** The number of completed runs, and an estimate of the total. */
-  readonly progress: { readonly runs: number; readonly expected: number };
+export interface Experiment<Job = SweepJob, Output = SweepRow> {
+  /** Returns the jobs of the next round. The experiment is finished if there are none and no round is in progress. */
+  next(): readonly Job[];
+  /** Accepts the results of a round in job order. If the experiment was stopped early, this may be only a prefix. */
+  take(results: readonly Output[]): void;
+  /** The runs that `take` has received, and an estimate of the total. */
+  readonly progress: ExperimentProgress;
+  /**
+   * Whether rounds may overlap. If so, `next` is called whenever a worker is free, and rounds finish in any order. The
+   * experiment's result must not depend on that order.
+   */
+  readonly isPipelined?: boolean;
+}
+
+export interface ExperimentProgress {
+  readonly runs: number;
+  /** Infinity if the experiment continues until it is canceled. */
+  readonly expected: number;
+}
+
+/** Returns an experiment that consists of the given rounds. Its results are available through `runExperiment`'s callbacks. */
+export function fixedExperiment<Job>(rounds: readonly (readonly Job[])[]): Experiment<Job, unknown> {
+  const remaining = rounds.filter((jobs) => jobs.length > 0);
+  const progress = { runs: 0, expected: rounds.reduce((sum, jobs) => sum + jobs.length, 0) };
+  return {
+    next: () => remaining.shift() ?? [],
+    take(results) {
+      progress.runs += results.length;
+    },
+    progress,
+  };
 }
 
 /** Maximum number of runs in one experiment. It guards against a mistyped number. */

@@ -1,5 +1,5 @@
 /** Library functions that run a scenario many times. All runs execute on the calling thread. */
-import { err } from "../base/index.ts";
+import { err, InvalidInputError } from "../base/index.ts";
 import * as z from "zod";
 import {
   asThresholdErrors,
@@ -7,7 +7,7 @@ import {
   Optimizer,
   conditionSettings,
   CONFIDENCE,
-  JobRunner,
+  createInlineExecutor,
   MOST_RUNS,
   parseRange,
   planOptimization,
@@ -17,7 +17,9 @@ import {
   parseValueList,
   readySweep,
   RESERVED_BY_CONDITION,
+  runExperiment,
   RunWarnings,
+  scenarioJobs,
   DEFAULT_THRESHOLD_PRECISION,
   DEFAULT_THRESHOLD_RUNS,
   DEFAULT_THRESHOLD_PROBABILITY,
@@ -25,6 +27,8 @@ import {
   type CellResult,
   type OptimizeResult as OptimizeSearchResult,
   type Experiment,
+  type ExperimentProgress,
+  type JobType,
   type Provenance,
   type SweepRow,
   type SweepSet,
@@ -32,10 +36,19 @@ import {
   type EvaluatedSetting,
   type Variations,
 } from "../experiments/index.ts";
-import { invalid, parseOptions, settingSchema, unwrap, type SettingValue } from "./options.ts";
+import { withRegistry } from "../scenario/index.ts";
+import {
+  invalid,
+  parseOptions,
+  settingSchema,
+  unwrap,
+  withOptionNames,
+  type SettingValue,
+} from "./options.ts";
 import {
   checkSettings,
   scenarioShape,
+  TIME_SLICE_MS,
   withScenario,
   type ScenarioInput,
   type ScenarioOptions,
@@ -51,7 +64,13 @@ export type WithParameters<T> = Omit<T, "set"> & {
   readonly parameters: Readonly<Record<string, string>>;
 };
 
-export interface ExperimentOptions extends ScenarioOptions {
+/** Options of every function that runs a scenario many times. */
+export interface BatchOptions extends ScenarioOptions {
+  /** Called periodically with the number of finished runs and an estimate of the total. */
+  readonly onProgress?: (progress: { readonly runs: number; readonly expected: number }) => void;
+}
+
+export interface ExperimentOptions extends BatchOptions {
   /** Confidence level of intervals. Default: 0.95. */
   readonly confidence?: number;
 }
@@ -121,7 +140,17 @@ const varySchema = z.record(
     error: 'expected a list of values, or a series such as "linear(1..9, 9)"',
   }),
 );
-const experimentShape = { ...scenarioShape, confidence: z.number().min(0.5).max(0.9999).default(CONFIDENCE) };
+export const batchShape = {
+  ...scenarioShape,
+  onProgress: z
+    .custom<(progress: ExperimentProgress) => void>(
+      (value) => typeof value === "function",
+      "expected a function",
+    )
+    .optional(),
+};
+type ParsedBatchOptions = z.output<z.ZodObject<typeof batchShape>>;
+const experimentShape = { ...batchShape, confidence: z.number().min(0.5).max(0.9999).default(CONFIDENCE) };
 
 const RESERVED_SEED = { seed: "the experiment chooses the seed of each run" };
 
@@ -144,7 +173,9 @@ export async function sweep(scenario: ScenarioInput, options: SweepOptions = {})
       readySweep(source, { vary, set: source.set, metric: metrics, seeds, maxRuns: seeds, confidence }),
     );
     const runs: WithParameters<SweepRow>[] = [];
-    const warnings = yield* runInline(plan.cells, plan.source, (row) => runs.push(withParameters(row)));
+    const warnings = yield* runScenarioJobs(plan.cells, plan.source, parsed, (row) =>
+      runs.push(withParameters(row)),
+    );
     return { ...provenanceOf(source), runs, combinations: plan.cells.result().map(withParameters), warnings };
   });
 }
@@ -181,7 +212,7 @@ export async function findThreshold(
       planned.ok ? planned : err(asThresholdErrors(planned.error, question, condition)),
     );
     const search = new ThresholdSearch(plan);
-    const warnings = yield* runInline(search, measured);
+    const warnings = yield* runScenarioJobs(search, measured, parsed);
     return { ...provenanceOf(source), ...search.result(), warnings };
   });
 }
@@ -207,7 +238,7 @@ export async function optimize(scenario: ScenarioInput, options: OptimizeOptions
     });
     const planned = unwrap(planOptimization(source, { ...parsed, vary, set: source.set }));
     const search = new Optimizer(planned.plan);
-    const warnings = yield* runInline(search, planned.source);
+    const warnings = yield* runScenarioJobs(search, planned.source, parsed);
     const { best, tried, ...result } = search.result();
     return {
       ...provenanceOf(source),
@@ -219,25 +250,44 @@ export async function optimize(scenario: ScenarioInput, options: OptimizeOptions
   });
 }
 
-/** Executes the runs of an experiment one at a time, and returns their warnings. */
-function* runInline(
+/** Runs an experiment on the calling thread. If there is a signal, it yields to the event loop between batches. */
+export function runInline<Job, Output>(
+  experiment: Experiment<Job, Output>,
+  type: JobType<Job, Output>,
+  { programs, signal, onProgress }: ParsedBatchOptions,
+  onResults?: (results: readonly Output[]) => void,
+): Promise<void> {
+  let pauseAtMs = performance.now() + TIME_SLICE_MS;
+  const shouldYield = (): boolean => performance.now() >= pauseAtMs;
+  const executor = createInlineExecutor(type, async (runBatch) => {
+    if (shouldYield()) {
+      if (signal !== undefined) await new Promise((resolve) => setTimeout(resolve));
+      pauseAtMs = performance.now() + TIME_SLICE_MS;
+    }
+    signal?.throwIfAborted();
+    return withRegistry(programs, () => runBatch({ shouldYield }));
+  });
+  return runExperiment(experiment, executor, {
+    signal,
+    onResults,
+    onProgress: (progress) => onProgress?.(progress),
+  }).catch((error: unknown) => {
+    throw error instanceof InvalidInputError ? withOptionNames(error.errors) : error;
+  });
+}
+
+/** Runs an experiment whose jobs are runs of a scenario, and returns the warnings that those runs reveal. */
+function* runScenarioJobs(
   experiment: Experiment,
   source: SweepSource,
+  options: ParsedBatchOptions,
   onRow?: (row: SweepRow) => void,
 ): Task<readonly string[]> {
-  const runner = new JobRunner();
   const warnings = new RunWarnings();
-  for (let jobs = experiment.next(); jobs.length > 0; jobs = experiment.next()) {
-    const rows: SweepRow[] = [];
-    for (const job of jobs) {
-      const row = unwrap(runner.run(source, [job]))[0]!;
-      rows.push(row);
-      onRow?.(row);
-      yield;
-    }
-    experiment.take(rows);
+  yield runInline(experiment, scenarioJobs(source), options, (rows) => {
     warnings.take(rows);
-  }
+    for (const row of rows) onRow?.(row);
+  });
   return warnings.warnings();
 }
 

@@ -45,16 +45,18 @@ export function invalid(name: string, problem: string): InvalidInputError {
   return new InvalidInputError([{ ...at(name), problem }]);
 }
 
-/**
- * Returns the value of an engine result, or throws its errors. CLI flag names in the errors are converted to option
- * names, such as `--max-runs` to `maxRuns`.
- */
+/** Returns the value of an engine result, or throws its errors. */
 export function unwrap<T>(result: Result<T, readonly InputError[]>): T {
   if (result.ok) return result.value;
+  throw withOptionNames(result.error);
+}
+
+/** Converts CLI flag names in errors to option names, such as `--max-runs` to `maxRuns`. */
+export function withOptionNames(errors: readonly InputError[]): InvalidInputError {
   const toOption = (flag: string): string =>
     flag.slice(2).replace(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
-  throw new InvalidInputError(
-    result.error.map((error) => ({ ...error, file: error.file.replace(/^--[\w-]+/, toOption) })),
+  return new InvalidInputError(
+    errors.map((error) => ({ ...error, file: error.file.replace(/^--[\w-]+/, toOption) })),
   );
 }
 

@@ -45,14 +45,14 @@ export const scenarioShape = {
   signal: z.instanceof(AbortSignal, { error: "expected an AbortSignal" }).optional(),
 };
 
-/** Synchronous work that yields wherever it can be paused or canceled. */
-export type Task<T> = Generator<undefined, T, undefined>;
+/** Work that yields wherever it can be paused or canceled. If it yields a promise, it resumes after that has resolved. */
+export type Task<T> = Generator<Promise<void> | undefined, T, undefined>;
 
 /** The name that errors use for a scenario that was passed as text or as an object. */
 const UNNAMED = "scenario";
 
 /** If the caller passed an abort signal, a task yields to the event loop after this much wall time. */
-const TIME_SLICE_MS = 50;
+export const TIME_SLICE_MS = 50;
 
 /** Resolves a scenario argument and runs a task on it. */
 export async function withScenario<T>(
@@ -68,6 +68,7 @@ export async function withScenario<T>(
       signal?.throwIfAborted();
       const step = withRegistry(programs, () => task.next());
       if (step.done === true) return step.value;
+      if (step.value !== undefined) await step.value;
       if (signal === undefined || performance.now() < pauseAtMs) continue;
       await new Promise((resolve) => setTimeout(resolve));
       pauseAtMs = performance.now() + TIME_SLICE_MS;

@@ -3,20 +3,19 @@ import * as z from "zod";
 import {
   formatScenarioYaml,
   ModelChecker,
+  FUZZ_JOBS,
   Fuzzer,
   modelCheckVerdict,
   propertiesToFuzz,
   RESERVED_BY_FUZZ,
-  runFuzzJob,
   shrinkFailure,
   fuzzTargetOf,
-  TrialRunner,
   whyInconclusive,
   type ModelCheckResult as ModelCheckerResult,
   type Failure,
 } from "../experiments/index.ts";
 import type { Verdict } from "../scenario/index.ts";
-import { runCountSchema } from "./experiments.ts";
+import { batchShape, runCountSchema, runInline, type BatchOptions } from "./experiments.ts";
 import { invalid, parseOptions, seedSchema, unwrap } from "./options.ts";
 import {
   parseSource,
@@ -42,7 +41,7 @@ export interface Counterexample {
   readonly isSmallest: boolean;
 }
 
-export interface FuzzOptions extends ScenarioOptions {
+export interface FuzzOptions extends BatchOptions {
   /** Seed of the search. Default: 1. */
   readonly seed?: string | number;
   /** Default: 1,000. */
@@ -86,7 +85,7 @@ const MAX_STATES = 2 ** 30;
 export async function fuzz(scenario: ScenarioInput, options: FuzzOptions = {}): Promise<FuzzResult> {
   const parsed = parseOptions(
     {
-      ...scenarioShape,
+      ...batchShape,
       seed: seedSchema.prefault(1),
       maxRuns: runCountSchema.default(1_000),
       keepGoing: z.boolean().default(false),
@@ -107,11 +106,7 @@ export async function fuzz(scenario: ScenarioInput, options: FuzzOptions = {}): 
       runs: parsed.maxRuns,
       keepsGoing: parsed.keepGoing,
     });
-    const runner = new TrialRunner();
-    for (let job = search.next(); job !== undefined; job = search.next()) {
-      search.take(runFuzzJob(job, runner));
-      yield;
-    }
+    yield runInline(search, FUZZ_JOBS, parsed);
     const result = search.result();
     const hasFailed = result.failures.length > 0;
     const why = hasFailed ? undefined : whyInconclusive(result, properties.value);

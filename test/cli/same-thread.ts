@@ -2,10 +2,8 @@ import { basename } from "node:path";
 import type { Transferable } from "node:worker_threads";
 
 const workers: Readonly<Record<string, () => Promise<{ readonly default: (job: never) => unknown }>>> = {
-  sweep: () => import("../../workers/sweep.node.ts"),
+  experiment: () => import("../../workers/experiment.node.ts"),
   tasks: () => import("../../src/cli/tasks/entry.ts"),
-  fuzz: () => import("../../workers/fuzz.node.ts"),
-  rare: () => import("../../workers/rare.node.ts"),
 };
 
 /**

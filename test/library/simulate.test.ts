@@ -66,6 +66,12 @@ test("a simulation advances in steps and ends with the result of simulate", asyn
   expect(simulation.result()).toEqual(expected);
 });
 
+test("an experiment reports its progress", async () => {
+  const reports: unknown[] = [];
+  await sweep(NAME, { seeds: 3, onProgress: (progress) => reports.push(progress) });
+  expect(reports).toEqual([1, 2, 3].map((runs) => ({ runs, expected: 3 })));
+});
+
 test("a signal cancels a long experiment", async () => {
   const controller = new AbortController();
   setTimeout(() => controller.abort(new Error("canceled")));

@@ -4,7 +4,7 @@ import {
   ThresholdSearch,
   conditionSettings,
   isSatisfied,
-  JobRunner,
+  runJobs,
   parseSearchCondition,
   type ThresholdPlan,
   type SweepJob,
@@ -15,7 +15,6 @@ import { isThorough } from "../thorough.ts";
 const file = "scenarios/validation/metastability.yaml";
 const condition = parseSearchCondition("recovered");
 const source = { file, text: readFileSync(file, "utf8"), set: conditionSettings(condition) };
-const runner = new JobRunner();
 
 /**
  * Bronson, Aghayev, Charapko & Zhu, "Metastable Failures in Distributed Systems" (HotOS 2021): with r retries after a
@@ -56,7 +55,7 @@ function shareHeld(rate: number): number {
 }
 
 function rowsOf(jobs: readonly SweepJob[]): readonly SweepRow[] {
-  const rows = runner.run(source, jobs);
+  const rows = runJobs(source, jobs);
   if (!rows.ok) throw new Error(rows.error[0]!.problem);
   return rows.value;
 }

@@ -103,7 +103,7 @@ export const COMMAND_GROUPS: readonly {
     commands: [
       {
         name: "worker",
-        summary: "Run sweep jobs from a Redis queue",
+        summary: "Run experiment jobs from a Redis queue",
         examples: ["worker --redis redis://127.0.0.1:6379"],
         load: async () => (await import("./worker.ts")).defineWorker,
       },

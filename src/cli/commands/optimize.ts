@@ -18,26 +18,21 @@ import {
   type Variations,
 } from "../../experiments/index.ts";
 import { unitOfMetric } from "../../scenario/index.ts";
-import { runExperiment, type ExperimentOutcome } from "../execution/run-experiment.ts";
+import { executeRuns, type ExperimentOutcome } from "../execution/run-experiment.ts";
 import { startUp, STOP_REASON_TEXT } from "../cancellation.ts";
 import { EXIT, type ExitCode } from "../exit-code.ts";
 import { parseTimeLimit } from "../options/experiment-options.ts";
 import { formatTable } from "../output/format-interval.ts";
-import {
-  confidenceOption,
-  parseProbabilityFlag,
-  integerParser,
-  workersOption,
-} from "../options/precision-options.ts";
+import { confidenceOption, parseProbabilityFlag, integerParser } from "../options/precision-options.ts";
 import { printInputErrors, printJson, printLine, formatThousands } from "../output/print.ts";
 import { parseVariation, settingsOption } from "../options/settings.ts";
 import { readSource } from "../input/sweep-source.ts";
+import { addExecutorOptions, type ExecutorFlags } from "../options/executor-options.ts";
 import { jsonOption, scenarioArgument, timeLimitOption } from "../options/common.ts";
 import type { Invoked } from "../results/result-record.ts";
 
-interface OptimizeFlags extends OptimizationQuestion, Invoked {
+interface OptimizeFlags extends OptimizationQuestion, Invoked, ExecutorFlags {
   readonly timeLimit?: string;
-  readonly workers: number;
   readonly json?: boolean;
 }
 
@@ -72,13 +67,13 @@ export function defineOptimize(command: Command, exit: (code: ExitCode) => void)
     .addOption(confidenceOption())
     .option("--max-runs <n>", "Maximum number of runs per combination", integerParser(MOST_RUNS), 1_000)
     .addOption(timeLimitOption())
-    .addOption(workersOption())
     .addOption(jsonOption())
     .action(async (file: string, options: OptimizeFlags) => exit(await runOptimize(file, options)));
+  addExecutorOptions(command);
 }
 
 async function runOptimize(name: string, options: OptimizeFlags): Promise<ExitCode> {
-  const { json = false, set, workers } = options;
+  const { json = false, set } = options;
   const loaded = await startUp(() =>
     readSource(name, set, {
       varied: options.vary.map(([path]) => path),
@@ -86,16 +81,15 @@ async function runOptimize(name: string, options: OptimizeFlags): Promise<ExitCo
     }),
   );
   if (!loaded.ok) return printInputErrors(loaded.error, json);
-  const forMs = parseTimeLimit(options.timeLimit);
-  if (!forMs.ok) return printInputErrors([forMs.error], json);
-  const deadlineMs = forMs.value && performance.now() + forMs.value;
+  const timeLimitMs = parseTimeLimit(options.timeLimit);
+  if (!timeLimitMs.ok) return printInputErrors([timeLimitMs.error], json);
+  const deadlineMs = timeLimitMs.value && performance.now() + timeLimitMs.value;
   const planned = await startUp(() => planOptimization(loaded.value, options), deadlineMs);
   if (!planned.ok) return printInputErrors(planned.error, json);
   const { plan, source, title } = planned.value;
   const search = new Optimizer(plan);
-  const outcome = await runExperiment(search, source, {
-    workers,
-    forMs: deadlineMs && Math.max(0, deadlineMs - performance.now()),
+  const outcome = await executeRuns(search, source, options, {
+    timeLimitMs: deadlineMs && Math.max(0, deadlineMs - performance.now()),
   });
   if (outcome.errors !== undefined) return printInputErrors(outcome.errors, json);
   const result = search.result();

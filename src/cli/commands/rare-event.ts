@@ -3,6 +3,7 @@ import { pluralize, formatInstant, formatPercent, validateSeed, type InputError 
 import {
   CONFIDENCE,
   prepareRare,
+  RARE_EVENT_JOBS,
   rareScenarioText,
   RareSearch,
   RESERVED_BY_RARE,
@@ -10,31 +11,25 @@ import {
   type RareEventQuery,
   type RareResult,
 } from "../../experiments/index.ts";
-import { startUp, STOP_REASON_TEXT, Cancellation, GRACE_MS, type StopReason } from "../cancellation.ts";
+import { startUp, STOP_REASON_TEXT, GRACE_MS, type StopReason } from "../cancellation.ts";
 import { EXIT, type ExitCode } from "../exit-code.ts";
 import { parseTimeLimit } from "../options/experiment-options.ts";
-import {
-  confidenceOption,
-  parsePrecision,
-  integerParser,
-  workersOption,
-} from "../options/precision-options.ts";
+import { confidenceOption, parsePrecision, integerParser } from "../options/precision-options.ts";
 import { printInputErrors, printJson, printLine, formatThousands } from "../output/print.ts";
-import { Progress } from "../output/progress.ts";
-import { searchOnThreads } from "../execution/search-on-threads.ts";
+import { executeExperiment } from "../execution/run-experiment.ts";
 import { settingsOption, type Settings } from "../options/settings.ts";
 import { readSource } from "../input/sweep-source.ts";
 import { AtomicFile } from "../output/atomic-file.ts";
+import { addExecutorOptions, type ExecutorFlags } from "../options/executor-options.ts";
 import { jsonOption, scenarioArgument, timeLimitOption } from "../options/common.ts";
 import { withEngineComment, type Invoked } from "../results/result-record.ts";
 
-interface RareEventFlags extends RareEventQuery, Invoked {
+interface RareEventFlags extends RareEventQuery, Invoked, ExecutorFlags {
   readonly set: Settings;
   readonly precision: number;
   readonly maxRuns: number;
   readonly confidence?: number;
   readonly timeLimit?: string;
-  readonly workers: number;
   readonly out?: string;
   readonly json?: boolean;
 }
@@ -73,10 +68,10 @@ export function defineRareEvent(command: Command, exit: (code: ExitCode) => void
     .addOption(confidenceOption())
     .option("--max-runs <n>", "Maximum number of independent estimates", integerParser(1_000_000), 1_000)
     .addOption(timeLimitOption())
-    .addOption(workersOption())
     .option("--out <file>", "Write a scenario that reproduces the event to a .yaml file")
     .addOption(jsonOption())
     .action(async (file: string, options: RareEventFlags) => exit(await runRareEvent(file, options)));
+  addExecutorOptions(command);
 }
 
 async function runRareEvent(name: string, options: RareEventFlags): Promise<ExitCode> {
@@ -89,7 +84,6 @@ async function runRareEvent(name: string, options: RareEventFlags): Promise<Exit
     precision,
     maxRuns,
     confidence = CONFIDENCE,
-    workers,
     out,
     seed,
   } = options;
@@ -112,9 +106,12 @@ async function runRareEvent(name: string, options: RareEventFlags): Promise<Exit
   if (unwritable !== undefined) return printInputErrors([unwritable], json);
 
   const search = new RareSearch(prepared.value, { confidence, precision, most: maxRuns });
-  const startMs = performance.now();
-  const ended = await runSearch(search, workers, timeLimitMs.value);
-  const wallMs = Math.round(performance.now() - startMs);
+  const { wallMs, ...outcome } = await executeExperiment(search, RARE_EVENT_JOBS, options, {
+    timeLimitMs: timeLimitMs.value,
+    graceMs: GRACE_MS,
+    unit: "estimates",
+  });
+  const ended = search.isOver ? undefined : outcome.ended;
   const result = search.result();
   const { path } = result;
   if (out !== undefined && path !== undefined)
@@ -132,33 +129,6 @@ async function runRareEvent(name: string, options: RareEventFlags): Promise<Exit
     });
   else printLine(describe(title, options, result, { ended, wallMs }), false);
   return result.isPrecise && ended === undefined ? EXIT.valid : EXIT.unknown;
-}
-
-async function runSearch(
-  search: RareSearch,
-  workers: number,
-  timeLimitMs: number | undefined,
-): Promise<StopReason | undefined> {
-  const cancellation = new Cancellation(timeLimitMs);
-  const progress = new Progress();
-  const worker = new URL("./rare.js", import.meta.url);
-  try {
-    await searchOnThreads(
-      search,
-      worker,
-      workers,
-      () => {
-        const { estimates } = search.result();
-        progress.update(estimates, estimates + 1, "estimates", estimates);
-      },
-      cancellation,
-      GRACE_MS,
-    );
-    return search.isOver ? undefined : cancellation.why;
-  } finally {
-    progress.end();
-    cancellation.dispose();
-  }
 }
 
 function describe(

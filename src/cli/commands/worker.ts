@@ -6,12 +6,11 @@ import { EXIT, type ExitCode } from "../exit-code.ts";
 import { workersOption } from "../options/precision-options.ts";
 import { printInputErrors, printLine } from "../output/print.ts";
 import { connect, RECONNECT_OPTIONS, redactUrl, logConnectionChanges } from "../redis/connect.ts";
-import { presenceName } from "../redis/presence.ts";
-import { VersionMismatchMonitor } from "../redis/version-mismatch.ts";
-import { redisOption } from "../redis/redis-option.ts";
+import { presenceName, VersionMismatchMonitor } from "../redis/presence.ts";
+import { redisOption } from "../options/executor-options.ts";
 
 /**
- * Interval between checks for sweeps that this worker cannot serve because they use another engine version, in
+ * Interval between checks for experiments that this worker cannot serve because they use another engine version, in
  * milliseconds.
  */
 const POLL_INTERVAL_MS = 2_000;
@@ -26,8 +25,8 @@ interface WorkerOptions {
 
 export function defineWorker(command: Command, exit: (code: ExitCode) => void): void {
   command
-    .description("Run the jobs that `lightcone sweep --redis` adds to a Redis queue, until interrupted.")
-    .addOption(redisOption("URL of the Redis server that the sweep uses").makeOptionMandatory())
+    .description("Run the jobs that other commands send to a Redis queue with --redis, until interrupted.")
+    .addOption(redisOption("URL of the Redis server that the other commands use").makeOptionMandatory())
     .addOption(workersOption())
     .action(async (options: WorkerOptions) =>
       exit(await withCancellation((cancellation) => serve(options, cancellation))),
@@ -42,7 +41,7 @@ async function serve(
   if (!redis.ok) return printInputErrors([redis.error], false);
   const { Worker } = await import("bullmq");
   const workers = Array.from({ length: count }, () => {
-    const worker = new Worker(ENGINE, new URL("./pool.js", import.meta.url), {
+    const worker = new Worker(ENGINE, new URL("./queue.js", import.meta.url), {
       ...recovery,
       connection: { ...RECONNECT_OPTIONS, url },
       useWorkerThreads: true,
@@ -54,11 +53,11 @@ async function serve(
     return worker;
   });
   logConnectionChanges(redis.value, url);
-  const refusals = new VersionMismatchMonitor(redis.value);
-  const look = setInterval(() => void refusals.poll(), POLL_INTERVAL_MS);
+  const mismatches = new VersionMismatchMonitor(redis.value);
+  const timer = setInterval(() => void mismatches.poll(), POLL_INTERVAL_MS);
   printLine(`${pluralize(count, "worker")} of ${ENGINE} at ${redactUrl(url)}; Ctrl+C stops them`, true);
   await cancellation.reached;
-  clearInterval(look);
+  clearInterval(timer);
   // Abandon any task that is still running after the grace period. Its lock expires, and another worker picks it up.
   const deadline = setTimeout(() => process.exit(EXIT.valid), GRACE_MS);
   await Promise.all(workers.map((worker) => worker.close()));

@@ -1,105 +1,177 @@
-import type { InputError } from "../../base/index.ts";
+/** Connects the experiment runner to the command line: executor flags, signals, the time limit and the progress line. */
+import { InvalidInputError, type InputError } from "../../base/index.ts";
 import {
+  runExperiment,
   RunWarnings,
+  scenarioJobs,
   type Experiment,
+  type ExperimentProgress,
+  type JobType,
   type SkippedFaultRuns,
   type SweepRow,
   type SweepSource,
 } from "../../experiments/index.ts";
-import { formatWarnings } from "../output/abridge.ts";
 import { Cancellation, isOutOfMemory, type StopReason } from "../cancellation.ts";
-import type { ExitCode } from "../exit-code.ts";
-import { EXIT, exitCodeOf, worstExitCode } from "../exit-code.ts";
+import { EXIT, exitCodeOf, worstExitCode, type ExitCode } from "../exit-code.ts";
+import type { ExecutorFlags } from "../options/executor-options.ts";
+import { formatWarnings } from "../output/abridge.ts";
 import { printLine } from "../output/print.ts";
 import { Progress } from "../output/progress.ts";
-import type { Executor } from "./executor.ts";
+import { connectRedisExecutor } from "../redis/executor.ts";
 import type { RowsReader } from "../results/rows-file.ts";
-import { runJobs } from "./run-jobs.ts";
-import { startThreads } from "./threads.ts";
+import { startThreadExecutor, type ManagedExecutor } from "./threads.ts";
 
 /** How an experiment ended. Its findings are reported separately. */
-export interface ExperimentOutcome {
+export interface ExecutionOutcome {
   /** Input errors that stopped the experiment. */
   readonly errors?: readonly InputError[];
   /** The reason for stopping early, or undefined if the experiment completed. */
   readonly ended?: StopReason;
   readonly wallMs: number;
+}
+
+export interface ExecutionOptions<Output> {
+  /** Wall-clock limit. Default: none. */
+  readonly timeLimitMs?: number | undefined;
+  /** How long to wait for one more result after cancellation, for jobs that return a partial result. Default: 0. */
+  readonly graceMs?: number;
+  /** What the progress line counts. Default: `runs`. */
+  readonly unit?: string;
+  /** Called with newly computed results, in job order. */
+  readonly onResults?: ((results: readonly Output[]) => void) | undefined;
+}
+
+/**
+ * Runs an experiment on the executor that the flags select, and displays its progress. Stops early at the time limit,
+ * on a termination signal, if a worker runs out of memory, or if Redis remains unreachable.
+ *
+ * @throws InvalidInputError if Redis is unreachable at the start.
+ * @throws StoppedAtStartup if the command is canceled while it connects to Redis.
+ */
+export async function executeExperiment<Job, Output>(
+  experiment: Experiment<Job, Output>,
+  type: JobType<Job, Output>,
+  { workers, redis }: ExecutorFlags,
+  options: ExecutionOptions<Output>,
+): Promise<ExecutionOutcome> {
+  const startMs = performance.now();
+  const cancellation = new Cancellation<StopReason>(options.timeLimitMs);
+  const maxThreads = experiment.isPipelined === true ? Infinity : Math.max(1, experiment.progress.expected);
+  let executor: ManagedExecutor<Job, Output> | undefined;
+  let errors: readonly InputError[] | undefined;
+  try {
+    executor =
+      redis === undefined
+        ? startThreadExecutor(type, {
+            threads: Math.min(workers, maxThreads),
+            stopFlag: cancellation.stopFlag,
+          })
+        : await connectRedisExecutor(type, redis, cancellation);
+    errors = await runUntilCanceled(experiment, executor, cancellation, options);
+  } finally {
+    cancellation.dispose();
+    await executor?.close();
+  }
+  return {
+    ...(errors === undefined ? {} : { errors }),
+    ...(cancellation.why === undefined ? {} : { ended: cancellation.why }),
+    wallMs: Math.round(performance.now() - startMs),
+  };
+}
+
+/** Returns the input errors that stopped the experiment, if any. */
+async function runUntilCanceled<Job, Output>(
+  experiment: Experiment<Job, Output>,
+  executor: ManagedExecutor<Job, Output>,
+  cancellation: Cancellation<StopReason>,
+  { timeLimitMs = Infinity, graceMs = 0, unit = "runs", onResults }: ExecutionOptions<Output>,
+): Promise<readonly InputError[] | undefined> {
+  const startMs = performance.now();
+  const controller = new AbortController();
+  const abort = (): void => controller.abort();
+  void cancellation.reached.then(() => (graceMs === 0 ? abort() : void setTimeout(abort, graceMs).unref()));
+  void executor.disconnected?.then(() => cancellation.end("disconnected"));
+  const progress = new Progress();
+  const onProgress = ({ runs, expected }: ExperimentProgress): void => {
+    if (cancellation.why !== undefined) abort();
+    else if (expected < Infinity) progress.update(runs, expected, unit, runs);
+    else progress.update(performance.now() - startMs, timeLimitMs, unit, runs);
+  };
+  try {
+    await runExperiment(experiment, executor, { signal: controller.signal, onProgress, onResults });
+  } catch (error) {
+    if (error instanceof InvalidInputError) return error.errors;
+    if (!isOutOfMemory(error)) throw error;
+    cancellation.end("memory");
+  } finally {
+    progress.end();
+  }
+  return undefined;
+}
+
+/** The outcome of an experiment whose jobs are runs of a scenario. */
+export interface ExperimentOutcome extends ExecutionOutcome {
   /** The exit code of the worst run. */
   readonly code: ExitCode;
   readonly skippedFaultRuns: SkippedFaultRuns | undefined;
 }
 
-export interface ExecutionOptions {
-  /** Number of worker threads. Ignored if `executor` is set. */
-  readonly workers: number;
-  /** The executor to use. It is closed when the experiment ends. */
-  readonly executor?: Executor | undefined;
-  readonly forMs?: number | undefined;
+interface ScenarioRunOptions extends Pick<ExecutionOptions<SweepRow>, "timeLimitMs" | "onResults"> {
   /** The rows of runs that already finished, when a sweep is resumed. Those runs are not computed again. */
   readonly known?: RowsReader | undefined;
-  /** Called with newly computed rows, in run order. */
-  readonly onRows?: ((rows: readonly SweepRow[]) => void) | undefined;
 }
 
-/**
- * Runs an experiment and displays progress. Stops early on the wall-clock limit, on Ctrl+C, or if a worker runs out of
- * memory.
- */
-export async function runExperiment(
+/** Executes an experiment whose jobs are runs of a scenario, and prints the warnings that those runs reveal. */
+export async function executeRuns(
   experiment: Experiment,
   source: SweepSource,
-  { workers, executor: given, forMs, known, onRows }: ExecutionOptions,
+  flags: ExecutorFlags,
+  { known, ...options }: ScenarioRunOptions,
 ): Promise<ExperimentOutcome> {
-  const startMs = performance.now();
-  const cancellation = new Cancellation<StopReason>(forMs);
-  const progress = new Progress();
-  const executor = given ?? startThreads(Math.max(1, Math.min(workers, experiment.progress.expected)));
-  void executor.gone?.then(() => cancellation.end("disconnected"));
-  const found = new RunWarnings();
-  let errors: readonly InputError[] | undefined;
+  const warnings = new RunWarnings();
   let code: ExitCode = EXIT.valid;
-  try {
-    for (
-      let jobs = experiment.next();
-      jobs.length > 0 && errors === undefined && cancellation.why === undefined;
-      jobs = experiment.next()
-    ) {
-      const rows = known?.take(jobs) ?? [];
-      for (const { verdict } of rows) code = worstExitCode(code, exitCodeOf(verdict));
-      const first = rows.length;
-      const between = (from: number, until: number): typeof jobs => jobs.slice(first + from, first + until);
-      const before = experiment.progress;
-      const take = (more: readonly SweepRow[]): void => {
-        onRows?.(more);
-        for (const row of more) {
-          rows.push(row);
-          code = worstExitCode(code, exitCodeOf(row.verdict));
-        }
-        const done = before.runs + rows.length;
-        progress.update(done, Math.max(done, before.expected), "runs", done);
-      };
-      const count = jobs.length - first;
-      try {
-        errors = await runJobs({ source, count, between }, executor, take, cancellation.reached);
-      } catch (error) {
-        if (!isOutOfMemory(error)) throw error;
-        cancellation.end("memory");
-      }
+  const observed: Experiment = {
+    next: () => experiment.next(),
+    take(rows) {
       experiment.take(rows);
-      found.take(rows);
-    }
-    if (errors === undefined && cancellation.why === undefined) known?.expectEnd();
-  } finally {
-    progress.end();
-    cancellation.dispose();
-    await executor.close();
-  }
-  if (errors === undefined) for (const line of formatWarnings(found.warnings())) printLine(line, true);
+      warnings.take(rows);
+      for (const { verdict } of rows) code = worstExitCode(code, exitCodeOf(verdict));
+    },
+    get progress() {
+      return experiment.progress;
+    },
+  };
+  const remaining = known === undefined ? observed : resume(observed, known);
+  const outcome = await executeExperiment(remaining, scenarioJobs(source), flags, options);
+  if (outcome.errors === undefined)
+    for (const line of formatWarnings(warnings.warnings())) printLine(line, true);
+  return { ...outcome, code, skippedFaultRuns: warnings.skippedFaultRuns };
+}
+
+/** Returns an experiment that consists of the jobs whose rows are not in `known`. */
+function resume(experiment: Experiment, known: RowsReader): Experiment {
+  /** The known rows of the current round. */
+  let prefix: readonly SweepRow[] = [];
   return {
-    ...(errors === undefined ? {} : { errors }),
-    ...(cancellation.why === undefined ? {} : { ended: cancellation.why }),
-    wallMs: Math.round(performance.now() - startMs),
-    code,
-    skippedFaultRuns: found.skippedFaultRuns,
+    next() {
+      for (let jobs = experiment.next(); jobs.length > 0; jobs = experiment.next()) {
+        const rows = known.take(jobs);
+        if (rows.length < jobs.length) {
+          prefix = rows;
+          return jobs.slice(rows.length);
+        }
+        experiment.take(rows);
+      }
+      known.expectEnd();
+      return [];
+    },
+    take(rows) {
+      experiment.take([...prefix, ...rows]);
+      prefix = [];
+    },
+    get progress() {
+      const { runs, expected } = experiment.progress;
+      return { runs: runs + prefix.length, expected };
+    },
   };
 }

@@ -1,7 +1,7 @@
 import type { Redis, RedisOptions } from "ioredis";
 import manifest from "../../../package.json" with { type: "json" };
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
-import { STOP_REASON_TEXT, StoppedAtStartup, type Cancellation } from "../cancellation.ts";
+import { STOP_REASON_TEXT, StoppedAtStartup, type Cancellation, type StopReason } from "../cancellation.ts";
 import { printLine } from "../output/print.ts";
 import { REDIS_TIMEOUT_MS, REDIS_WARNING_DELAY_MS } from "./watchdog.ts";
 
@@ -35,7 +35,7 @@ export function redactUrl(url: string): string {
 export async function connect(
   url: string,
   name: string,
-  cancellation: Cancellation,
+  cancellation: Cancellation<StopReason>,
 ): Promise<Result<Redis, InputError>> {
   const missing = await checkPeerDependencies();
   if (missing !== undefined) return err(missing);
@@ -77,7 +77,7 @@ async function checkPeerDependencies(): Promise<InputError | undefined> {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "ERR_MODULE_NOT_FOUND") throw error;
     const packages = Object.entries(manifest.peerDependencies).map(([name, range]) => `"${name}@${range}"`);
-    const problem = `distributed sweeps require BullMQ and ioredis. Install them alongside lightcone: npm install ${packages.join(" ")}`;
+    const problem = `distributed experiments require BullMQ and ioredis. Install them alongside lightcone: npm install ${packages.join(" ")}`;
     return { file: "--redis", line: 0, column: 0, problem };
   }
 }
@@ -92,7 +92,7 @@ export async function awaitStartup(
   request: Promise<unknown>,
   redis: Redis,
   url: string,
-  cancellation: Cancellation,
+  cancellation: Cancellation<StopReason>,
 ): Promise<void> {
   const problem = `Redis at ${redactUrl(url)} has not responded`;
   const limit = `${REDIS_TIMEOUT_MS / 1_000} s`;

@@ -1,7 +1,7 @@
 import { printLine } from "../output/print.ts";
 
 /**
- * Time without a response from Redis before a warning is printed, in milliseconds. After `REDIS_TIMEOUT_MS`, the sweep
+ * Time without a response from Redis before a warning is printed, in milliseconds. After `REDIS_TIMEOUT_MS`, the experiment
  * stops.
  */
 export const REDIS_WARNING_DELAY_MS = 3_000;
@@ -11,7 +11,7 @@ const POLL_INTERVAL_MS = 500;
 /** Detects when Redis stops responding, whether its connection is closed or still open. */
 export class RedisWatchdog {
   /** Resolves when Redis has not recovered within the timeout. */
-  readonly gone: Promise<undefined>;
+  readonly disconnected: Promise<undefined>;
   readonly #displayUrl: string;
   readonly #timer: NodeJS.Timeout;
   #lastResponseMs = performance.now();
@@ -20,7 +20,7 @@ export class RedisWatchdog {
   constructor(displayUrl: string) {
     this.#displayUrl = displayUrl;
     let onTimeout: () => void = () => undefined;
-    this.gone = new Promise((resolve) => {
+    this.disconnected = new Promise((resolve) => {
       onTimeout = () => resolve(undefined);
     });
     this.#timer = setInterval(() => this.#poll(onTimeout), POLL_INTERVAL_MS);
@@ -34,7 +34,7 @@ export class RedisWatchdog {
   recordResponse(): void {
     this.#lastResponseMs = performance.now();
     if (this.#hasWarned)
-      printLine(`Redis at ${this.#displayUrl} is responding again; resuming the sweep`, true);
+      printLine(`Redis at ${this.#displayUrl} is responding again; resuming the experiment`, true);
     this.#hasWarned = false;
   }
 
@@ -49,7 +49,7 @@ export class RedisWatchdog {
     this.#hasWarned = true;
     const timeout = `${REDIS_TIMEOUT_MS / 1_000} s`;
     printLine(
-      `Redis at ${this.#displayUrl} is not responding. Completed runs are preserved. The sweep resumes when Redis recovers, or stops after ${timeout}.`,
+      `Redis at ${this.#displayUrl} is not responding. Completed runs are preserved. The experiment resumes when Redis recovers, or stops after ${timeout}.`,
       true,
     );
   }

@@ -1,4 +1,5 @@
 import { err, ok, type Result } from "../../base/index.ts";
+import type { Experiment, ExperimentProgress } from "../experiment.ts";
 import { runCampaign, type CampaignJob, type CampaignResult, type FuzzFinding } from "./campaign.ts";
 import { PROGRESS } from "./properties.ts";
 import { reduce, type Failure, type ShrinkJob } from "./reduce.ts";
@@ -48,10 +49,11 @@ const TRIALS_PER_CAMPAIGN = 16;
 const MAX_SHRINK_RUNS = 2_000;
 
 /**
- * Searches for a run that violates a scenario's properties. The caller executes the jobs, in parallel if it can. The
- * result depends only on the plan: campaign results are processed in order, and failures are shrunk one at a time.
+ * Searches for a run that violates a scenario's properties. The result depends only on the plan: campaign results are
+ * processed in order, and failures are shrunk one at a time.
  */
-export class Fuzzer {
+export class Fuzzer implements Experiment<FuzzJob, FuzzJobResult> {
+  readonly isPipelined = true;
   readonly #plan: FuzzPlan;
   readonly #early = new Map<number, CampaignResult>();
   /** Violations waiting to be shrunk. The first is in progress if `#isReducing` is set. */
@@ -72,23 +74,27 @@ export class Fuzzer {
     this.#plan = plan;
   }
 
-  /** Returns the next job, or undefined if the search is finished or must wait for a result. */
-  next(): FuzzJob | undefined {
+  get progress(): ExperimentProgress {
+    return { runs: this.#runs, expected: this.#plan.runs ?? Infinity };
+  }
+
+  /** Returns one job, or none if the search is finished or must wait for a result. */
+  next(): FuzzJob[] {
     const { seed, subject, runs = Infinity } = this.#plan;
     const [find] = this.#finds;
     if (find !== undefined && !this.#isReducing) {
       this.#isReducing = true;
-      return { reduce: { find, demanded: subject.demanded, tries: MAX_SHRINK_RUNS } };
+      return [{ reduce: { find, demanded: subject.demanded, tries: MAX_SHRINK_RUNS } }];
     }
     const trials = Math.min(TRIALS_PER_CAMPAIGN, runs - this.#started * TRIALS_PER_CAMPAIGN);
-    if (trials <= 0 || this.#hasEnough()) return undefined;
-    return { campaign: { index: this.#started++, seed, trials, subject } };
+    if (trials <= 0 || this.#hasEnough()) return [];
+    return [{ campaign: { index: this.#started++, seed, trials, subject } }];
   }
 
-  /** Accepts a job's result. Results may arrive in any order. */
-  take(jobResult: FuzzJobResult): void {
-    if ("reduced" in jobResult) this.#addFailure(jobResult.reduced);
-    else this.#takeCampaign(jobResult.campaign);
+  take(results: readonly FuzzJobResult[]): void {
+    for (const result of results)
+      if ("reduced" in result) this.#addFailure(result.reduced);
+      else this.#takeCampaign(result.campaign);
   }
 
   result(): FuzzResult {

@@ -34,11 +34,10 @@ interface Planned {
   readonly title: string;
 }
 
-/** Validates the options of an optimization against the scenario. */
-export function planOptimization(
-  asked: SweepSource,
-  options: OptimizationQuestion,
-): Result<Planned, readonly InputError[]> {
+/** Parses the cost and the constraint of an optimization. This does not require the scenario. */
+export function parseOptimization(
+  options: Omit<OptimizationQuestion, "set">,
+): Result<OptimizePlan, readonly InputError[]> {
   const { vary, constraint, probability, confidence = CONFIDENCE, maxRuns: mostRuns } = options;
   if (countCombinations(vary) > MOST_SETTINGS)
     return err([
@@ -65,8 +64,18 @@ export function planOptimization(
         `"${constraint}" is a metric, not a condition; compare it, as in "metric(${constraint}) < 50"`,
       ),
     ]);
-  const settings = conditionSettings(condition);
-  const source = { ...asked, set: [...asked.set, ...settings] };
+  return ok({ points, cost: price, condition, share: probability, confidence, mostRuns });
+}
+
+/** Validates the options of an optimization against the scenario. */
+export function planOptimization(
+  original: SweepSource,
+  options: OptimizationQuestion,
+): Result<Planned, readonly InputError[]> {
+  const plan = parseOptimization(options);
+  if (!plan.ok) return plan;
+  const { points, cost: price, condition } = plan.value;
+  const source = { ...original, set: [...original.set, ...conditionSettings(condition)] };
   const first = parseCombination(source, points[0]!);
   if (!first.ok)
     return err(
@@ -87,8 +96,7 @@ export function planOptimization(
         file: placeOf(error.file.replace(/^--set metrics=.*/, "--minimize"), options),
       })),
     );
-  const plan = { points, cost: price, condition, share: probability, confidence, mostRuns };
-  return ok({ plan, source: measured, title: first.value.title });
+  return ok({ plan: plan.value, source: measured, title: first.value.title });
 }
 
 function problemOf(file: string, problem: string): InputError {

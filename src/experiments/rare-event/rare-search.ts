@@ -1,4 +1,5 @@
 import { findMetric, findSlowCycle } from "../../scenario/index.ts";
+import type { Experiment, ExperimentProgress } from "../experiment.ts";
 import { findHeavyTail } from "../steady-state/stationarity.ts";
 import { halfWidth, type Estimate } from "../statistics/estimate.ts";
 import { MIN_EFFECTIVE_SAMPLES, ratioInterval, type RatioSample } from "../statistics/ratio.ts";
@@ -61,7 +62,8 @@ const UNFINISHED = "the direct run did not finish; allow more time";
  * Splitting assumes a stationary system that regenerates whenever it returns to the baseline. It is not used if the
  * scenario violates that assumption, or if it disagrees with the direct run on the lower levels that both can measure.
  */
-export class RareSearch {
+export class RareSearch implements Experiment<RareJob, RareJobResult> {
+  readonly isPipelined = true;
   readonly #prepared: PreparedRare;
   readonly #limits: Limits;
   #direct: DirectRun | undefined;
@@ -76,12 +78,17 @@ export class RareSearch {
     this.#limits = limits;
   }
 
-  /** Returns the next job, or undefined if the search is finished or is waiting for the direct run. */
-  next(): RareJob | undefined {
+  /** Counts the splitting estimates. Their final number is not known in advance. */
+  get progress(): ExperimentProgress {
+    return { runs: this.#estimates.length, expected: this.#estimates.length + 1 };
+  }
+
+  /** Returns one job, or none if the search is finished or is waiting for the direct run. */
+  next(): RareJob[] {
     const { source, question, seed } = this.#prepared;
     if (this.#started === 0) {
       this.#started++;
-      return { source, question, seed };
+      return [{ source, question, seed }];
     }
     if (
       this.#direct === undefined ||
@@ -89,12 +96,16 @@ export class RareSearch {
       this.#isOver ||
       this.#started > this.#limits.most
     )
-      return undefined;
+      return [];
     const probes = this.#direct.peaks.map(({ level }) => level);
-    return { source, question, seed: this.#seedOf(this.#started++), probes };
+    return [{ source, question, seed: this.#seedOf(this.#started++), probes }];
   }
 
-  take(jobResult: RareJobResult): void {
+  take(results: readonly RareJobResult[]): void {
+    for (const result of results) this.#takeResult(result);
+  }
+
+  #takeResult(jobResult: RareJobResult): void {
     if (jobResult.kind === "direct") {
       this.#direct = jobResult.run;
       this.#isOver = !jobResult.run.isPartial && this.#isDecided();

@@ -67,12 +67,6 @@ export interface SweepJob {
   readonly isLong?: true;
 }
 
-/** A batch of jobs for one scenario, as sent to a worker. */
-export interface SweepTask {
-  readonly source: SweepSource;
-  readonly jobs: readonly SweepJob[];
-}
-
 /** The outcome of one run, as plain data. */
 export interface SweepRow {
   readonly index: number;
@@ -244,7 +238,14 @@ export function runJobs(
   source: SweepSource,
   jobs: readonly SweepJob[],
 ): Result<SweepRow[], readonly InputError[]> {
-  return new JobRunner().run(source, jobs);
+  const runner = new JobRunner();
+  const rows: SweepRow[] = [];
+  for (const job of jobs) {
+    const row = runner.run(source, job);
+    if (!row.ok) return row;
+    rows.push(row.value);
+  }
+  return ok(rows);
 }
 
 /** Runs jobs sequentially and caches the most recently parsed scenario. */
@@ -256,24 +257,14 @@ export class JobRunner {
   /** The previous run, whose memory is reused. */
   #run: Run | undefined;
 
-  /** Runs the jobs in order and returns their rows. `shouldStop` is polled between runs, so at least one job runs. */
-  run(
-    source: SweepSource,
-    jobs: readonly SweepJob[],
-    shouldStop: () => boolean = () => false,
-  ): Result<SweepRow[], readonly InputError[]> {
-    const rows: SweepRow[] = [];
-    for (const job of jobs) {
-      if (rows.length > 0 && shouldStop()) break;
-      const scenario = this.#read(source, job.set);
-      if (!scenario.ok) return scenario;
-      rows.push(
-        job.isSearch === true
-          ? this.#runSearchJob(source, scenario.value, job)
-          : this.#toRow(job, this.#execute(scenario.value, job)),
-      );
-    }
-    return ok(rows);
+  run(source: SweepSource, job: SweepJob): Result<SweepRow, readonly InputError[]> {
+    const scenario = this.#read(source, job.set);
+    if (!scenario.ok) return scenario;
+    return ok(
+      job.isSearch === true
+        ? this.#runSearchJob(source, scenario.value, job)
+        : this.#toRow(job, this.#execute(scenario.value, job)),
+    );
   }
 
   #runSearchJob(source: SweepSource, scenario: Scenario, job: SweepJob): SweepRow {

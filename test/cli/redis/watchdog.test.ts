@@ -12,7 +12,7 @@ it("reports an unresponsive Redis and its recovery, and times out after a minute
   vi.spyOn(process.stderr, "write").mockImplementation((text) => said.push(String(text)) > 0);
   const silence = new RedisWatchdog("redis://there");
   const gone = vi.fn<() => void>();
-  void silence.gone.then(gone);
+  void silence.disconnected.then(gone);
   await vi.advanceTimersByTimeAsync(10_000);
   expect(said).toEqual([expect.stringContaining("Redis at redis://there is not responding")]);
   silence.recordResponse();

@@ -58,7 +58,8 @@ it.each(SYSTEMS)(
     const runner = new TrialRunner();
     const runs = Math.ceil(RUNS / SYSTEMS.length);
     const fuzz = new Fuzzer({ subject: fuzzTargetOf(open(text)), seed: "1", runs });
-    for (let job = fuzz.next(); job !== undefined; job = fuzz.next()) fuzz.take(runFuzzJob(job, runner));
+    for (let [job] = fuzz.next(); job !== undefined; [job] = fuzz.next())
+      fuzz.take([runFuzzJob(job, runner)]);
     expect(fuzz.result()).toMatchObject({ runs, failures: [] });
   },
   HANGS_AFTER_MS,

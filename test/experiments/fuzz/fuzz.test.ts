@@ -37,9 +37,9 @@ function search(
 ): FuzzResult {
   const fuzz = new Fuzzer({ subject: fuzzTargetOf(open(text)), seed: "1", ...plan });
   for (;;) {
-    const jobs = Array.from({ length: ahead }, () => fuzz.next()).filter((job) => job !== undefined);
+    const jobs = Array.from({ length: ahead }, () => fuzz.next()).flat();
     if (jobs.length === 0 || (!reduces && jobs.some((job) => "reduce" in job))) return fuzz.result();
-    for (const job of jobs.reverse()) fuzz.take(runFuzzJob(job, runner));
+    for (const job of jobs.reverse()) fuzz.take([runFuzzJob(job, runner)]);
   }
 }
 

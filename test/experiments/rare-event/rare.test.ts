@@ -47,7 +47,7 @@ function search(from: SweepSource, asked: RareEventQuery, most = 200, precision 
   const runner = new RareRunner();
   // Deliver results out of order.
   while (!rare.isOver)
-    for (const job of [rare.next(), rare.next()].reverse()) if (job) rare.take(runner.run(job));
+    for (const job of [...rare.next(), ...rare.next()].reverse()) rare.take([runner.run(job)]);
   return rare.result();
 }
 
@@ -110,16 +110,16 @@ describe("when the assumptions of splitting fail", () => {
   it("gives no estimate if splitting disagrees with the direct run", () => {
     const rare = new RareSearch(prepare(source, question), { confidence: 0.95, precision: 0.5, most: 100 });
     rare.next();
-    rare.take({ kind: "direct", run: { ...NO_HITS, peaks: [{ level: 9, count: 50 }] } });
+    rare.take([{ kind: "direct", run: { ...NO_HITS, peaks: [{ level: 9, count: 50 }] } }]);
     const estimate = { probability: 1e-6, cycleUs: 4e6, probes: [1e-4], maxLevel: 12, isStuck: false };
-    while (!rare.isOver) rare.take({ kind: "splitting", seed: rare.next()!.seed, estimate });
+    while (!rare.isOver) rare.take([{ kind: "splitting", seed: rare.next()[0]!.seed, estimate }]);
     expect(rare.result().inapplicable).toContain("1 of 10000 excursions reach 9, but 50 do");
     expect(rare.result().meanTimeS).toBeUndefined();
   });
 
   it("gives no estimate if the hits are confined to the start of some runs", () => {
     const rare = new RareSearch(prepare(source, question), { confidence: 0.95, precision: 0.5, most: 100 });
-    rare.take({ kind: "direct", run: { ...NO_HITS, hitsUs: Array.from({ length: 100 }, () => 1e6) } });
+    rare.take([{ kind: "direct", run: { ...NO_HITS, hitsUs: Array.from({ length: 100 }, () => 1e6) } }]);
     expect(rare.result().meanTimeS).toBeUndefined();
   });
 
@@ -170,8 +170,9 @@ describe("the mean time to a level", () => {
     const covered = Array.from({ length: searches }).filter(() => {
       const rare = new RareSearch(prepared, { confidence: 0.95, precision: 0.9, most: 1_000 });
       rare.next();
-      rare.take({ kind: "direct", run: NO_HITS });
-      while (!rare.isOver) rare.take({ kind: "splitting", seed: rare.next()!.seed, estimate: estimate() });
+      rare.take([{ kind: "direct", run: NO_HITS }]);
+      while (!rare.isOver)
+        rare.take([{ kind: "splitting", seed: rare.next()[0]!.seed, estimate: estimate() }]);
       // An excursion begins every 4 s, and one in 2¹³ − 1 reaches the level (gambler's ruin).
       return covers(rare.result(), 4 * (2 ** 13 - 1));
     }).length;
@@ -197,9 +198,9 @@ describe("rare events", () => {
   ])("derives its seeds from the scenario's seed or the given one: %o", (given, seeds) => {
     const prepared = prepare(lightQueue("", "seed: 3"), { ...question, splits: 2, ...given });
     const rare = new RareSearch(prepared, { confidence: 0.95, precision: 0.1, most: 10 });
-    const direct = rare.next()!;
-    rare.take(new RareRunner().run(direct));
-    expect([direct.seed, rare.next()!.seed]).toEqual(seeds);
+    const direct = rare.next()[0]!;
+    rare.take([new RareRunner().run(direct)]);
+    expect([direct.seed, rare.next()[0]!.seed]).toEqual(seeds);
   });
 
   it.each([
@@ -209,11 +210,11 @@ describe("rare events", () => {
     const prepared = prepare(lightQueue(""), { ...question, threshold, splits: 100_000 });
     const rare = new RareSearch(prepared, { confidence: 0.999, precision: 0.01, most: 10 });
     let polls = 0;
-    rare.take(new RareRunner().run(rare.next()!, () => ++polls > 20_000));
+    rare.take([new RareRunner().run(rare.next()[0]!, () => ++polls > 20_000)]);
     const { observed, inapplicable, ...result } = rare.result();
     expect(result).toMatchObject({ ...expected, estimates: 0, isPrecise: false });
     expect(observed!.maxLevel).toBeGreaterThanOrEqual(3);
-    expect([inapplicable, rare.next(), rare.isOver]).toEqual([undefined, undefined, false]);
+    expect([inapplicable, rare.next(), rare.isOver]).toEqual([undefined, [], false]);
     if (result.meanTimeS === undefined) return;
     const exactS = passageTimeS(30, () => 100, threshold);
     expect(result.meanTimeS.low).toBeLessThan(exactS);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { exp } from "../../../src/base/index.ts";
+import { exp, ok } from "../../../src/base/index.ts";
 import {
   ThresholdSearch,
   RECOVERED_CONDITION,
@@ -16,7 +16,7 @@ import {
   searchThreshold,
   type ThresholdSearchState,
 } from "../../../src/ui/pages/threshold/search-threshold.ts";
-import type { WorkerPool } from "../../../src/ui/run/worker-pool/worker-pool.ts";
+import { createInlineWorkerPool } from "../../ui/pages/sweep/inline-worker-pool.ts";
 
 const plan: ThresholdPlan = {
   parameter: "load",
@@ -47,23 +47,13 @@ function interrupted(recovers: Recovers, runs: number): ThresholdResult {
 test.each([30, 66.7, 80, 150])(
   "the web app's median separates passing from failing runs for a step at %d",
   async (step) => {
-    const api = { row: (_: unknown, job: SweepJob) => rowOf(job, (load) => load < step) };
+    const pool = createInlineWorkerPool([
+      { runBatch: ({ jobs }) => ok([rowOf(jobs[0] as SweepJob, (load) => load < step)]) },
+    ]);
     const updates: ThresholdSearchState[] = [];
-    const crew: WorkerPool = {
-      size: 1,
-      stop() {},
-      async doAll(jobs, ask, onAnswer) {
-        const answers = [];
-        for (const job of jobs) {
-          answers.push(await ask(api as never, job));
-          onAnswer?.(answers.at(-1)!, job);
-        }
-        return answers;
-      },
-    };
     const question = { vary: ["load", plan.range], untilUs: 60e6, load: 120 } as unknown as LoadSearchPlan;
     const source = { text: "", file: "step.yaml", set: [] };
-    await searchThreshold(crew, source, question, new Map(), (one) => updates.push(one));
+    await searchThreshold(pool, source, question, new Map(), (one) => updates.push(one));
     const found = updates.filter(({ result }) => result?.kind === "found");
     expect(found.length).toBeGreaterThan(50);
     for (const { runs, result } of found)

@@ -6,7 +6,7 @@ import {
   type FuzzResult,
   type FuzzTarget,
 } from "../../../experiments/index.ts";
-import type { StopReason } from "../../cancellation.ts";
+import { STOP_REASON_TEXT, type StopReason } from "../../cancellation.ts";
 import { formatThousands } from "../../output/print.ts";
 
 interface FuzzContext {
@@ -22,12 +22,12 @@ export function describeFuzz(result: FuzzResult, context: FuzzContext): string {
   const { title, seed, checked, skippedChecks, ended, wallMs } = context;
   const { runs, events, failures, unfinished } = result;
   const seconds = Math.round(wallMs / 100) / 10;
-  const cut = ended === "interrupted" ? "; interrupted" : "";
+  const isStoppedEarly = ended !== undefined && ended !== "time";
+  const cut = isStoppedEarly ? `; ${ended === "interrupted" ? ended : STOP_REASON_TEXT[ended]}` : "";
   const inconclusive = whyInconclusive(result, checked);
-  const nothingFound =
-    ended === "interrupted"
-      ? `Interrupted: no failure in the ${pluralize(runs, "run")} that finished, but the search is incomplete.`
-      : "Nothing found.";
+  const nothingFound = isStoppedEarly
+    ? `Interrupted: no failure in the ${pluralize(runs, "run")} that finished, but the search is incomplete.`
+    : "Nothing found.";
   return [
     title,
     "",

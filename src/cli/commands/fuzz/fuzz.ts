@@ -2,6 +2,7 @@ import type { Command } from "commander";
 import { validateSeed, type InputError } from "../../../base/index.ts";
 import {
   formatScenarioYaml,
+  FUZZ_JOBS,
   Fuzzer,
   MOST_RUNS,
   propertiesToFuzz,
@@ -11,25 +12,24 @@ import {
   whyInconclusive,
   type FuzzResult,
 } from "../../../experiments/index.ts";
-import { startUp, Cancellation, type StopReason } from "../../cancellation.ts";
+import { startUp } from "../../cancellation.ts";
 import { EXIT, type ExitCode } from "../../exit-code.ts";
 import { describeFuzz } from "./format-fuzz.ts";
-import { parseDurationFlag } from "../../options/limits.ts";
+import { parseTimeLimit } from "../../options/experiment-options.ts";
 import { openScenario } from "../../input/open-scenario.ts";
-import { integerParser, workersOption } from "../../options/precision-options.ts";
+import { integerParser } from "../../options/precision-options.ts";
 import { printInputErrors, printJson, printLine } from "../../output/print.ts";
-import { Progress } from "../../output/progress.ts";
-import { searchOnThreads } from "../../execution/search-on-threads.ts";
+import { executeExperiment } from "../../execution/run-experiment.ts";
 import { settingsOption, type Settings } from "../../options/settings.ts";
 import { AtomicFile } from "../../output/atomic-file.ts";
+import { addExecutorOptions, type ExecutorFlags } from "../../options/executor-options.ts";
 import { jsonOption, scenarioArgument } from "../../options/common.ts";
 import { withEngineComment, type Invoked } from "../../results/result-record.ts";
 
-interface FuzzOptions extends Invoked {
+interface FuzzOptions extends Invoked, ExecutorFlags {
   readonly timeLimit?: string;
   readonly maxRuns?: number;
   readonly seed: string;
-  readonly workers: number;
   readonly set: Settings;
   readonly keepGoing?: boolean;
   readonly out?: string;
@@ -53,7 +53,6 @@ export function defineFuzz(command: Command, exit: (code: ExitCode) => void): vo
     )
     .option("--seed <seed>", "Seed of the search", "1")
     .addOption(settingsOption())
-    .addOption(workersOption())
     .option("--keep-going", "Continue after the first failure")
     .option("--out <file>", "Write the failing scenario to a .yaml file, for use as a regression test")
     .addOption(jsonOption())
@@ -62,10 +61,11 @@ export function defineFuzz(command: Command, exit: (code: ExitCode) => void): vo
       "\nExit codes: 0 no failure found, 1 failure found, 2 interrupted or inconclusive, 3 input error.",
     )
     .action(async (file: string, options: FuzzOptions) => exit(await fuzz(file, options)));
+  addExecutorOptions(command);
 }
 
 async function fuzz(name: string, options: FuzzOptions): Promise<ExitCode> {
-  const { json = false, seed, maxRuns: runs, keepGoing = false, workers, out } = options;
+  const { json = false, seed, maxRuns: runs, keepGoing = false, out } = options;
   const opened = await startUp(() =>
     openScenario(name, options.set, {
       reserved: RESERVED_BY_FUZZ,
@@ -73,8 +73,8 @@ async function fuzz(name: string, options: FuzzOptions): Promise<ExitCode> {
   );
   if (!opened.ok) return printInputErrors(opened.error, json);
   const timeLimit = options.timeLimit ?? (runs === undefined ? DEFAULT_TIME_LIMIT : undefined);
-  const timeUs = timeLimit === undefined ? undefined : parseDurationFlag("--time-limit", timeLimit);
-  if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
+  const timeLimitMs = parseTimeLimit(timeLimit);
+  if (!timeLimitMs.ok) return printInputErrors([timeLimitMs.error], json);
   const seedError = validateSeed(seed);
   if (seedError !== undefined) return printInputErrors([flagError("--seed", seedError)], json);
   const { scenario, source } = opened.value;
@@ -92,7 +92,9 @@ async function fuzz(name: string, options: FuzzOptions): Promise<ExitCode> {
     keepsGoing: keepGoing,
     ...(runs === undefined ? {} : { runs }),
   });
-  const { ended, wallMs } = await runFuzzer(search, workers, timeUs?.value, runs);
+  const { ended, wallMs } = await executeExperiment(search, FUZZ_JOBS, options, {
+    timeLimitMs: timeLimitMs.value,
+  });
   const result = search.result();
   if (target !== undefined) saveFirst(target.value, result);
   const record = resultRecordOf(source, options, `derived from ${seed}`);
@@ -104,33 +106,9 @@ async function fuzz(name: string, options: FuzzOptions): Promise<ExitCode> {
       false,
     );
   if (result.failures.length > 0 || result.unfinished !== undefined) return EXIT.invalid;
-  return ended === "interrupted" || whyInconclusive(result, checked) !== undefined
-    ? EXIT.unknown
-    : EXIT.valid;
-}
-
-async function runFuzzer(
-  search: Fuzzer,
-  workers: number,
-  timeUs: number | undefined,
-  runs: number | undefined,
-): Promise<{ readonly ended: StopReason | undefined; readonly wallMs: number }> {
-  const startMs = performance.now();
-  const cancellation = new Cancellation(timeUs === undefined ? undefined : timeUs / 1_000);
-  const progress = new Progress();
-  const onResult = (): void => {
-    const done = search.result().runs;
-    const spentUs = (performance.now() - startMs) * 1_000;
-    if (runs === undefined) progress.update(spentUs, timeUs!, "runs", done);
-    else progress.update(done, runs, "runs", done);
-  };
-  try {
-    await searchOnThreads(search, new URL("./fuzz.js", import.meta.url), workers, onResult, cancellation);
-  } finally {
-    progress.end();
-    cancellation.dispose();
-  }
-  return { ended: cancellation.why, wallMs: Math.round(performance.now() - startMs) };
+  // The time limit is the normal end of a search.
+  const isStoppedEarly = ended !== undefined && ended !== "time";
+  return isStoppedEarly || whyInconclusive(result, checked) !== undefined ? EXIT.unknown : EXIT.valid;
 }
 
 function saveFirst(target: AtomicFile, { failures, unfinished }: FuzzResult): void {

@@ -12,7 +12,7 @@ import {
   type ReplicationResult,
 } from "../../../experiments/index.ts";
 import type { Scenario } from "../../../scenario/index.ts";
-import { runExperiment, type ExperimentOutcome } from "../../execution/run-experiment.ts";
+import { executeRuns, type ExperimentOutcome } from "../../execution/run-experiment.ts";
 import { startUp, STOP_REASON_TEXT } from "../../cancellation.ts";
 import { EXIT, worstExitCode, type ExitCode } from "../../exit-code.ts";
 import { createLessonReader } from "../../files.ts";
@@ -24,7 +24,8 @@ import {
   formatTable,
   formatUnattainable,
 } from "../../output/format-interval.ts";
-import { parseDurationFlag } from "../../options/limits.ts";
+import type { ExecutorFlags } from "../../options/executor-options.ts";
+import { parseTimeLimit } from "../../options/experiment-options.ts";
 import {
   formatCondition,
   printInputErrors,
@@ -37,12 +38,11 @@ import { readSource } from "../../input/sweep-source.ts";
 import { explainExitCode } from "../sweep/format-sweep.ts";
 import type { Invoked } from "../../results/result-record.ts";
 
-export interface RepeatOptions extends Invoked {
+export interface RepeatOptions extends Invoked, ExecutorFlags {
   readonly seeds?: number;
   readonly precision?: number;
   readonly confidence?: number;
   readonly maxRuns: number;
-  readonly workers: number;
   readonly set: Settings;
   readonly metric: readonly string[];
   readonly timeLimit?: string;
@@ -51,16 +51,7 @@ export interface RepeatOptions extends Invoked {
 
 /** Runs a scenario with consecutive seeds and prints the mean and confidence interval of each metric. */
 export async function repeatRun(name: string, options: RepeatOptions): Promise<ExitCode> {
-  const {
-    seeds,
-    precision,
-    maxRuns,
-    confidence = CONFIDENCE,
-    metric,
-    timeLimit,
-    workers,
-    json = false,
-  } = options;
+  const { seeds, precision, maxRuns, confidence = CONFIDENCE, metric, timeLimit, json = false } = options;
   const loaded = await startUp(() => withMetrics(readSource(name, options.set), metric));
   if (!loaded.ok) return printInputErrors(asMetricErrors(loaded.error, metric), json);
   const { file } = loaded.value;
@@ -68,8 +59,8 @@ export async function repeatRun(name: string, options: RepeatOptions): Promise<E
     parseCombination(loaded.value, [], { readLesson: createLessonReader(file) }),
   );
   if (!scenario.ok) return printInputErrors(asMetricErrors(scenario.error, metric), json);
-  const timeUs = timeLimit === undefined ? undefined : parseDurationFlag("--time-limit", timeLimit);
-  if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
+  const timeLimitMs = parseTimeLimit(timeLimit);
+  if (!timeLimitMs.ok) return printInputErrors([timeLimitMs.error], json);
   const columns = sweepColumns([], [scenario.value]);
   const replication = new Replication(columns.results, {
     confidence,
@@ -77,8 +68,7 @@ export async function repeatRun(name: string, options: RepeatOptions): Promise<E
     ...(precision === undefined ? {} : { precision }),
     ...(metric.length === 0 ? {} : { metrics: metric }),
   });
-  const forMs = timeUs === undefined ? undefined : timeUs.value / 1000;
-  const outcome = await runExperiment(replication, loaded.value, { workers, forMs });
+  const outcome = await executeRuns(replication, loaded.value, options, { timeLimitMs: timeLimitMs.value });
   if (outcome.errors !== undefined) return printInputErrors(outcome.errors, json);
   const result = replication.result();
   if (json) {

@@ -51,19 +51,15 @@ import {
 import { addRunFlags, openRun, type RunFlags } from "../../input/open-run.ts";
 import { Progress, RunProgress } from "../../output/progress.ts";
 import { describeSteadyState } from "./steady-state.ts";
-import {
-  confidenceOption,
-  parsePrecision,
-  integerParser,
-  workersOption,
-} from "../../options/precision-options.ts";
+import { confidenceOption, parsePrecision, integerParser } from "../../options/precision-options.ts";
 import { repeatRun } from "./repeat.ts";
 import { warnOnFingerprintMismatch } from "../../input/saved-fingerprint.ts";
 import { checkTraceFile, writeTrace } from "./trace-file.ts";
 import { unusedFlags } from "../../options/unused-flags.ts";
+import { addExecutorOptions, type ExecutorFlags } from "../../options/executor-options.ts";
 import { jsonOption } from "../../options/common.ts";
 
-interface RunOptions extends RunFlags {
+interface RunOptions extends RunFlags, ExecutorFlags {
   readonly metric: readonly string[];
   readonly record?: string;
   readonly json?: boolean;
@@ -74,7 +70,6 @@ interface RunOptions extends RunFlags {
   readonly precision?: number;
   readonly confidence?: number;
   readonly maxRuns: number;
-  readonly workers: number;
 }
 
 /** Number of events between checks for a signal. */
@@ -115,8 +110,8 @@ export function defineRun(command: Command, exit: (code: ExitCode) => void): voi
     )
     .addOption(confidenceOption())
     .option("--max-runs <n>", "Maximum number of runs with --precision", integerParser(MOST_RUNS), 10_000)
-    .addOption(workersOption())
     .action(async (file: string, options: RunOptions) => exit(await runOrRepeat(file, options, command)));
+  addExecutorOptions(command);
 }
 
 async function runOrRepeat(name: string, options: RunOptions, command: Command): Promise<ExitCode> {
@@ -130,6 +125,7 @@ async function runOrRepeat(name: string, options: RunOptions, command: Command):
       steadyState !== true &&
       "a single run has no confidence interval; use --seeds or --precision, or --steady-state for the mean latency",
     workers: !isRepeated && "a single run uses one thread; use --seeds or --precision for parallel runs",
+    redis: !isRepeated && "a single run cannot be distributed; use --seeds or --precision for parallel runs",
     "max-runs":
       precision === undefined &&
       "only limits the runs of --precision; for a fixed number of runs, use --seeds",

@@ -12,20 +12,21 @@ import {
   type SensitivityResult,
 } from "../../../experiments/index.ts";
 import { unitOfMetric } from "../../../scenario/index.ts";
-import { runExperiment } from "../../execution/run-experiment.ts";
+import { executeRuns } from "../../execution/run-experiment.ts";
 import { startUp } from "../../cancellation.ts";
 import { EXIT, type ExitCode } from "../../exit-code.ts";
 import { factorsFor, factorsOption, parseTimeLimit } from "../../options/experiment-options.ts";
 import { metricOption } from "../../options/metric-option.ts";
-import { confidenceOption, integerParser, workersOption } from "../../options/precision-options.ts";
+import { confidenceOption, integerParser } from "../../options/precision-options.ts";
 import { printInputErrors, printJson, printLine } from "../../output/print.ts";
 import { describeSensitivity } from "./format-sensitivity.ts";
 import { settingsOption, type Settings } from "../../options/settings.ts";
 import { readSource } from "../../input/sweep-source.ts";
+import { addExecutorOptions, type ExecutorFlags } from "../../options/executor-options.ts";
 import { jsonOption, scenarioArgument, timeLimitOption } from "../../options/common.ts";
 import type { Invoked } from "../../results/result-record.ts";
 
-interface SensitivityOptions extends Invoked {
+interface SensitivityOptions extends Invoked, ExecutorFlags {
   readonly vary: readonly Factor[];
   readonly set: Settings;
   readonly metric: readonly string[];
@@ -34,7 +35,6 @@ interface SensitivityOptions extends Invoked {
   readonly seeds: number;
   readonly confidence?: number;
   readonly timeLimit?: string;
-  readonly workers: number;
   readonly json?: boolean;
 }
 
@@ -56,23 +56,13 @@ export function defineSensitivity(command: Command, exit: (code: ExitCode) => vo
     .option("--seeds <n>", "Number of runs to average at each point", integerParser(100_000), 1)
     .addOption(confidenceOption())
     .addOption(timeLimitOption())
-    .addOption(workersOption())
     .addOption(jsonOption())
     .action(async (file: string, options: SensitivityOptions) => exit(await sensitivity(file, options)));
+  addExecutorOptions(command);
 }
 
 async function sensitivity(name: string, options: SensitivityOptions): Promise<ExitCode> {
-  const {
-    json = false,
-    metric,
-    set,
-    workers,
-    vary,
-    trajectories,
-    samples,
-    seeds,
-    confidence = CONFIDENCE,
-  } = options;
+  const { json = false, metric, set, vary, trajectories, samples, seeds, confidence = CONFIDENCE } = options;
   const source = await startUp(() =>
     withMetrics(readSource(name, set, { varied: vary.map(({ path }) => path) }), metric),
   );
@@ -81,8 +71,8 @@ async function sensitivity(name: string, options: SensitivityOptions): Promise<E
   if (!factors.ok) return printInputErrors(asMetricErrors(factors.error, metric), json);
   const scenario = await startUp(() => parseCombination(source.value, []));
   if (!scenario.ok) return printInputErrors(asMetricErrors(scenario.error, metric), json);
-  const forMs = parseTimeLimit(options.timeLimit);
-  if (!forMs.ok) return printInputErrors([forMs.error], json);
+  const timeLimitMs = parseTimeLimit(options.timeLimit);
+  if (!timeLimitMs.ok) return printInputErrors([timeLimitMs.error], json);
   const metrics = metric.length > 0 ? metric : scenario.value.metrics.map(({ text }) => text);
   if (metrics.length === 0) return printInputErrors([NO_METRIC_ERROR], json);
   const plan: SensitivityPlan = {
@@ -94,7 +84,7 @@ async function sensitivity(name: string, options: SensitivityOptions): Promise<E
     confidence,
   };
   const search = new Sensitivity(plan);
-  const outcome = await runExperiment(search, source.value, { workers, forMs: forMs.value });
+  const outcome = await executeRuns(search, source.value, options, { timeLimitMs: timeLimitMs.value });
   const { errors, ended, wallMs, skippedFaultRuns } = outcome;
   if (errors !== undefined) return printInputErrors(errors, json);
   const result = search.result();

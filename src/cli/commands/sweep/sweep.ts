@@ -9,26 +9,15 @@ import {
   type Shard,
   type SweepQuestion,
 } from "../../../experiments/index.ts";
-import {
-  runExperiment,
-  type ExperimentOutcome,
-  type ExecutionOptions,
-} from "../../execution/run-experiment.ts";
-import { startUp, withCancellation } from "../../cancellation.ts";
+import { executeRuns, type ExperimentOutcome } from "../../execution/run-experiment.ts";
+import { startUp } from "../../cancellation.ts";
 import { EXIT, type ExitCode } from "../../exit-code.ts";
 import { createLessonReader } from "../../files.ts";
 import { parseDurationFlag } from "../../options/limits.ts";
 import { metricOption } from "../../options/metric-option.ts";
-import {
-  confidenceOption,
-  parsePrecision,
-  integerParser,
-  workersOption,
-} from "../../options/precision-options.ts";
+import { confidenceOption, parsePrecision, integerParser } from "../../options/precision-options.ts";
 import { printInputErrors, printJson, printLine } from "../../output/print.ts";
 import { SweepCheckpoint } from "./checkpoint.ts";
-import { connectPool } from "../../redis/pool.ts";
-import { redisOption } from "../../redis/redis-option.ts";
 import { reportSweep } from "./report-sweep.ts";
 import { DamagedRowsError } from "../../results/rows-file.ts";
 import { createRowsHeader, recordOf } from "../../results/rows-header.ts";
@@ -39,6 +28,7 @@ import { readSource } from "../../input/sweep-source.ts";
 import { unusedFlags } from "../../options/unused-flags.ts";
 import { parseVaryFlags, sampleOption, varyOption, type VariedText } from "../../options/vary-option.ts";
 import { checkTableName } from "../../results/write-table.ts";
+import { addExecutorOptions, type ExecutorFlags } from "../../options/executor-options.ts";
 import { jsonOption, scenarioArgument, timeLimitOption } from "../../options/common.ts";
 import type { Invoked } from "../../results/result-record.ts";
 
@@ -75,21 +65,18 @@ export function defineSweep(command: Command, exit: (code: ExitCode) => void): v
       ).argParser(parseSetting),
     )
     .addOption(timeLimitOption())
-    .addOption(workersOption())
-    .addOption(redisOption("Send the runs to `lightcone worker` processes through this Redis server"))
     .option("--out <file>", "Write one row per run to a .csv, .json or .parquet file")
     .option("--resume", "Resume an interrupted sweep that has the same --out")
     .addOption(shardOption())
     .addOption(new Option("--rows", "Print one row per run as CSV, or as JSON with --json").conflicts("out"))
     .addOption(jsonOption())
     .action(async (file: string, flags: SweepFlags) => exit(await sweep(file, flags, command)));
+  addExecutorOptions(command);
 }
 
-interface SweepOptions extends SweepQuestion, Invoked {
+interface SweepOptions extends SweepQuestion, Invoked, ExecutorFlags {
   readonly shard?: Shard;
   readonly timeLimit?: string;
-  readonly workers: number;
-  readonly redis?: string;
   readonly rows?: boolean;
   readonly json?: boolean;
   readonly out?: string;
@@ -100,12 +87,11 @@ interface SweepOptions extends SweepQuestion, Invoked {
 type SweepFlags = Omit<SweepOptions, "vary"> & VariedText;
 
 async function sweep(name: string, flags: SweepFlags, command: Command): Promise<ExitCode> {
-  const { json = false, set, timeLimit, shard, out, resume = false, redis } = flags;
+  const { json = false, set, timeLimit, shard, out, resume = false } = flags;
   const unused = unusedFlags(command, {
     "max-runs":
       flags.precision === undefined &&
       "only limits the runs of --precision; for a fixed number of runs, use --seeds",
-    workers: redis !== undefined && "with --redis, each `lightcone worker` sets its own number of threads",
     baseline: flags.rows === true && "--rows prints runs, not comparisons",
     confidence: flags.rows === true && flags.precision === undefined && "--rows prints runs, not intervals",
   });
@@ -131,17 +117,9 @@ async function sweep(name: string, flags: SweepFlags, command: Command): Promise
   const head = createRowsHeader(source.value, options, shard);
   const checkpoint = out === undefined ? undefined : SweepCheckpoint.open(out, head, resume);
   if (checkpoint?.ok === false) return printInputErrors(checkpoint.error, json);
-  const leftMs = (): number | undefined => deadlineMs && Math.max(0, deadlineMs - performance.now());
-  const executor =
-    redis === undefined
-      ? undefined
-      : await withCancellation((cancellation) => connectPool(redis, cancellation), leftMs());
-  if (executor?.ok === false) return printInputErrors([executor.error], json);
+  const timeLimitMs = deadlineMs && Math.max(0, deadlineMs - performance.now());
   try {
-    return await executeSweep(prepared.value, options, recordOf(head), checkpoint?.value, {
-      executor: executor?.value,
-      forMs: leftMs(),
-    });
+    return await executeSweep(prepared.value, options, recordOf(head), checkpoint?.value, timeLimitMs);
   } catch (error) {
     if (!(error instanceof DamagedRowsError)) throw error;
     return printInputErrors([error.problem], json);
@@ -153,19 +131,19 @@ async function executeSweep(
   options: SweepOptions,
   record: ResultRecord,
   checkpoint: SweepCheckpoint | undefined,
-  execution: Pick<ExecutionOptions, "executor" | "forMs">,
+  timeLimitMs: number | undefined,
 ): Promise<ExitCode> {
-  const { json = false, rows, shard, vary, seeds, workers } = options;
+  const { json = false, rows, shard, vary, seeds } = options;
   const { cells, columns, source } = prepared;
   const sink = rows === true ? new RowSink(columns, record, json) : undefined;
-  const outcome = await runExperiment(
+  const outcome = await executeRuns(
     shard === undefined ? cells : new ShardRuns(vary, seeds, shard),
     source,
+    options,
     {
-      ...execution,
-      workers,
+      timeLimitMs,
       known: checkpoint?.known,
-      onRows: (more) => (checkpoint ?? sink)?.write(more),
+      onResults: (more) => (checkpoint ?? sink)?.write(more),
     },
   );
   const { errors } = outcome;

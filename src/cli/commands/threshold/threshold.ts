@@ -21,28 +21,27 @@ import {
   type ValueRange,
 } from "../../../experiments/index.ts";
 import { describeThresholdResult } from "./format-threshold.ts";
-import { runExperiment } from "../../execution/run-experiment.ts";
+import { executeRuns } from "../../execution/run-experiment.ts";
 import { startUp } from "../../cancellation.ts";
 import { EXIT, type ExitCode } from "../../exit-code.ts";
-import { parseDurationFlag } from "../../options/limits.ts";
+import { parseTimeLimit } from "../../options/experiment-options.ts";
 import { markPartial, checkPartialOverwrite, unmarkPartial } from "../../output/partial-result.ts";
 import {
   confidenceOption,
   parsePrecision,
   parseProbabilityFlag,
   integerParser,
-  workersOption,
 } from "../../options/precision-options.ts";
 import { printInputErrors, printJson, printLine } from "../../output/print.ts";
 import { settingsOption } from "../../options/settings.ts";
 import { readSource } from "../../input/sweep-source.ts";
 import { AtomicFile } from "../../output/atomic-file.ts";
+import { addExecutorOptions, type ExecutorFlags } from "../../options/executor-options.ts";
 import { jsonOption, scenarioArgument, timeLimitOption } from "../../options/common.ts";
 import { writeSidecar, type Invoked } from "../../results/result-record.ts";
 
-export interface ThresholdFlags extends ThresholdArguments, Invoked {
+export interface ThresholdFlags extends ThresholdArguments, Invoked, ExecutorFlags {
   readonly timeLimit?: string;
-  readonly workers: number;
   readonly json?: boolean;
   readonly out?: string;
 }
@@ -82,10 +81,10 @@ export function defineThreshold(command: Command, exit: (code: ExitCode) => void
     .addOption(confidenceOption())
     .option("--max-runs <n>", "Maximum number of runs", integerParser(MOST_RUNS), DEFAULT_THRESHOLD_RUNS)
     .addOption(timeLimitOption())
-    .addOption(workersOption())
     .option("--out <file>", "Write the number of passing runs at each value to a .csv file")
     .addOption(jsonOption())
     .action(async (file: string, options: ThresholdFlags) => exit(await runThreshold(file, options)));
+  addExecutorOptions(command);
 }
 
 async function runThreshold(name: string, options: ThresholdFlags): Promise<ExitCode> {
@@ -98,13 +97,14 @@ async function runThreshold(name: string, options: ThresholdFlags): Promise<Exit
   const source = { ...loaded.value, set: [...options.set, ...conditionSettings(condition)] };
   const plan = await startUp(() => planThreshold(source, condition, options));
   if (!plan.ok) return printInputErrors(asThresholdErrors(plan.error, options, condition), json);
-  const timeUs = timeLimit === undefined ? undefined : parseDurationFlag("--time-limit", timeLimit);
-  if (timeUs?.ok === false) return printInputErrors([timeUs.error], json);
+  const timeLimitMs = parseTimeLimit(timeLimit);
+  if (!timeLimitMs.ok) return printInputErrors([timeLimitMs.error], json);
   const unwritable = out === undefined ? undefined : checkTable(out);
   if (unwritable !== undefined) return printInputErrors([unwritable], json);
   const search = new ThresholdSearch(plan.value.plan);
-  const forMs = timeUs === undefined ? undefined : timeUs.value / 1000;
-  const { errors, ended, wallMs, skippedFaultRuns } = await runExperiment(search, source, { workers, forMs });
+  const { errors, ended, wallMs, skippedFaultRuns } = await executeRuns(search, source, options, {
+    timeLimitMs: timeLimitMs.value,
+  });
   if (errors !== undefined) return printInputErrors(asThresholdErrors(errors, options, condition), json);
   const result = search.result();
   const record = resultRecordOf(loaded.value, options, `1 to ${result.runs}, each used once`);
@@ -125,7 +125,7 @@ async function runThreshold(name: string, options: ThresholdFlags): Promise<Exit
       skippedFaultRuns,
       ...(ended === undefined ? {} : { ended }),
       wallMs,
-      workers,
+      ...(options.redis === undefined ? { workers } : {}),
       command,
     });
   else

@@ -1,7 +1,7 @@
 import { proxy } from "comlink";
 import { useEffect, useState } from "react";
 import type { HistorySearchResult, SearchProgress, HistoryQuery } from "../../../experiments/index.ts";
-import { startExperimentWorker } from "../../run/worker-pool/experiment-worker.ts";
+import { startWorkerPool } from "../../run/worker-pool/worker-pool.ts";
 
 export type Search =
   | { readonly phase: "idle" }
@@ -22,11 +22,11 @@ export function useSearch({ family, holds, broken }: HistoryQuery, budgetMs = TI
   const [known, setKnown] = useState({ of: "", search: INITIAL_SEARCH });
   const of = `${family} ${holds} ${broken}`;
   useEffect(() => {
-    const worker = startExperimentWorker();
+    const pool = startWorkerPool(1);
     let isOver = false;
     const end = (): void => {
       isOver = true;
-      worker.stop();
+      pool.stop();
     };
     const show = (search: Search): void => {
       if (!isOver) setKnown({ of, search });
@@ -36,17 +36,18 @@ export function useSearch({ family, holds, broken }: HistoryQuery, budgetMs = TI
       end();
     };
     const onProgress = proxy((progress: SearchProgress) => show({ phase: "searching", progress, cancel }));
-    const answer = worker.api.find({ family, holds, broken }, budgetMs, onProgress);
-    Promise.race([answer, worker.death]).then(
-      (found) => {
-        show({ phase: "done", found });
-        end();
-      },
-      (error: unknown) => {
-        show({ phase: "failed", error: error instanceof Error ? error.message : String(error) });
-        end();
-      },
-    );
+    pool
+      .call((api) => api.findHistory({ family, holds, broken }, budgetMs, onProgress))
+      .then(
+        (found) => {
+          show({ phase: "done", found });
+          end();
+        },
+        (error: unknown) => {
+          show({ phase: "failed", error: error instanceof Error ? error.message : String(error) });
+          end();
+        },
+      );
     return end;
   }, [of, family, holds, broken, budgetMs]);
   return known.of === of ? known.search : INITIAL_SEARCH;

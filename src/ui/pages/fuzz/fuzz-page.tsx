@@ -7,8 +7,7 @@ import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { goTo } from "../../shared/navigation/url.ts";
 import { parseFuzzUrl } from "../../views/experiments/fuzz-url.ts";
 import { FailureList } from "./failure-list.tsx";
-import { checkedProperties } from "./run-fuzz.ts";
-import { SEARCH_MS, useFailures, type FailureSearch } from "./use-fuzz.ts";
+import { checkedProperties, SEARCH_MS, useFailures, type FailureSearch } from "./use-fuzz.ts";
 import "../threshold/threshold.css";
 import "./fuzz.css";
 

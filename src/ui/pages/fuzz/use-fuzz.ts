@@ -1,9 +1,15 @@
 import { useEffect, useRef, useState } from "react";
-import { formatInputError, type InputError, type Result } from "../../../base/index.ts";
-import type { FuzzResult, FuzzedScenario } from "../../../experiments/index.ts";
+import { formatInputError } from "../../../base/index.ts";
+import {
+  FUZZ_JOBS,
+  Fuzzer,
+  runExperiment,
+  type FuzzedScenario,
+  type FuzzResult,
+  type FuzzTarget,
+} from "../../../experiments/index.ts";
 import { startWorkerPool } from "../../run/worker-pool/worker-pool.ts";
 import { loadRunSource, type ScenarioRef, type RunSource } from "../../run/worker-pool/run-source.ts";
-import { checkedProperties, searchFailures } from "./run-fuzz.ts";
 
 /** Wall-clock duration of a search. */
 export const SEARCH_MS = 60_000;
@@ -34,7 +40,12 @@ interface Failures extends FailureSearch {
   readonly again: () => void;
 }
 
-/** Fuzzes the scenario identified by the URL for one minute. */
+/** Lists the properties that the fuzzer checks in every run, for display. */
+export function checkedProperties({ demanded, workload }: FuzzTarget): readonly string[] {
+  return workload === undefined ? demanded : [...demanded, "operations succeed again after all faults end"];
+}
+
+/** Fuzzes the scenario identified by the URL for one minute, with the same runs as `lightcone fuzz --keep-going`. */
 export function useFailures(address: ScenarioRef): Failures {
   const of = JSON.stringify(address);
   const [known] = useState(() => (last?.of === of ? last : undefined));
@@ -67,20 +78,15 @@ export function useFailures(address: ScenarioRef): Failures {
       const from = await loadRunSource(address);
       if (!from.ok) throw new Error(from.error);
       update({ from: from.value });
-      const [read] = await pool.doAll(
-        [from.value.source],
-        async (api, source): Promise<Result<FuzzedScenario, readonly InputError[]>> => api.subject(source),
-      );
-      if (read?.ok !== true) throw new Error(read?.error.map(formatInputError).join("\n"));
+      const read = await pool.call((api) => api.readFuzzTarget(from.value.source));
+      if (!read.ok) throw new Error(read.error.map(formatInputError).join("\n"));
       update({ document: read.value });
       if (checkedProperties(read.value.subject).length === 0) return end("done");
-      await searchFailures(
-        pool,
-        read.value.subject,
-        String(round),
-        () => isOver,
-        (found) => update({ found }),
-      );
+      const fuzzer = new Fuzzer({ subject: read.value.subject, seed: String(round), keepsGoing: true });
+      await runExperiment(fuzzer, pool.executor(FUZZ_JOBS), {
+        signal: pool.signal,
+        onProgress: () => update({ found: fuzzer.result() }),
+      });
     };
     run().catch((error: unknown) => end("failed", error instanceof Error ? error.message : String(error)));
     return () => end("done");

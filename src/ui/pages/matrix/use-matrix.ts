@@ -75,13 +75,13 @@ function computeAll(
     isOver = true;
     pool.stop();
   };
-  const work = pool.doAll(
-    jobs,
-    (api, [store, fault]) => api.cell(store, fault, seed),
-    (cell) => {
-      known.set(cellId(cell.store, cell.fault), cell);
+  const work = Promise.all(
+    jobs.map(async ([store, fault]) => {
+      const cell = await pool.call((api) => api.runMatrixCell(store, fault, seed));
+      if (isOver) return;
+      known.set(cellId(store, fault), cell);
       onCell(cell);
-    },
+    }),
   );
   const finish = (error?: string): void => {
     if (isOver) return;

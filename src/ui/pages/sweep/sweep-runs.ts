@@ -54,17 +54,17 @@ export class SweepRuns {
     return this.points.length * this.seeds;
   }
 
-  /** Returns the remaining jobs in batches of one combination each. */
+  /** Returns the remaining jobs of each round that has any. */
   missing(): SweepJob[][] {
-    return ROUNDS.flatMap((end, round) =>
+    return ROUNDS.map((end, round) =>
       this.points.flatMap((set, cell) => {
         const jobs: SweepJob[] = [];
         for (let seed = ROUNDS[round - 1] ?? 0; seed < Math.min(end, this.seeds); seed++)
           if (this.#rows[cell]![seed] === undefined)
             jobs.push({ index: cell * this.seeds + seed, seed: String(seed + 1), set });
-        return jobs.length === 0 ? [] : [jobs];
+        return jobs;
       }),
-    );
+    ).filter((jobs) => jobs.length > 0);
   }
 
   /** Adds result rows, ignoring duplicates. */

@@ -1,5 +1,4 @@
 import { useEffect, useRef, useState } from "react";
-import type { SweepJob, SweepRow, SweepSource } from "../../../experiments/index.ts";
 import { startWorkerPool, type WorkerPool } from "../../run/worker-pool/worker-pool.ts";
 
 /** State of an experiment that runs once, starting on mount. */
@@ -19,7 +18,7 @@ export interface ExperimentState<Found> {
  */
 export function useExperiment<Found>(
   before: Found,
-  work: (crew: WorkerPool, tell: (news: Partial<Found>) => void) => Promise<string | undefined>,
+  work: (pool: WorkerPool, onProgress: (patch: Partial<Found>) => void) => Promise<string | undefined>,
 ): ExperimentState<Found> {
   const [state, setState] = useState<Omit<ExperimentState<Found>, "cancel">>({
     phase: "running",
@@ -50,31 +49,4 @@ export function useExperiment<Found>(
     // oxlint-disable-next-line react/exhaustive-deps
   }, []);
   return { ...state, cancel: () => end.current("canceled") };
-}
-
-/** Number of jobs per batch, and the wall-clock interval at which a worker reports its results. */
-const BATCH_SIZE = 16;
-const REPORT_INTERVAL_MS = 100;
-
-/** Runs all jobs and returns their rows in job order. `onDone` receives the number of jobs completed so far. */
-export async function runAll(
-  pool: WorkerPool,
-  source: SweepSource,
-  jobs: readonly SweepJob[],
-  onDone: (done: number) => void,
-): Promise<SweepRow[]> {
-  let done = 0;
-  const parts = Array.from({ length: Math.ceil(jobs.length / BATCH_SIZE) }, (_, index) =>
-    jobs.slice(index * BATCH_SIZE, (index + 1) * BATCH_SIZE),
-  );
-  const rows = await pool.doAll(parts, async (api, part) => {
-    const own: SweepRow[] = [];
-    while (own.length < part.length) {
-      const more = await api.rows(source, part.slice(own.length), REPORT_INTERVAL_MS);
-      own.push(...more);
-      onDone((done += more.length));
-    }
-    return own;
-  });
-  return rows.flat();
 }

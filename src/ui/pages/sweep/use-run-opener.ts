@@ -42,12 +42,11 @@ export function useRunOpener(
     const timer = setTimeout(() => {
       const activePool = (pool = startWorkerPool(1));
       const moments = new Map<number, RunPosition>();
-      activePool
-        .doAll(
-          rows,
-          (api, row) => api.moment(source, row, measureName),
-          (moment, { index }) => setFound({ of, moments: new Map(moments.set(index, moment)) }),
-        )
+      const locate = async (row: SweepRow): Promise<void> => {
+        const moment = await activePool.call((api) => api.findKeyEvent(source, row, measureName));
+        setFound({ of, moments: new Map(moments.set(row.index, moment)) });
+      };
+      Promise.all(rows.map(locate))
         .catch(() => undefined)
         .finally(() => activePool.stop());
     }, DEBOUNCE_MS);
@@ -81,9 +80,7 @@ async function findKeyEvent(
   measureName: string,
 ): Promise<RunPosition | undefined> {
   const pool = startWorkerPool(1);
-  const [moment] = await pool
-    .doAll([row], (api, one) => api.moment(source, one, measureName))
-    .catch(() => []);
+  const moment = await pool.call((api) => api.findKeyEvent(source, row, measureName)).catch(() => undefined);
   pool.stop();
   return moment;
 }

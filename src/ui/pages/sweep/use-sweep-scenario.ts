@@ -28,12 +28,9 @@ async function loadSweepScenario(
 ): Promise<SweepScenario | string> {
   const from = await loadRunSource(address);
   if (!from.ok) return from.error;
-  const [read] = await pool.doAll([from.value.source], async (api, source) => ({
-    answer: await api.sweepable(source),
-  }));
+  const info = await pool.call((api) => api.readSweepFormInfo(from.value.source));
   pool.stop();
-  const { answer } = read!;
-  return answer.ok
-    ? { from: from.value, ...answer.value }
-    : answer.error.map((error) => formatInputError(error)).join("\n");
+  return info.ok
+    ? { from: from.value, ...info.value }
+    : info.error.map((error) => formatInputError(error)).join("\n");
 }

@@ -1,8 +1,14 @@
 import { useEffect, useRef, useState } from "react";
 import { hashValue } from "../../../base/index.ts";
-import { countCombinations, type PreparedSweep, type SweepRow } from "../../../experiments/index.ts";
+import {
+  countCombinations,
+  fixedExperiment,
+  runExperiment,
+  scenarioJobs,
+  type PreparedSweep,
+  type SweepRow,
+} from "../../../experiments/index.ts";
 import { startWorkerPool } from "../../run/worker-pool/worker-pool.ts";
-import { runSweep } from "./run-sweep.ts";
 import { evictOldSweeps, cacheRows, loadCachedRows } from "./sweep-store.ts";
 import { SweepRuns, type SweepPlan } from "./sweep-runs.ts";
 import type { SweepScenario } from "./use-sweep-scenario.ts";
@@ -110,17 +116,19 @@ function startWork(
     if (state.runs === undefined && !(await prepare())) return "refused";
     if (isOver) return "done";
     startMs = performance.now();
-    await runSweep(pool, state.prepared!.source, state.runs!, (rows) => {
-      for (const row of rows) unsavedRows.push(row);
-      state = { ...state, since: { ...state.since, runs: state.since.runs + rows.length } };
+    const executor = pool.executor(scenarioJobs(state.prepared!.source));
+    await runExperiment(fixedExperiment(state.runs!.missing()), executor, {
+      signal: pool.signal,
+      onProgress(_, rows) {
+        state.runs!.addRows(rows);
+        for (const row of rows) unsavedRows.push(row);
+        state = { ...state, since: { ...state.since, runs: state.since.runs + rows.length } };
+      },
     });
     return "done";
   };
   const prepare = async (): Promise<boolean> => {
-    const [answer] = await pool.doAll([source], async (api, one) => ({
-      prepared: await api.prepareSweep(one, plan.vary, plan.metrics ?? []),
-    }));
-    const read = answer!.prepared;
+    const read = await pool.call((api) => api.prepareSweep(source, plan.vary, plan.metrics ?? []));
     if (!read.ok) return false;
     const all = new SweepRuns(plan, read.value.columns);
     all.addRows(await loadCachedRows(name, plan.seeds));

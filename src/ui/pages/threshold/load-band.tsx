@@ -1,9 +1,8 @@
 import type { ReactNode } from "react";
-import type { LoadSearchPlan } from "../../../experiments/index.ts";
+import { UNKNOWN_CAPACITY, type Capacity, type LoadSearchPlan } from "../../../experiments/index.ts";
 import { formatInteger } from "../../shared/format/time.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
 import { formatRateBound, formatRequestRate } from "./threshold-labels.ts";
-import { UNKNOWN_CAPACITY, type Capacity } from "./capacity.ts";
 import { loadZones } from "./load-zones.ts";
 import type { ThresholdSearchState } from "./search-threshold.ts";
 

@@ -1,5 +1,4 @@
-import type { LoadSearchPlan } from "../../../experiments/index.ts";
-import { UNKNOWN_CAPACITY } from "./capacity.ts";
+import { UNKNOWN_CAPACITY, type LoadSearchPlan } from "../../../experiments/index.ts";
 import type { ThresholdSearchState } from "./search-threshold.ts";
 
 /**

@@ -30,9 +30,7 @@ export async function runMitigations(
   const following = head && (await readNext(head));
   const next = following && (await loadRunSource({ of: following.name }));
   const nextSource = next?.ok === true ? next.value : undefined;
-  const [mitigations] = await pool.doAll([own.source], async (api, one): Promise<MitigationSet | undefined> =>
-    api.mitigations(one, nextSource?.source),
-  );
+  const mitigations = await pool.call((api) => api.findMitigations(own.source, nextSource?.source));
   if (mitigations === undefined) return;
   const { list, source, isNext } = mitigations;
   const seed = requestedSeed ?? mitigations.seed;
@@ -44,17 +42,13 @@ export async function runMitigations(
     set: [],
     atUs: Math.min(...list.map(({ atUs }) => atUs)),
   };
-  await pool.doAll(
-    [baseline, ...list],
-    async (api, mitigation) => {
+  await Promise.all(
+    [baseline, ...list].map(async (mitigation) => {
       const key = JSON.stringify([source.set, mitigation.set, seed]);
-      const run = cache.get(key) ?? (await api.mitigationRun(source, mitigation, seed));
+      const run = cache.get(key) ?? (await pool.call((api) => api.runMitigation(source, mitigation, seed)));
       cache.set(key, run);
-      return run;
-    },
-    (run, { description }) => {
-      runs = new Map(runs).set(description, run);
+      runs = new Map(runs).set(mitigation.description, run);
       onProgress({ mitigations, seed, from, runs });
-    },
+    }),
   );
 }

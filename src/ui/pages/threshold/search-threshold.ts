@@ -1,10 +1,16 @@
+import { ok } from "../../../base/index.ts";
 import {
+  CapacitySearch,
   ThresholdSearch,
   RECOVERED_CONDITION,
   conditionSettings,
   isSatisfied,
+  runExperiment,
   RunWarnings,
+  scenarioJobs,
   DEFAULT_THRESHOLD_PROBABILITY,
+  type Capacity,
+  type Executor,
   type ThresholdResult,
   type LoadSearchPlan,
   type SkippedFaultRuns,
@@ -13,7 +19,6 @@ import {
   type SweepSource,
 } from "../../../experiments/index.ts";
 import type { WorkerPool } from "../../run/worker-pool/worker-pool.ts";
-import { findCapacity, type Capacity } from "./capacity.ts";
 
 /** One run of the search. */
 export interface ThresholdRun {
@@ -78,24 +83,25 @@ export async function searchThreshold(
   let soFar: ThresholdSearchState = { runs: [], expected: search.progress.expected, isSettled: false };
   const update = (patch: Partial<ThresholdSearchState>): void => onProgress((soFar = { ...soFar, ...patch }));
   const found = new RunWarnings();
-  for (let jobs = search.next(); jobs.length > 0; jobs = search.next()) {
-    const rows = await runAll(pool, withCondition, jobs, cache, (row) => {
-      const runs = [...soFar.runs, toThresholdRun(row)];
-      update({ runs, ...(soFar.result && { result: search.result(runs.slice(search.progress.runs)) }) });
-    });
-    search.take(rows);
-    found.take(rows);
-    update({ expected: search.progress.expected, result: search.result() });
-  }
+  const { signal } = pool;
+  await runExperiment(search, cachingExecutor(pool, withCondition, cache), {
+    signal,
+    onResults: (rows) => found.take(rows),
+    onProgress({ expected }, rows) {
+      const runs = [...soFar.runs, ...rows.map(toThresholdRun)];
+      const taken = search.progress.runs;
+      update({ runs, expected, ...(taken > 0 && { result: search.result(runs.slice(taken)) }) });
+    },
+  });
+  if (signal.aborted) return;
+  update({ expected: search.progress.expected, result: search.result() });
   update({ isSettled: true, warnings: found.warnings(), skippedFaultRuns: found.skippedFaultRuns });
   const { kind, holds, point = 0 } = search.result();
   const isDownAbove = (kind === "found" && holds === "up-to") || kind === "nowhere";
   if (!isDownAbove) return;
-  update({
-    capacity: await findCapacity(source, question, point, (faultFree, jobs) =>
-      runAll(pool, faultFree, jobs, cache),
-    ),
-  });
+  const capacity = new CapacitySearch(source, question, point);
+  await runExperiment(capacity, cachingExecutor(pool, capacity.source, cache), { signal });
+  if (!signal.aborted) update({ capacity: capacity.result() });
 }
 
 function toThresholdRun(row: SweepRow): ThresholdRun {
@@ -108,21 +114,25 @@ function toThresholdRun(row: SweepRow): ThresholdRun {
   };
 }
 
-function runAll(
+/** Returns an executor that runs only the jobs whose rows are not in the cache, and adds their rows to it. */
+function cachingExecutor(
   pool: WorkerPool,
   source: SweepSource,
-  jobs: readonly SweepJob[],
   cache: RowCache,
-  onRow?: (row: SweepRow) => void,
-): Promise<SweepRow[]> {
-  return pool.doAll(
-    jobs,
-    async (api, job) => {
-      const key = JSON.stringify([source.set, job.set, job.seed]);
-      const row = cache.get(key) ?? (await api.row(source, job));
-      cache.set(key, row);
-      return row;
+): Executor<SweepJob, SweepRow> {
+  const executor = pool.executor(scenarioJobs(source));
+  const keyOf = ({ set, seed }: SweepJob): string => JSON.stringify([source.set, set, seed]);
+  return {
+    concurrency: executor.concurrency,
+    async run(jobs) {
+      // Handle the leading jobs that are either all cached or all missing. The runner submits the others again.
+      const isCached = cache.has(keyOf(jobs[0]!));
+      const end = jobs.findIndex((job) => cache.has(keyOf(job)) !== isCached);
+      const leading = end < 0 ? jobs : jobs.slice(0, end);
+      if (isCached) return ok(leading.map((job) => cache.get(keyOf(job))!));
+      const rows = await executor.run(leading);
+      if (rows.ok) for (const row of rows.value) cache.set(keyOf(row), row);
+      return rows;
     },
-    onRow,
-  );
+  };
 }

@@ -3,13 +3,13 @@ import {
   formatFailedRequests,
   formatPassed,
   formatScope,
+  type Capacity,
   type ThresholdResult,
   type LoadSearchPlan,
   type Trials,
 } from "../../../experiments/index.ts";
 import { formatInteger } from "../../shared/format/time.ts";
 import type { ThresholdUrl } from "../../views/experiments/threshold-url.ts";
-import type { Capacity } from "./capacity.ts";
 
 /** A threshold result for display: a headline, details, and an optional follow-up search. */
 export interface ThresholdSummary {

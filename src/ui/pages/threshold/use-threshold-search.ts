@@ -1,5 +1,4 @@
 import { useEffect, useRef, useState } from "react";
-import type { Result } from "../../../base/index.ts";
 import type { LoadSearchPlan } from "../../../experiments/index.ts";
 import { startWorkerPool } from "../../run/worker-pool/worker-pool.ts";
 import type { ThresholdUrl } from "../../views/experiments/threshold-url.ts";
@@ -61,11 +60,8 @@ export function useThresholdSearch(
       if (!from.ok) return from.error;
       const { source } = from.value;
       update({ from: from.value });
-      const [question] = await pool.doAll(
-        [source],
-        async (api, one): Promise<Result<LoadSearchPlan, string>> => api.loadQuestion(one, address.range),
-      );
-      if (question?.ok !== true) return question?.error;
+      const question = await pool.call((api) => api.planLoadSearch(source, address.range));
+      if (!question.ok) return question.error;
       update({ question: question.value });
       await searchThreshold(pool, source, question.value, rows, (soFar) => update({ soFar }));
       await runMitigations(pool, from.value, address, runs, (tried) => update({ tried }));

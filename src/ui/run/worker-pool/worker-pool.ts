@@ -1,24 +1,70 @@
-import type { Remote } from "../engine/remote.ts";
-import type { ExperimentWorker } from "../../../experiments/index.ts";
-import { startExperimentWorker } from "./experiment-worker.ts";
+// Vite resolves this import to the URL of the built worker.
+// oxlint-disable-next-line import/default
+import workerUrl from "../../../../workers/experiment.worker.ts?worker&url";
+import type { BatchResult, Executor, ExperimentWorker, JobType } from "../../../experiments/index.ts";
+import { startRemote, type Remote } from "../engine/remote.ts";
 
 /** Maximum number of workers, regardless of the CPU count. */
 const MAX_WORKERS = 4;
 
-/** A pool of workers that runs the jobs of an experiment. */
-export interface WorkerPool {
+/** Wall-clock time after which a worker returns the results that it has so far, in milliseconds. */
+const BATCH_TIME_LIMIT_MS = 100;
+
+/** The methods of an experiment worker, as called from the main thread. */
+type WorkerApi = {
+  readonly [Name in keyof ExperimentWorker]: (
+    ...args: Parameters<ExperimentWorker[Name]>
+  ) => Promise<ReturnType<ExperimentWorker[Name]>>;
+};
+
+/** A fixed number of Web Workers that plan experiments and run their jobs. */
+export class WorkerPool {
   readonly size: number;
-  /**
-   * Runs all jobs, starting them in order, and resolves to their results in that order. Each result is also passed to
-   * the callback as it arrives. Rejects if a job fails or a worker dies.
-   */
-  doAll<Job, Answer>(
-    jobs: readonly Job[],
-    ask: (api: Remote<ExperimentWorker>["api"], job: Job) => Promise<Answer>,
-    onAnswer?: (answer: Answer, job: Job) => void,
-  ): Promise<Answer[]>;
-  /** Terminates the workers immediately. Pending jobs never settle. */
-  stop(): void;
+  readonly #workers: readonly Remote<ExperimentWorker>[];
+  readonly #idle: Remote<ExperimentWorker>[];
+  /** Requests that are waiting for an idle worker, oldest first. */
+  readonly #waiting: ((worker: Remote<ExperimentWorker>) => void)[] = [];
+  readonly #controller = new AbortController();
+
+  constructor(workers: readonly Remote<ExperimentWorker>[]) {
+    this.size = workers.length;
+    this.#workers = workers;
+    this.#idle = [...workers];
+  }
+
+  /** Aborted when the pool is stopped. */
+  get signal(): AbortSignal {
+    return this.#controller.signal;
+  }
+
+  /** Sends a request to the next idle worker. Rejects if the request fails or the worker dies. */
+  async call<T>(request: (api: WorkerApi) => Promise<T>): Promise<T> {
+    const worker =
+      this.#idle.shift() ??
+      (await new Promise<Remote<ExperimentWorker>>((resolve) => this.#waiting.push(resolve)));
+    try {
+      return await Promise.race([request(worker.api as unknown as WorkerApi), worker.death]);
+    } finally {
+      const next = this.#waiting.shift();
+      if (next === undefined) this.#idle.push(worker);
+      else next(worker);
+    }
+  }
+
+  /** Returns an executor for `runExperiment` that uses these workers. */
+  executor<Job, Output>(type: JobType<Job, Output>): Executor<Job, Output> {
+    return {
+      concurrency: this.size,
+      run: (jobs) =>
+        this.call((api) => api.runBatch({ type, jobs }, BATCH_TIME_LIMIT_MS)) as Promise<BatchResult<Output>>,
+    };
+  }
+
+  /** Terminates the workers immediately. Pending requests never settle. */
+  stop(): void {
+    this.#controller.abort();
+    for (const worker of this.#workers) worker.stop();
+  }
 }
 
 /** Returns the number of workers to start, leaving one CPU for the UI. */
@@ -27,29 +73,9 @@ export function workerPoolSize(maxJobs = MAX_WORKERS): number {
 }
 
 export function startWorkerPool(maxJobs?: number): WorkerPool {
-  const size = workerPoolSize(maxJobs);
-  const workers = Array.from({ length: size }, () => startExperimentWorker());
-  let isOver = false;
-  return {
-    size,
-    async doAll(jobs, runJob, onResult) {
-      const results: Awaited<ReturnType<typeof runJob>>[] = [];
-      let next = 0;
-      await Promise.all(
-        workers.map(async ({ api, death }) => {
-          while (next < jobs.length) {
-            const index = next++;
-            const result = await Promise.race([runJob(api, jobs[index]!), death]);
-            results[index] = result;
-            if (!isOver) onResult?.(result, jobs[index]!);
-          }
-        }),
-      );
-      return results;
-    },
-    stop() {
-      isOver = true;
-      for (const worker of workers) worker.stop();
-    },
-  };
+  return new WorkerPool(
+    Array.from({ length: workerPoolSize(maxJobs) }, () =>
+      startRemote<ExperimentWorker>(workerUrl, "experiment"),
+    ),
+  );
 }

@@ -9,7 +9,7 @@ import { runNow } from "../../run/state/run-store.ts";
 import { useLevelsStore, type RunLevels } from "./levels-store.ts";
 // Vite resolves this import to the URL of the built worker.
 // oxlint-disable-next-line import/default
-import workerAddress from "../../../../workers/judge.worker.ts?worker&url";
+import workerAddress from "../../../../workers/consistency.worker.ts?worker&url";
 import { startRemote, type Remote } from "../../run/engine/remote.ts";
 
 /**
@@ -17,7 +17,7 @@ import { startRemote, type Remote } from "../../run/engine/remote.ts";
  *
  *     caller ──▶ Comlink ── postMessage ──▶ worker ──▶ `createLevelChecker`
  */
-const startCheckerWorker = (): Remote<LevelChecker> => startRemote(workerAddress, "judge");
+const startCheckerWorker = (): Remote<LevelChecker> => startRemote(workerAddress, "consistency checker");
 
 /** Checks the current run against the consistency models in a Web Worker. */
 
@@ -74,21 +74,21 @@ function canReuse(before: RunLevels, entries: number): boolean {
 }
 
 async function checkAllLevels(data: RunData, model: string, isWanted: () => boolean): Promise<void> {
-  const { api: judge, death } = worker!;
+  const { api: checker, death } = worker!;
   const unlessWorkerDies = <T>(request: Promise<T>): Promise<T> => Promise.race([request, death]);
   const startMs = performance.now();
   const initial = initialLevels(data);
   const { entries, family } = initial;
   put(data, initial);
-  await unlessWorkerDies(judge.begin(model, callersOf(data)));
+  await unlessWorkerDies(checker.begin(model, callersOf(data)));
   for (let from = 0; from < entries; from += BATCH_SIZE)
-    await unlessWorkerDies(judge.add(data.history.slice(from, Math.min(entries, from + BATCH_SIZE))));
+    await unlessWorkerDies(checker.add(data.history.slice(from, Math.min(entries, from + BATCH_SIZE))));
   for (;;) {
     const { results, anomalies } = resultCache.get(data)!;
     const judging = nextLevelToCheck(family, results);
     if (judging === undefined) break;
     updateLevels(data, { judging });
-    const report = await unlessWorkerDies(judge.judge([judging]));
+    const report = await unlessWorkerDies(checker.judge([judging]));
     if (!isWanted()) return;
     updateLevels(data, {
       results: withImpliedResults(family, { ...results, ...report.results }),

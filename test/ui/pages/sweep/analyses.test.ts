@@ -75,9 +75,9 @@ describe("optimization", () => {
 
   it("requires a valid constraint and cost", async () => {
     expect(await ask("messages", "cluster.nodes")).toBe(
-      '"messages" is a metric, not a condition: compare it, as in "metric(messages) < 50".',
+      'Constraint: "messages" is a metric, not a condition; compare it, as in "metric(messages) < 50"',
     );
-    expect(await ask("metric(messages) > 1", "2*nodez")).toMatch(/^Cost: "nodez" does not vary/);
+    expect(await ask("metric(messages) > 1", "2*nodez")).toMatch(/^Minimize:1:3: "nodez" does not vary/);
   });
 });
 

@@ -1,20 +1,16 @@
-import { createExperimentWorker } from "../../../../src/experiments/index.ts";
-import type { WorkerPool } from "../../../../src/ui/run/worker-pool/worker-pool.ts";
+import { createExperimentWorker, type ExperimentWorker } from "../../../../src/experiments/index.ts";
+import type { Remote } from "../../../../src/ui/run/engine/remote.ts";
+import { WorkerPool } from "../../../../src/ui/run/worker-pool/worker-pool.ts";
 
-/** Creates a worker pool that runs its jobs sequentially in the test's own thread. */
-export function createInlineWorkerPool(): WorkerPool {
-  const api = createExperimentWorker(() => 0) as unknown as Parameters<Parameters<WorkerPool["doAll"]>[1]>[0];
-  return {
-    size: 1,
-    async doAll(jobs, ask, onAnswer) {
-      const answers = [];
-      for (const job of jobs) {
-        const answer = await ask(api, job);
-        onAnswer?.(answer, job);
-        answers.push(answer);
-      }
-      return answers;
-    },
-    stop: () => undefined,
-  };
+/** Creates a worker pool whose workers run in the test's own thread. */
+export function createInlineWorkerPool(
+  workers: readonly Partial<ExperimentWorker>[] = [createExperimentWorker(() => 0)],
+): WorkerPool {
+  return new WorkerPool(
+    workers.map((api) => ({
+      api: api as unknown as Remote<ExperimentWorker>["api"],
+      death: new Promise<never>(() => undefined),
+      stop: () => undefined,
+    })),
+  );
 }

@@ -34,8 +34,11 @@ describe("the runs of a sweep", () => {
   it("start with two seeds per combination and match the CLI's results in any completion order", () => {
     const runs = new SweepRuns({ vary, seeds: 40 }, columns);
     const parts = runs.missing();
-    expect(parts.slice(0, 6).map((jobs) => jobs.map(({ seed }) => seed))).toEqual(
-      runs.points.map(() => ["1", "2"]),
+    expect(parts[0]!.map(({ set, seed }) => [set, seed])).toEqual(
+      runs.points.flatMap((set) => [
+        [set, "1"],
+        [set, "2"],
+      ]),
     );
     for (const jobs of parts.toReversed()) runs.addRows(jobs.map(rowOf).toReversed());
     expect([runs.done, runs.total, runs.missing()]).toEqual([240, 240, []]);

@@ -1,12 +1,14 @@
 import { useEffect, useId, useState, type ReactNode } from "react";
 import {
+  combinationAt,
   countCombinations,
+  scenarioJobs,
   type InvalidSweep,
   type PreparedSweep,
   type SweepSource,
   type Variations,
 } from "../../../../experiments/index.ts";
-import { startWorkerPool, workerPoolSize } from "../../../run/worker-pool/worker-pool.ts";
+import { startWorkerPool, workerPoolSize, type WorkerPool } from "../../../run/worker-pool/worker-pool.ts";
 import { formatInteger } from "../../../shared/format/time.ts";
 import type { Settings } from "../../../shared/navigation/route.ts";
 import { formatTimeEstimate } from "../time-left.ts";
@@ -20,9 +22,7 @@ import { sweepCommand } from "../sweep-command.ts";
 import type { SweepScenario } from "../use-sweep-scenario.ts";
 import { initialParamValues } from "./values-form.ts";
 import { VaryField } from "./vary-field.tsx";
-import type { Result } from "../../../../base/index.ts";
-import { timeRuns } from "../run-sweep.ts";
-import { SweepRuns } from "../sweep-runs.ts";
+import { InvalidInputError, type Result } from "../../../../base/index.ts";
 
 /** State of the sweep form before the runs start. */
 export interface Draft {
@@ -283,16 +283,12 @@ function usePreview(
   useEffect(() => {
     if (source === undefined || vary === undefined) return;
     const setPreview = (found: Preview): void => setFound({ of: key, preview: found });
-    let pool: ReturnType<typeof startWorkerPool> | undefined;
-    const computePreview = async (activePool: ReturnType<typeof startWorkerPool>): Promise<void> => {
-      const [answer] = await activePool.doAll([vary], async (api, some) => ({
-        prepared: await api.prepareSweep(source, some, metrics),
-      }));
-      const { prepared } = answer!;
+    let pool: WorkerPool | undefined;
+    const computePreview = async (activePool: WorkerPool): Promise<void> => {
+      const prepared = await activePool.call((api) => api.prepareSweep(source, vary, metrics));
       setPreview({ prepared });
       if (!prepared.ok) return;
-      const runs = new SweepRuns({ vary, seeds: 1 }, prepared.value.columns);
-      const runMs = await timeRuns(activePool, prepared.value.source, runs);
+      const runMs = await timeRuns(activePool, prepared.value.source, vary);
       setPreview({ prepared, runMs });
     };
     const timer = setTimeout(() => {
@@ -309,4 +305,35 @@ function usePreview(
     // oxlint-disable-next-line react/exhaustive-deps
   }, [source, key]);
   return of === key ? preview : undefined;
+}
+
+/** Limits on the wall-clock time and the number of runs in one trial of `timeRuns`. */
+const TRIAL_DURATION_MS = 250;
+const MAX_TRIAL_RUNS = 50;
+
+/**
+ * Estimates the wall-clock time per run on one worker, in milliseconds, as the mean of the first and last combinations.
+ */
+async function timeRuns(pool: WorkerPool, source: SweepSource, vary: Variations): Promise<number> {
+  let totalMs = 0;
+  for (const combination of [0, countCombinations(vary) - 1]) {
+    const set = combinationAt(vary, combination);
+    const jobs = Array.from({ length: MAX_TRIAL_RUNS }, (_, index) => ({
+      index,
+      seed: String(index + 1),
+      set,
+    }));
+    const time = async (): Promise<number> => {
+      const startMs = performance.now();
+      const rows = await pool.call((api) =>
+        api.runBatch({ type: scenarioJobs(source), jobs }, TRIAL_DURATION_MS),
+      );
+      if (!rows.ok) throw new InvalidInputError(rows.error);
+      return (performance.now() - startMs) / rows.value.length;
+    };
+    // The first trial includes parsing the scenario and JIT warm-up.
+    const firstMs = await time();
+    totalMs += firstMs > 4 * TRIAL_DURATION_MS ? firstMs : await time();
+  }
+  return totalMs / 2;
 }

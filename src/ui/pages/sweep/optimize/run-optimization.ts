@@ -1,19 +1,17 @@
 import {
   Optimizer,
-  combinationsOf,
   conditionSettings,
   isSatisfied,
-  parseSearchCondition,
-  parseCost,
+  parseOptimization,
+  runExperiment,
   RunWarnings,
+  scenarioJobs,
   type OptimizeResult,
   type SweepSource,
   type Variations,
 } from "../../../../experiments/index.ts";
 import type { WorkerPool } from "../../../run/worker-pool/worker-pool.ts";
 import { formatErrorLines } from "../sensitivity/run-sensitivity.ts";
-import { formatCombination } from "../measure-labels.ts";
-import { runAll } from "../use-experiment.ts";
 
 /** An optimization problem: a constraint and a cost to minimize. */
 export interface OptimizationProblem {
@@ -44,6 +42,13 @@ export const INITIAL_OPTIMIZATION_STATE: OptimizationState = {
 const REQUIRED_PROBABILITY = 0.95;
 export const MAX_RUNS_PER_COMBINATION = 400;
 
+/** The form's label for each flag that an input error can name. */
+const FIELD_LABELS: Readonly<Record<string, string>> = {
+  "--vary": "Vary",
+  "--constraint": "Constraint",
+  "--minimize": "Minimize",
+};
+
 /** Searches for the cheapest combination that meets the constraint. Performs the same runs as `lightcone optimize`. */
 export async function runOptimization(
   pool: WorkerPool,
@@ -51,42 +56,41 @@ export async function runOptimization(
   { vary, keep, cost }: OptimizationProblem,
   onProgress: (news: Partial<OptimizationState>) => void,
 ): Promise<string | undefined> {
-  const names = vary.map(([path]) => path);
-  const price = parseCost(cost, names);
-  if (!price.ok) {
-    const { problem, offset, nearest } = price.error;
-    return `Cost: ${problem} (column ${offset + 1}).${nearest === undefined ? "" : ` Did you mean "${nearest}"?`}`;
-  }
-  const points = combinationsOf(vary);
-  const { value } = price;
-  const invalidPoint =
-    value.kind === "known" ? points.find((point) => Number.isNaN(value.of(point))) : undefined;
-  if (invalidPoint !== undefined) return `The cost is not a number for ${formatCombination(invalidPoint)}.`;
-  const condition = parseSearchCondition(keep);
+  const plan = parseOptimization({
+    vary,
+    constraint: keep,
+    minimize: cost,
+    probability: REQUIRED_PROBABILITY,
+    maxRuns: MAX_RUNS_PER_COMBINATION,
+  });
+  if (!plan.ok)
+    return formatErrorLines(
+      plan.error.map((error) => ({ ...error, file: FIELD_LABELS[error.file] ?? error.file })),
+    );
+  const { condition } = plan.value;
   const constrained = { ...document, set: [...document.set, ...conditionSettings(condition)] };
-  const [answer] = await pool.doAll([constrained], async (api, one) => ({
-    prepared: await api.prepareSweep(one, vary, value.kind === "metric" ? [value.metric] : []),
-  }));
-  const { prepared } = answer!;
+  const metrics = plan.value.cost.kind === "metric" ? [plan.value.cost.metric] : [];
+  const prepared = await pool.call((api) => api.prepareSweep(constrained, vary, metrics));
   if (!prepared.ok) return formatErrorLines(prepared.error.errors);
-  const { source, units, warnings } = prepared.value;
-  if (condition.kind === "metric" && units[condition.text] !== "1 or 0")
-    return `"${keep}" is a metric, not a condition: compare it, as in "metric(${keep}) < 50".`;
-  const common = { share: REQUIRED_PROBABILITY, confidence: 0.95, mostRuns: MAX_RUNS_PER_COMBINATION };
-  const search = new Optimizer({ points, cost: value, condition, ...common });
+  const { source, warnings } = prepared.value;
+  const search = new Optimizer(plan.value);
   const found = new RunWarnings();
   const failed = new Map<string, string>();
   onProgress({ warnings, expected: search.progress.expected });
-  for (let jobs = search.next(); jobs.length > 0; jobs = search.next()) {
-    const { runs } = search.progress;
-    const rows = await runAll(pool, source, jobs, (done) => onProgress({ runs: runs + done }));
-    search.take(rows);
-    found.take(rows);
-    for (const row of rows)
-      if (row.longRun === undefined && isSatisfied(condition, row) === false)
-        failed.set(JSON.stringify(row.set), row.seed);
-    onProgress({ result: search.result(), expected: search.progress.expected, failed: new Map(failed) });
-  }
+  await runExperiment(search, pool.executor(scenarioJobs(source)), {
+    signal: pool.signal,
+    onResults(rows) {
+      found.take(rows);
+      for (const row of rows)
+        if (row.longRun === undefined && isSatisfied(condition, row) === false)
+          failed.set(JSON.stringify(row.set), row.seed);
+    },
+    onProgress(progress) {
+      // The result changes only at the end of a round, when the search has received all finished runs.
+      const isRoundOver = progress.runs === search.progress.runs;
+      onProgress(isRoundOver ? { ...progress, result: search.result(), failed: new Map(failed) } : progress);
+    },
+  });
   onProgress({ warnings: [...warnings, ...found.warnings()] });
   return undefined;
 }

@@ -57,13 +57,10 @@ export function useVariations(
     const timer = setTimeout(() => {
       const activePool = (pool = startWorkerPool(1));
       activePool
-        .doAll([request.factors], async (api, factors) => ({
-          settled: await api.settleFactors(source, factors),
-        }))
-        .then(([answer]) => {
-          const { settled } = answer!;
-          if (!settled.ok) return setFound({ of: key, error: formatErrorLines(settled.error) });
-          setFound({ of: key, variations: sampleVariations(settled.value, request.plan) });
+        .call((api) => api.resolveFactors(source, request.factors))
+        .then((factors) => {
+          if (!factors.ok) return setFound({ of: key, error: formatErrorLines(factors.error) });
+          setFound({ of: key, variations: sampleVariations(factors.value, request.plan) });
         })
         .catch((error: unknown) => setFound({ of: key, error: String(error) }))
         .finally(() => activePool.stop());

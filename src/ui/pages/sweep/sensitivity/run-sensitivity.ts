@@ -2,7 +2,9 @@ import { formatInputError, type InputError } from "../../../../base/index.ts";
 import {
   factorValue,
   parseFactorValues,
+  runExperiment,
   RunWarnings,
+  scenarioJobs,
   Sensitivity,
   type Factor,
   type PreparedSweep,
@@ -11,7 +13,6 @@ import {
 } from "../../../../experiments/index.ts";
 import type { WorkerPool } from "../../../run/worker-pool/worker-pool.ts";
 import type { Settings } from "../../../shared/navigation/route.ts";
-import { runAll } from "../use-experiment.ts";
 import { toFactorTexts } from "./factor-text.ts";
 
 /** Progress and results of a sensitivity analysis. */
@@ -62,12 +63,11 @@ export async function runSensitivityAnalysis(
         factor.kind === "list" ? factor.values : [0, 1].map((end) => factorValue(factor, end)),
       ] as const,
   );
-  const [answer] = await pool.doAll([document], async (api, one) => ({
-    settled: await api.settleFactors(one, all),
-    prepared: await api.prepareSweep(one, [], requestedMetrics),
-    varied: await api.prepareSweep(one, extremes, requestedMetrics),
-  }));
-  const { settled, prepared, varied } = answer!;
+  const [settled, prepared, varied] = await Promise.all([
+    pool.call((api) => api.resolveFactors(document, all)),
+    pool.call((api) => api.prepareSweep(document, [], requestedMetrics)),
+    pool.call((api) => api.prepareSweep(document, extremes, requestedMetrics)),
+  ]);
   if (!settled.ok) return formatErrorLines(settled.error);
   if (!prepared.ok) return formatErrorLines(prepared.error.errors);
   const { source, columns, units } = prepared.value;
@@ -86,13 +86,15 @@ export async function runSensitivityAnalysis(
   const { warnings } = varied.ok ? varied.value : prepared.value;
   onProgress({ factors, units, warnings, expected: search.progress.expected });
   const found = new RunWarnings();
-  for (let jobs = search.next(); jobs.length > 0; jobs = search.next()) {
-    const { runs } = search.progress;
-    const rows = await runAll(pool, source, jobs, (done) => onProgress({ runs: runs + done }));
-    search.take(rows);
-    found.take(rows);
-    onProgress({ result: search.result(), expected: search.progress.expected });
-  }
+  await runExperiment(search, pool.executor(scenarioJobs(source)), {
+    signal: pool.signal,
+    onResults: (rows) => found.take(rows),
+    // The result changes only at the end of a round, when the search has received all finished runs.
+    onProgress: (progress) =>
+      onProgress(
+        progress.runs === search.progress.runs ? { ...progress, result: search.result() } : progress,
+      ),
+  });
   onProgress({ warnings: [...warnings, ...found.warnings()] });
   return undefined;
 }

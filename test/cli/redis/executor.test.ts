@@ -6,15 +6,30 @@ import { join } from "node:path";
 import { Redis } from "ioredis";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { withCancellation } from "../../../src/cli/cancellation.ts";
-import { connectPool } from "../../../src/cli/redis/pool.ts";
-import { VersionMismatchMonitor } from "../../../src/cli/redis/version-mismatch.ts";
-import { planSweep, runJobs, type SweepTask } from "../../../src/experiments/index.ts";
+import { connectRedisExecutor } from "../../../src/cli/redis/executor.ts";
+import { VersionMismatchMonitor } from "../../../src/cli/redis/presence.ts";
+import { planSweep, runJobs, scenarioJobs, type SweepSource } from "../../../src/experiments/index.ts";
 import { ENGINE } from "../../../src/scenario/index.ts";
 import { findRedis, programs } from "../../setup/programs.ts";
 import { needs } from "../../setup/skips.ts";
 import { small } from "../scenarios.ts";
 import { createCliSandbox } from "../command.ts";
 import { RedisServer } from "./redis-server.ts";
+
+const QUEUE = `lightcone: 2
+title: A queue
+services: { api: { concurrency: 1, serviceTime: 10ms } }
+clients: { users: { calls: api, rate: 50/s, policy: {} } }
+run: { until: 5s }
+`;
+
+const DIRTY_READS = `lightcone: 2
+title: Dirty reads
+cluster: { nodes: 1, program: transactional, options: { isolation: read-committed, operationTime: 10ms, bug: dirty-read } }
+workload: { kind: transactions, style: rw-register, clients: 2, rate: 20/s }
+run: { until: 1s }
+checks: [read-committed]
+`;
 
 const { run, start, write, mkdir, path, files } = createCliSandbox();
 const started: ChildProcess[] = [];
@@ -26,8 +41,8 @@ function begin(...words: string[]): ChildProcess {
   return process;
 }
 
-const openPool = (): ReturnType<typeof connectPool> =>
-  withCancellation((ending) => connectPool(server.url, ending));
+const openExecutor = (source: SweepSource) =>
+  withCancellation((cancellation) => connectRedisExecutor(scenarioJobs(source), server.url, cancellation));
 const list = (state: "active" | "wait"): string => `bull:${ENGINE}:${state}`;
 const tasks = (state: "active" | "wait"): Promise<number> =>
   server.withClient((redis) => redis.llen(list(state)));
@@ -35,6 +50,8 @@ const tasks = (state: "active" | "wait"): Promise<number> =>
 describe("with a Redis server", needs(programs.redis, findRedis()), () => {
   beforeAll(async () => {
     write("small.yaml", small);
+    write("queue.yaml", QUEUE);
+    write("dirty-reads.yaml", DIRTY_READS);
     mkdir("redis");
     server = await RedisServer.start(join(path(), "redis"));
   });
@@ -56,14 +73,14 @@ describe("with a Redis server", needs(programs.redis, findRedis()), () => {
     process.emit("SIGINT", "SIGINT");
     const { code, err } = await sweep;
     expect(code).toBe(2);
-    expect(err).toContain(`4 workers of lightcone/0.1.0 cannot be used: this sweep requires ${ENGINE}`);
+    expect(err).toContain(`4 workers of lightcone/0.1.0 cannot be used: this experiment requires ${ENGINE}`);
     expect(err).toContain(`no worker of ${ENGINE} is connected yet`);
     expect(await tasks("wait")).toBe(0);
-    expect(await server.withClient((redis) => redis.keys("sweep-*"))).toEqual([]);
+    expect(await server.withClient((redis) => redis.keys("experiment-*"))).toEqual([]);
     const said = vi.spyOn(process.stderr, "write").mockReturnValue(true);
     await new VersionMismatchMonitor(old[0]!).poll();
     expect(said.mock.calls.join("")).toContain(
-      `rejected a sweep from lightcone/0.1.0; this worker runs ${ENGINE}`,
+      `rejected an experiment from lightcone/0.1.0; this worker runs ${ENGINE}`,
     );
     said.mockRestore();
     for (const redis of old) redis.disconnect();
@@ -99,35 +116,51 @@ describe("with a Redis server", needs(programs.redis, findRedis()), () => {
   });
 
   it("two concurrent sweeps get their own results from the remaining worker", async () => {
-    const pools = await Promise.all([openPool(), openPool()]);
-    const asked = pools.map(async (pool, index) => {
-      if (!pool.ok) throw new Error(pool.error.problem);
-      const source = { file: "small.yaml", text: small, set: [["loss", `0.${index}`]] } as const;
-      const task: SweepTask = { source, jobs: planSweep([], ["1", "2"]) };
-      const answer = await pool.value.run(task);
-      await pool.value.close();
-      const rows = runJobs(source, task.jobs);
-      return expect(answer).toEqual(JSON.parse(JSON.stringify(rows)));
+    const jobs = planSweep([], ["1", "2"]);
+    const sweeps = ["0.0", "0.1"].map(async (loss) => {
+      const source = { file: "small.yaml", text: small, set: [["loss", loss]] } as const;
+      const executor = await openExecutor(source);
+      const result = await executor.run(jobs);
+      await executor.close();
+      expect(result).toEqual(runJobs(source, jobs));
     });
-    await Promise.all(asked);
+    await Promise.all(sweeps);
     expect(await tasks("wait")).toBe(0);
-    expect(await server.withClient((redis) => redis.keys("sweep-*"))).toEqual([]);
+    expect(await server.withClient((redis) => redis.keys("experiment-*"))).toEqual([]);
+  });
+
+  it.each([
+    "run small.yaml --seeds 20",
+    "threshold small.yaml --vary loss=0..0.9 --condition metric(messages)>20 --max-runs 60",
+    "sensitivity small.yaml --vary loss=0..0.5 --vary cluster.nodes=3,5 --trajectories 4 --samples 4",
+    // The cost of the overloaded combination is Infinity, which JSON cannot represent.
+    "optimize queue.yaml --vary services.api.serviceTime=5ms,50ms --constraint metric(operations)>0 --minimize metric(latency p50) --max-runs 8",
+    "fuzz dirty-reads.yaml --max-runs 48 --keep-going",
+    "rare-event queue.yaml --gauge queue-length --threshold 12 --splits 5 --max-runs 6",
+  ])("gives the same result on one thread, on three threads and through Redis: %s", async (command) => {
+    const resultOf = async (...flags: string[]): Promise<object> => {
+      const { code, out, err } = await run(...command.split(/ (?![^(]*\))/), "--json", ...flags);
+      expect(code, out + err).toBeLessThan(3);
+      const { wallMs: _, workers: __, ...result } = JSON.parse(out) as Record<string, unknown>;
+      return { code, result };
+    };
+    const expected = await resultOf("--workers", "1");
+    expect(await resultOf("--workers", "3")).toEqual(expected);
+    expect(await resultOf("--redis", server.url)).toEqual(expected);
   });
 
   it("fails the sweep and names the runs if a duplicate result differs from the first", async () => {
-    const pool = await openPool();
-    if (!pool.ok) throw new Error(pool.error.problem);
-    const source = { file: "small.yaml", text: small, set: [] };
-    const task: SweepTask = { source, jobs: planSweep([["loss", ["0.1"]]], ["1"]) };
-    const answer = await pool.value.run(task);
+    const executor = await openExecutor({ file: "small.yaml", text: small, set: [] });
+    const jobs = planSweep([["loss", ["0.1"]]], ["1"]);
+    const answer = await executor.run(jobs);
     const other = JSON.stringify(answer).replace(/"events":\d+/, '"events":7');
     await server.withClient(async (redis) => {
-      const [stream] = await redis.keys("sweep-*");
-      await redis.xadd(stream!, "*", "task", `${stream}-1`, "answer", other);
+      const [stream] = await redis.keys("experiment-*");
+      await redis.xadd(stream!, "*", "task", `${stream}-1`, "result", other);
     });
     const problem = /different results for the runs starting at loss=0\.1 seed=1/;
-    await expect(pool.value.run(task)).rejects.toThrow(problem);
-    await expect(pool.value.close()).rejects.toThrow(problem);
+    await expect(executor.run(jobs)).rejects.toThrow(problem);
+    await expect(executor.close()).rejects.toThrow(problem);
   });
 });
 

@@ -1,5 +1,5 @@
 import { expose } from "comlink";
 import { createExperimentWorker } from "../src/experiments/index.ts";
 
-/** The web worker for experiments with many runs. */
+/** The web worker that runs the jobs of the web app's experiments. */
 expose(createExperimentWorker(() => performance.now()));

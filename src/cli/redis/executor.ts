@@ -2,19 +2,19 @@ import { randomUUID } from "node:crypto";
 import { setTimeout } from "node:timers/promises";
 import type { Queue } from "bullmq";
 import type { Redis } from "ioredis";
-import { ok, pluralize, type InputError, type Result } from "../../base/index.ts";
-import type { SweepJob, SweepTask } from "../../experiments/index.ts";
+import { decode, encode, type QueuedTask } from "../../../workers/queue-messages.ts";
+import { hashValue, InvalidInputError, pluralize } from "../../base/index.ts";
+import type { BatchResult, JobBatch, JobType, SweepJob } from "../../experiments/index.ts";
 import { ENGINE } from "../../scenario/index.ts";
-import { GRACE_MS, type Cancellation } from "../cancellation.ts";
-import type { BatchResult, Executor } from "../execution/executor.ts";
+import { GRACE_MS, type Cancellation, type StopReason } from "../cancellation.ts";
+import type { ManagedExecutor } from "../execution/threads.ts";
 import { IoError } from "../io-error.ts";
 import { awaitStartup, connect, redactUrl } from "./connect.ts";
-import { ResultDigests } from "./result-digests.ts";
 import { countPresent, presenceName } from "./presence.ts";
 import { RedisWatchdog } from "./watchdog.ts";
 import { printLine } from "../output/print.ts";
 
-/** Tracks the workers available to a sweep. Warns if there are none, or if some have a different engine version. */
+/** Tracks the workers available to an experiment. Warns if there are none, or if some have a different engine version. */
 class WorkerMonitor {
   readonly #redis: Redis;
   readonly #displayUrl: string;
@@ -40,7 +40,7 @@ class WorkerMonitor {
     const text = [
       ...others.map(
         ([engine, count]) =>
-          `${pluralize(count, "worker")} of ${engine} cannot be used: this sweep requires ${ENGINE}`,
+          `${pluralize(count, "worker")} of ${engine} cannot be used: this experiment requires ${ENGINE}`,
       ),
       ...(this.#count > 0
         ? []
@@ -58,48 +58,54 @@ class WorkerMonitor {
 }
 
 /** Interval between polls for results, in milliseconds. */
-const POLL_INTERVAL_MS = 100;
+const POLL_INTERVAL_MS = 20;
 /** Number of result polls between checks of the workers. */
-const POLLS_PER_WORKER_CHECK = 10;
+const POLLS_PER_WORKER_CHECK = 50;
 const MAX_RESULTS_PER_READ = 50;
-/** TTL of a sweep's result stream, in seconds. The sweep refreshes it while its process is alive. */
+/** TTL of an experiment's result stream, in seconds. The experiment refreshes it while its process is alive. */
 const STREAM_TTL_S = 60;
 
-interface OpenTask {
-  readonly task: SweepTask;
-  readonly resolve: (answer: BatchResult) => void;
+interface OpenTask<Output> {
+  readonly batch: JobBatch;
+  readonly resolve: (result: BatchResult<Output>) => void;
   readonly reject: (error: Error) => void;
 }
 
-/** Returns an executor backed by all `lightcone worker` processes that are connected to the Redis server at `url`. */
-export async function connectPool(
+/**
+ * Returns an executor backed by all `lightcone worker` processes that are connected to the Redis server at `url`.
+ *
+ * @throws InvalidInputError if the server is unreachable or the optional peer dependencies are missing.
+ */
+export async function connectRedisExecutor<Job, Output>(
+  type: JobType<Job, Output>,
   url: string,
-  cancellation: Cancellation,
-): Promise<Result<Executor, InputError>> {
+  cancellation: Cancellation<StopReason>,
+): Promise<ManagedExecutor<Job, Output>> {
   const redis = await connect(url, presenceName("sweep"), cancellation);
-  if (!redis.ok) return redis;
+  if (!redis.ok) throw new InvalidInputError([redis.error]);
   const { Queue } = await import("bullmq");
   const workers = new WorkerMonitor(redis.value, redactUrl(url));
   await awaitStartup(workers.poll(), redis.value, url, cancellation);
   const queue = new Queue(ENGINE, { connection: redis.value, streams: { events: { maxLen: 100 } } });
   queue.on("error", () => undefined);
-  return ok(new Pool(redis.value, queue, workers, new RedisWatchdog(redactUrl(url))));
+  return new RedisExecutor(type, redis.value, queue, workers, new RedisWatchdog(redactUrl(url)));
 }
 
 /**
  * Sends tasks to the BullMQ queue shared by all workers of this engine version, and reads their results from a stream
- * private to the sweep.
+ * private to the experiment.
  *
  * A task may produce several results if its worker was presumed dead or Redis lost the task. All of them must match.
  */
-class Pool implements Executor {
+class RedisExecutor<Job, Output> implements ManagedExecutor<Job, Output> {
+  readonly #type: JobType<Job, Output>;
   readonly #redis: Redis;
   readonly #queue: Queue;
   readonly #workers: WorkerMonitor;
   readonly #watchdog: RedisWatchdog;
   /** The key of the result stream. A task ID is this key followed by a sequence number. */
-  readonly #streamKey = `sweep-${randomUUID()}`;
-  readonly #open = new Map<string, OpenTask>();
+  readonly #streamKey = `experiment-${randomUUID()}`;
+  readonly #open = new Map<string, OpenTask<Output>>();
   readonly #digests = new ResultDigests();
   #tasks = 0;
   /** The ID of the last stream entry that was read. */
@@ -112,7 +118,14 @@ class Pool implements Executor {
   #isClosed = false;
   #problem: Error | undefined;
 
-  constructor(redis: Redis, queue: Queue, workers: WorkerMonitor, watchdog: RedisWatchdog) {
+  constructor(
+    type: JobType<Job, Output>,
+    redis: Redis,
+    queue: Queue,
+    workers: WorkerMonitor,
+    watchdog: RedisWatchdog,
+  ) {
+    this.#type = type;
     this.#redis = redis;
     this.#queue = queue;
     this.#workers = workers;
@@ -123,19 +136,19 @@ class Pool implements Executor {
     this.#collect().catch((error: unknown) => this.#fail(error as Error));
   }
 
-  get width(): number {
+  get concurrency(): number {
     return Math.max(1, this.#workers.count);
   }
 
-  get gone(): Promise<undefined> {
-    return this.#watchdog.gone;
+  get disconnected(): Promise<undefined> {
+    return this.#watchdog.disconnected;
   }
 
-  run(task: SweepTask): Promise<BatchResult> {
+  run(jobs: readonly Job[]): Promise<BatchResult<Output>> {
     if (this.#problem !== undefined) return Promise.reject(this.#problem);
     const name = `${this.#streamKey}-${++this.#tasks}`;
     return new Promise((resolve, reject) => {
-      this.#open.set(name, { task, resolve, reject });
+      this.#open.set(name, { batch: { type: this.#type, jobs }, resolve, reject });
       this.#add([name]).catch(reject);
     });
   }
@@ -159,20 +172,20 @@ class Pool implements Executor {
   async #add(names: readonly string[]): Promise<void> {
     await this.#queue.addBulk(
       names.map((name) => ({
-        name: "runs",
-        data: { ...this.#open.get(name)!.task, answers: this.#streamKey },
+        name: this.#type.kind,
+        data: { stream: this.#streamKey, batch: encode(this.#open.get(name)!.batch) } satisfies QueuedTask,
         opts: { jobId: name, attempts: 3, removeOnComplete: true },
       })),
     );
   }
 
   async #collect(): Promise<void> {
-    for (let look = 1; !this.#isClosed; look++) {
+    for (let poll = 1; !this.#isClosed; poll++) {
       const streamExists = await this.#redis.expire(this.#streamKey, STREAM_TTL_S);
       this.#watchdog.recordResponse();
       if (streamExists === 0 || !this.#isRegistered) await this.#register();
       if ((await this.#readResults()) === 0) await setTimeout(POLL_INTERVAL_MS);
-      if (look % POLLS_PER_WORKER_CHECK > 0 || this.#isClosed) continue;
+      if (poll % POLLS_PER_WORKER_CHECK > 0 || this.#isClosed) continue;
       await this.#workers.poll();
       await this.#checkFailedTasks();
     }
@@ -197,16 +210,16 @@ class Pool implements Executor {
     const entries = found?.[0]?.[1] ?? [];
     for (const [id, [, name, , text]] of entries) {
       this.#lastEntryId = id;
-      if (text !== undefined) this.#take(name!, JSON.parse(text) as BatchResult);
+      if (text !== undefined) this.#take(name!, decode(text) as BatchResult<Output>);
     }
     if (entries.length > 0) await this.#redis.xdel(this.#streamKey, ...entries.map(([id]) => id));
     return entries.length;
   }
 
-  #take(name: string, result: BatchResult): void {
+  #take(name: string, result: BatchResult<Output>): void {
     const found = this.#digests.compare(name, result);
     if (found === "different") {
-      const runs = result.ok && result.value[0] !== undefined ? runsFrom(result.value[0]) : "runs";
+      const runs = this.#describe(result.ok ? result.value[0] : undefined);
       this.#fail(redisError(`two workers returned different results for the ${runs} (${name})`));
     }
     this.#open.get(name)?.resolve(result);
@@ -214,17 +227,23 @@ class Pool implements Executor {
   }
 
   /**
-   * Fails the sweep if BullMQ has marked one of its tasks as failed, because workers repeatedly died or could not start
+   * Fails the experiment if BullMQ has marked one of its tasks as failed, because workers repeatedly died or could not start
    * it.
    */
   async #checkFailedTasks(): Promise<void> {
     for (const job of await this.#queue.getFailed()) {
       const open = this.#open.get(job.id ?? "");
-      const [first] = open?.task.jobs ?? [];
-      if (first === undefined) continue;
+      if (open === undefined) continue;
       const reason = job.failedReason ?? "no reason given";
-      this.#fail(redisError(`the ${runsFrom(first)} failed on every worker: ${reason}`));
+      this.#fail(redisError(`the ${this.#describe(open.batch.jobs[0])} failed on every worker: ${reason}`));
     }
+  }
+
+  /** Describes a batch by its first job or result. */
+  #describe(first: unknown): string {
+    if (this.#type.kind !== "run" || first === undefined) return "runs";
+    const { set, seed } = first as Pick<SweepJob, "set" | "seed">;
+    return `runs starting at ${[...set.map((pair) => pair.join("=")), `seed=${seed}`].join(" ")}`;
   }
 
   #fail(error: Error): void {
@@ -234,8 +253,21 @@ class Pool implements Executor {
   }
 }
 
-function runsFrom({ set, seed }: Pick<SweepJob, "set" | "seed">): string {
-  return `runs starting at ${[...set.map((pair) => pair.join("=")), `seed=${seed}`].join(" ")}`;
+/**
+ * Stores the digests of the first result of each task, to verify duplicate results. A duplicate must match, but may
+ * cover more or fewer jobs, because workers return the results they have when their time limit expires.
+ */
+export class ResultDigests {
+  readonly #digests = new Map<string, string>();
+
+  /** Compares a result with the first result of the same task. */
+  compare(task: string, result: BatchResult<unknown>): "first" | "equal" | "different" {
+    const digest = result.ok ? result.value.map(hashValue).join("") : hashValue(result.error);
+    const first = this.#digests.get(task);
+    if (first === undefined) this.#digests.set(task, digest);
+    if (first === undefined) return "first";
+    return first.startsWith(digest) || digest.startsWith(first) ? "equal" : "different";
+  }
 }
 
 function redisError(problem: string): IoError {

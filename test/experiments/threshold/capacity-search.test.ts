@@ -1,6 +1,11 @@
 import { expect, test } from "vitest";
-import { planLoadSearch, runJobs } from "../../../../src/experiments/index.ts";
-import { findCapacity } from "../../../../src/ui/pages/threshold/capacity.ts";
+import {
+  CapacitySearch,
+  createInlineExecutor,
+  planLoadSearch,
+  runExperiment,
+  scenarioJobs,
+} from "../../../src/experiments/index.ts";
 
 const RETRIES = "{ timeout: 1s, retry: { maxAttempts: 3 } }";
 
@@ -33,11 +38,9 @@ run: { until: 40s }
     const source = { text, file: "capacity.yaml", set: [] };
     const question = planLoadSearch(source);
     if (!question.ok) throw new Error(question.error);
-    const { low, high } = await findCapacity(source, question.value, 0.35 * expected, (faultFree, jobs) => {
-      const rows = runJobs(faultFree, jobs);
-      if (!rows.ok) throw new Error(JSON.stringify(rows.error));
-      return Promise.resolve(rows.value);
-    });
+    const search = new CapacitySearch(source, question.value, 0.35 * expected);
+    await runExperiment(search, createInlineExecutor(scenarioJobs(search.source)));
+    const { low, high } = search.result();
     expect(low).toBeLessThanOrEqual(expected);
     expect(low).toBeGreaterThan(0.8 * expected);
     expect(high).toBeGreaterThanOrEqual(expected);

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { Batches, type Batch } from "../../src/cli/execution/batches.ts";
+import { Batches, type Batch } from "../../../src/experiments/runner/batches.ts";
 
 const rowsOf = ({ from, until }: Batch, most = Infinity): number[] =>
   Array.from({ length: Math.min(most, until - from) }, (_, index) => from + index);
 
-describe("batches of a sweep", () => {
+describe("batches of a round", () => {
   it("return every result once and in order, for any completion order and partial results", () => {
     // Use a seeded generator, so that failures are reproducible.
     let state = 7;

@@ -6,7 +6,7 @@ export interface Batch {
 
 /** Maximum number of jobs in a batch. */
 const MAX_BATCH_SIZE = 2_000;
-/** Maximum number of jobs started ahead of the first unfinished one. Their rows are buffered in memory. */
+/** Maximum number of jobs started ahead of the first unfinished one. Their results are buffered in memory. */
 const MAX_JOBS_AHEAD = 100_000;
 /**
  * The remaining jobs are divided into this many batches per worker. Batches therefore shrink toward the end, so that
@@ -15,27 +15,22 @@ const MAX_JOBS_AHEAD = 100_000;
 const BATCHES_PER_WORKER = 4;
 
 /**
- * Divides the jobs of a sweep into batches and returns their results in job order. A worker may return results for only
+ * Divides the jobs of a round into batches and returns their results in job order. A worker may return results for only
  * the first jobs of its batch. The remaining jobs are requeued ahead of later ones.
  */
-export class Batches<Row> {
+export class Batches<Output> {
   readonly #count: number;
   /** Unassigned jobs, in order. Contains no empty batch. */
   readonly #waiting: Batch[];
   #waitingJobs: number;
   /** Out-of-order results, keyed by the index of their first job. */
-  readonly #early = new Map<number, readonly Row[]>();
+  readonly #early = new Map<number, readonly Output[]>();
   #inOrder = 0;
 
   constructor(count: number) {
     this.#count = count;
     this.#waiting = count === 0 ? [] : [{ from: 0, until: count }];
     this.#waitingJobs = count;
-  }
-
-  /** The number of results that have been returned in order. */
-  get done(): number {
-    return this.#inOrder;
   }
 
   /** Whether all results have been returned. */
@@ -59,11 +54,11 @@ export class Batches<Row> {
    * Records the results of the first jobs of a batch (at least one). Returns all results that can now be delivered in
    * job order.
    */
-  finish({ from, until }: Batch, rows: readonly Row[]): readonly Row[] {
-    const end = from + rows.length;
+  finish({ from, until }: Batch, results: readonly Output[]): readonly Output[] {
+    const end = from + results.length;
     if (end < until) this.#requeue({ from: end, until });
-    this.#early.set(from, rows);
-    const ready: Row[] = [];
+    this.#early.set(from, results);
+    const ready: Output[] = [];
     for (
       let next = this.#early.get(this.#inOrder);
       next !== undefined;
@@ -71,7 +66,7 @@ export class Batches<Row> {
     ) {
       this.#early.delete(this.#inOrder);
       this.#inOrder += next.length;
-      for (const row of next) ready.push(row);
+      for (const result of next) ready.push(result);
     }
     return ready;
   }

@@ -1,0 +1,86 @@
+/** The types of jobs that experiments consist of, and the code that runs them in every executor's workers. */
+import { ok, type InputError, type Result } from "../../base/index.ts";
+import { runFuzzJob, type FuzzJob, type FuzzJobResult } from "../fuzz/fuzz.ts";
+import { TrialRunner } from "../fuzz/run-trial.ts";
+import { RareRunner, type RareJob, type RareJobResult } from "../rare-event/rare-job.ts";
+import { JobRunner, type SweepJob, type SweepRow, type SweepSource } from "../sweep/sweep.ts";
+import type { BatchResult, Executor } from "./run-experiment.ts";
+
+/** Tells a worker how to run the jobs of an experiment. It is plain data, so it can be sent to other machines. */
+export type JobType<Job = never, Output = unknown> = (
+  | { readonly kind: "run"; readonly source: SweepSource }
+  | { readonly kind: "fuzz" }
+  | { readonly kind: "rare-event" }
+) & {
+  /** Never set. It associates the types of the jobs and of their results with this value. */
+  readonly signature?: (job: Job) => Output;
+};
+
+/** A batch of jobs, as sent to a worker. */
+export interface JobBatch<Output = unknown> {
+  readonly type: JobType<never, Output>;
+  readonly jobs: readonly unknown[];
+}
+
+/** Each job runs the scenario with one seed and one combination of settings. */
+export function scenarioJobs(source: SweepSource): JobType<SweepJob, SweepRow> {
+  return { kind: "run", source };
+}
+
+export const FUZZ_JOBS: JobType<FuzzJob, FuzzJobResult> = { kind: "fuzz" };
+
+export const RARE_EVENT_JOBS: JobType<RareJob, RareJobResult> = { kind: "rare-event" };
+
+export interface BatchLimits {
+  /** Polled between jobs. Once it returns true, the batch ends with the results so far. */
+  readonly shouldYield?: () => boolean;
+  /** Polled during jobs that can return a partial result. */
+  readonly isCanceled?: () => boolean;
+}
+
+/** Runs batches sequentially. A worker keeps one instance, which caches parsed scenarios and reuses their memory. */
+export class BatchRunner {
+  readonly #runs = new JobRunner();
+  readonly #trials = new TrialRunner();
+  readonly #rareEvents = new RareRunner();
+
+  /** Runs at least the first job. An invalid job ends the batch, and its errors are returned only if it is the first. */
+  run<Output>(
+    { type, jobs }: JobBatch<Output>,
+    { shouldYield, isCanceled }: BatchLimits = {},
+  ): BatchResult<Output> {
+    const results: Output[] = [];
+    for (const job of jobs) {
+      const result = this.#runJob(type, job, isCanceled);
+      if (!result.ok) return results.length === 0 ? result : ok(results);
+      results.push(result.value as Output);
+      if (shouldYield?.() === true) break;
+    }
+    return ok(results);
+  }
+
+  #runJob(type: JobType, job: unknown, isCanceled?: () => boolean): Result<unknown, readonly InputError[]> {
+    switch (type.kind) {
+      case "run":
+        return this.#runs.run(type.source, job as SweepJob);
+      case "fuzz":
+        return ok(runFuzzJob(job as FuzzJob, this.#trials));
+      case "rare-event":
+        return ok(this.#rareEvents.run(job as RareJob, isCanceled));
+    }
+  }
+}
+
+/**
+ * Returns an executor that runs jobs on the calling thread.
+ *
+ * @param schedule - Runs a batch, with the limits of its choice. It can first yield to the event loop. Default: runs the
+ *   whole batch immediately.
+ */
+export function createInlineExecutor<Job, Output>(
+  type: JobType<Job, Output>,
+  schedule: <T>(runBatch: (limits?: BatchLimits) => T) => Promise<T> = async (runBatch) => runBatch(),
+): Executor<Job, Output> {
+  const runner = new BatchRunner();
+  return { concurrency: 1, run: (jobs) => schedule((limits) => runner.run({ type, jobs }, limits)) };
+}

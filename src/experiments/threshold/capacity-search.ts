@@ -1,0 +1,127 @@
+import type { Experiment, ExperimentProgress } from "../experiment.ts";
+import type { LoadSearchPlan } from "../load-search.ts";
+import type { SweepJob, SweepRow, SweepSource } from "../sweep/sweep.ts";
+import { conditionSettings, isSatisfied, parseSearchCondition, type Condition } from "./condition.ts";
+import { rangeValue } from "./range.ts";
+
+/** Bounds on the load that a system sustains without faults, in requests per second. */
+export interface Capacity {
+  /** Lower bound: a load that the system sustained according to its measured goodput, or 0 if no such load is known. */
+  readonly low: number;
+  /** The lowest load at which a run failed, or Infinity if none did. */
+  readonly high: number;
+}
+
+export const UNKNOWN_CAPACITY: Capacity = { low: 0, high: Infinity };
+
+const LOADS_PER_ROUND = 4;
+const MAX_ROUNDS = 6;
+/** The search ends when a passing and a failing load are this close, relative to the failing one. */
+const RESOLUTION = 0.05;
+
+/**
+ * Estimates the capacity with one fault-free run per load, searching from `from` up to twice the top of the search
+ * range. A short run can pass under slight overload, so the lower bound comes from the measured goodput, not from the
+ * load that passed.
+ */
+export class CapacitySearch implements Experiment {
+  /** The scenario that the jobs run: without faults, and with the metrics that the search needs. */
+  readonly source: SweepSource;
+  readonly #plan: LoadSearchPlan;
+  readonly #from: number;
+  readonly #condition: Condition;
+  #low = UNKNOWN_CAPACITY.low;
+  #high = UNKNOWN_CAPACITY.high;
+  /** The highest load at which a run passed. */
+  #passed: number;
+  /** The availability at the lowest load. */
+  #baseline: number | undefined;
+  /** The loads of the current round. */
+  #loads: number[] = [];
+  #rounds = 0;
+  #runs = 0;
+
+  constructor(source: SweepSource, plan: LoadSearchPlan, from: number) {
+    this.#plan = plan;
+    this.#from = from;
+    this.#passed = from;
+    this.#condition = parseSearchCondition(`recovered from ${plan.untilUs / 2e6}s`);
+    const metrics = ["metrics", JSON.stringify([this.#condition.text, "goodput", "availability"])] as const;
+    const settings = conditionSettings(this.#condition).filter(([path]) => path !== "metrics");
+    this.source = { ...source, set: [...source.set, ...(plan.unharmed ?? []), ...settings, metrics] };
+  }
+
+  get progress(): ExperimentProgress {
+    return { runs: this.#runs, expected: MAX_ROUNDS * LOADS_PER_ROUND + 1 };
+  }
+
+  next(): SweepJob[] {
+    if (this.#isFinished()) return [];
+    const [parameter, range] = this.#plan.vary;
+    const step = (Math.min(this.#high, 2 * range.high) - this.#passed) / LOADS_PER_ROUND;
+    this.#loads = Array.from({ length: LOADS_PER_ROUND }, (_, index) =>
+      Number((this.#passed + (index + 1) * step).toPrecision(3)),
+    );
+    if (this.#rounds++ === 0 && this.#from > 0) this.#loads.unshift(Number(this.#from.toPrecision(3)));
+    return this.#loads.map((load, index) => ({
+      index,
+      seed: "1",
+      set: [[parameter, rangeValue(range, load)]],
+    }));
+  }
+
+  take(rows: readonly SweepRow[]): void {
+    this.#runs += rows.length;
+    for (const [index, row] of rows.entries()) {
+      const load = this.#loads[index]!;
+      this.#baseline ??= row.metrics["availability"] ?? 0;
+      const hasFailed = isSatisfied(this.#condition, row) === false || isShedding(row, this.#baseline);
+      // The search for the recovery threshold has already classified the load `from`. The run at that load is used only
+      // to measure goodput and never counts as a failure.
+      if (load > this.#from * 1.01 && hasFailed) {
+        this.#high = load;
+        return;
+      }
+      this.#passed = load;
+      this.#low = Math.max(this.#low, sustainedLoad(load, row));
+    }
+  }
+
+  result(): Capacity {
+    return { low: Math.min(this.#low, this.#high), high: this.#high };
+  }
+
+  #isFinished(): boolean {
+    // Random faults cannot be disabled, so the capacity is unknown.
+    if (this.#plan.unharmed === undefined) return true;
+    if (this.#rounds > 0 && this.#high === Infinity) return true;
+    return this.#rounds === MAX_ROUNDS || this.#passed >= (1 - RESOLUTION) * this.#high;
+  }
+}
+
+/**
+ * Returns whether the system is shedding load. Such a system is stable, so the recovery check alone would pass it.
+ *
+ * Availability must be below `baseline`, the availability at the lowest load. The drop must exceed both three standard
+ * errors and `RESOLUTION`.
+ */
+function isShedding({ metrics, coverage }: SweepRow, baseline: number): boolean {
+  const completed = coverage?.["availability"]?.covered ?? 0;
+  return baseline - (metrics["availability"] ?? 0) > Math.max(RESOLUTION, 3 / Math.sqrt(completed));
+}
+
+/**
+ * Returns a conservative estimate of the load that a run sustained. It subtracts two terms from `load`:
+ *
+ * - the rate of failed or unfinished requests across all clients
+ * - a margin of three standard errors
+ */
+function sustainedLoad(load: number, { metrics, coverage, exceededLimit }: SweepRow): number {
+  const goodput = metrics["goodput"] ?? 0;
+  const counts = coverage?.["availability"];
+  if (goodput === 0 || counts === undefined || exceededLimit !== undefined) return 0;
+  const succeeded = counts.covered * (metrics["availability"] ?? 0);
+  // Arrivals and exponential service times each add a variance equal to the count.
+  const shortfall = counts.requests - succeeded + 3 * Math.sqrt(2 * counts.requests);
+  return load - (shortfall * goodput) / succeeded;
+}
