@@ -20,7 +20,6 @@ export {
   type Coverage,
 } from "./coverage.ts";
 export { sumCounts, type OperationCounts } from "./operation-counts.ts";
-export { flowOf, nodeCountsOf } from "./read-series.ts";
 export { KEEP_SENDING, LATER_FAULT, OWN_OBJECTIVE } from "./recovery/advice.ts";
 export { isAliased } from "./recovery/aliasing.ts";
 export {

@@ -40,15 +40,6 @@ export function sumCounts(counts: ReadonlyMap<string, OperationCounts>, f?: stri
   return sum;
 }
 
-/** Adds the counts in `from` to those of the same operation in `to`. */
-export function addCounts(to: CountsByKind, from: ReadonlyMap<string, OperationCounts>): void {
-  for (const [kind, counts] of from) {
-    const known = to.get(kind) ?? createCounts();
-    addTo(known, counts);
-    to.set(kind, known);
-  }
-}
-
 function addTo(sum: OperationCounts, one: OperationCounts): void {
   sum.begun += one.begun;
   sum.ok += one.ok;

@@ -1,9 +1,8 @@
 import { assert, clone, createHistogram, DenseMap, recordValue, type Histogram } from "../base/index.ts";
-import type { EventKind, NodeId, Observer, RecordedEntry } from "../runtime/index.ts";
+import type { NodeId, Observer, RecordedEntry } from "../runtime/index.ts";
 import { hasDefiniteResult } from "../history/index.ts";
 import { countEntry, type CountsByKind } from "./operation-counts.ts";
 import { recordEnd, recordStart, seriesOf, type RequestLog } from "./request-log.ts";
-import { RunSeries, type SavedSeries, type Series } from "./run-series.ts";
 
 /**
  * Selects the operations invoked in `fromUs` ≤ t < `toUs` by the given clients, or by all clients if `clients` is
@@ -58,7 +57,6 @@ export function isSuccess(entry: Pick<Entry, "type" | "error" | "update">): bool
 }
 
 interface RunMetricsCheckpoint {
-  readonly series: SavedSeries | undefined;
   readonly tallies: readonly CountsByKind[];
   readonly requests: readonly RequestCounts[];
   readonly log: RequestLog;
@@ -70,8 +68,8 @@ interface RunMetricsCheckpoint {
 }
 
 /**
- * Computes metrics incrementally for a run that records no history. Memory use depends on the nodes, the links in use,
- * the operations in flight and the time bins of the request log, not on the number of operations.
+ * Computes metrics incrementally for a run that records no history. Memory use depends on the operations in
+ * flight and the time bins of the request log, not on the number of operations.
  *
  * A time span chosen after the run could be resolved only to the width of a bin. The scopes that a scenario's metrics
  * use are known before the run, so each gets its own exact tally.
@@ -86,7 +84,6 @@ export class RunMetrics implements Observer {
   readonly #groups: readonly string[];
   /** Start time of each update in flight, µs, by `UpdateStep.id`. */
   #updateStarts = new Map<number, number>();
-  readonly #series: RunSeries | undefined;
   /** Start time of each operation in flight, in microseconds, by process. */
   #reads = new DenseMap<number>();
   #updates = new DenseMap<number>();
@@ -94,13 +91,9 @@ export class RunMetrics implements Observer {
   /** The tallies leave out operations and requests that start later. */
   #lastStartUs = Infinity;
 
-  /**
-   * @param nodes - Number of nodes for the time series, or 0 to record no series.
-   * @param groups - Client group of each node, for the request log. Nodes without an entry form the group "".
-   */
-  constructor(nodes: number, parts: readonly TallyScope[] = [], groups: readonly string[] = []) {
+  /** @param groups - Client group of each node, for the request log. Nodes without an entry form the group "". */
+  constructor(parts: readonly TallyScope[] = [], groups: readonly string[] = []) {
     this.#groups = groups;
-    this.#series = nodes === 0 ? undefined : new RunSeries(nodes);
     const all: readonly TallyScope[] = [{ fromUs: 0, toUs: Infinity }, ...parts];
     this.tallies = all
       .filter((part, index) => all.findIndex((other) => isSameScope(part, other)) === index)
@@ -125,7 +118,7 @@ export class RunMetrics implements Observer {
    */
   forRequestsUntil(lastStartUs: number): RunMetrics {
     const parts = this.tallies.map(({ part }) => part);
-    const metrics = new RunMetrics(0, parts, this.#groups);
+    const metrics = new RunMetrics(parts, this.#groups);
     metrics.#lastStartUs = lastStartUs;
     return metrics;
   }
@@ -133,14 +126,6 @@ export class RunMetrics implements Observer {
   /** Returns the tally for a scope, or undefined if the scope was not registered before the run. */
   tallyOf(wanted: TallyScope): Tally | undefined {
     return this.tallies.find(({ part }) => isSameScope(part, wanted));
-  }
-
-  onSend(timeUs: number, from: NodeId, to: NodeId): void {
-    this.#series?.onSend(timeUs, from, to);
-  }
-
-  onArrival(timeUs: number, from: NodeId, to: NodeId, outcome: EventKind): void {
-    this.#series?.onArrival(timeUs, from, to, outcome);
   }
 
   onEntry(timeUs: number, client: NodeId, entry: Entry): void {
@@ -158,7 +143,6 @@ export class RunMetrics implements Observer {
       if (f !== "read" && type !== "fail") this.#lastUpdateUs = timeUs;
     }
     const latencyUs = timeUs - invokedUs;
-    this.#series?.onEntry(timeUs, client, entry, latencyUs);
     // An indexed loop, because an iterator would cost as much as the counting itself.
     for (let index = 0; index < this.tallies.length; index++) {
       const { part, counts } = this.tallies[index]!;
@@ -201,11 +185,6 @@ export class RunMetrics implements Observer {
     }
   }
 
-  /** The time series of messages and operations, or undefined if it is not recorded. */
-  get series(): Series | undefined {
-    return this.#series?.read();
-  }
-
   /**
    * The last time at which an operation that may have modified state was invoked or completed, in microseconds, or 0 if
    * there is none.
@@ -218,7 +197,6 @@ export class RunMetrics implements Observer {
 
   checkpoint(): RunMetricsCheckpoint {
     return {
-      series: this.#series?.checkpoint(),
       tallies: this.tallies.map(({ counts }) => clone(counts)),
       requests: this.tallies.map(({ requests }) => clone(requests)),
       log: clone(this.log),
@@ -232,13 +210,12 @@ export class RunMetrics implements Observer {
 
   /** Restores a checkpoint. The scopes must be the same as in the saved run. */
   restore(saved: unknown): void {
-    const { series, tallies, requests, log, updateStarts, reads, updates, lastUpdateUs, writers } =
+    const { tallies, requests, log, updateStarts, reads, updates, lastUpdateUs, writers } =
       saved as RunMetricsCheckpoint;
     assert(
       tallies.length === this.tallies.length,
       "a restored run must have the same metric scopes as its snapshot",
     );
-    if (series !== undefined) this.#series?.restore(series);
     this.tallies.forEach((tally, index) => {
       const { counts } = tally;
       tally.requests = clone(requests[index]!);

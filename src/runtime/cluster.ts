@@ -365,7 +365,6 @@ export class Cluster {
     const { queue, current } = this.kernel;
     const { dropReason } = this.network;
     queue.schedule(queue.nowUs + delayUs, EventKind.deliver, to, from, tag, dropReason, current, message);
-    this.observer?.onSend(queue.nowUs, from, to);
   }
 
   #invalidSendError(from: NodeId, to: NodeId, message: Message): Error {

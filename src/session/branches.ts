@@ -305,9 +305,7 @@ export class Branches {
 
 /** Returns the recording factory for a metrics-only scenario, or undefined if every event is traced. */
 function countingFor(scenario: Scenario): TimelineOptions["counting"] {
-  return scenario.document.run.record === "metrics"
-    ? (spec) => countingOnly(scenario, spec, false)
-    : undefined;
+  return scenario.document.run.record === "metrics" ? (spec) => countingOnly(scenario, spec) : undefined;
 }
 
 /** Number of events per step when recomputing an evicted run. */

@@ -3,12 +3,10 @@ import { describe, expect, it } from "vitest";
 import {
   Cluster,
   EventKind,
-  kindOf,
   type ClusterSpec,
   type Fault,
   type LinkSpec,
   type Message,
-  type Observer,
   type Program,
 } from "../../src/runtime/index.ts";
 import { distribution, link, planned, specOf } from "./chatter.ts";
@@ -271,30 +269,6 @@ describe("a connection under random faults", () => {
       .map(([kind, links, forUs]): Fault => ({ do: kind, ...links, probability: 0.4, forUs })),
   );
   const plan = fc.array(fc.tuple(fc.integer({ min: 0, max: 400 }), fault), { maxLength: 6 });
-
-  it("notifies the observer once when each message is sent and once when it arrives or is dropped", () => {
-    fc.assert(
-      fc.property(plan, (faults) => {
-        let underWay = 0;
-        const observer: Observer = {
-          onSend: () => underWay++,
-          onArrival: () => underWay--,
-          onEntry: () => undefined,
-          checkpoint: () => undefined,
-          restore: () => undefined,
-        };
-        const cluster = Cluster.create(specWith(faults, 500), "1", "off", {
-          recording: { notes: new Set(), observer },
-        });
-        cluster.run(Infinity);
-        const { queue } = cluster.kernel;
-        const waiting = queue.waiting((slot) => kindOf(queue.kind[slot]!) === EventKind.deliver).length;
-        const held = cluster.nodes.flatMap(({ backlog }) => backlog);
-        expect(underWay).toBe(waiting + held.filter(({ kind }) => kindOf(kind) === EventKind.deliver).length);
-      }),
-      { numRuns: scaledRuns(50) },
-    );
-  });
 
   it("delivers messages in order and loses none without reporting a disconnect", () => {
     fc.assert(

@@ -48,8 +48,6 @@ export interface RarePath {
 const NO_RECORDING: Recording = {
   notes: new Set(),
   observer: {
-    onSend: () => undefined,
-    onArrival: () => undefined,
     onEntry: () => undefined,
     checkpoint: () => undefined,
     restore: () => undefined,

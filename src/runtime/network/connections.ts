@@ -68,7 +68,6 @@ export function sendConnected(
   const extra = extraOf(connection) | network.dropReason;
   const arrivalUs = arriveInOrder(end, queue.nowUs + network.delayUs);
   queue.schedule(arrivalUs, EventKind.deliver, to, from, tag, extra, current, message);
-  cluster.observer?.onSend(queue.nowUs, from, to);
   end.lastCause = current;
   if (end.unanswered++ > 0) return;
   end.silentSinceUs = queue.nowUs;

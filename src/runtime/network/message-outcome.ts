@@ -17,7 +17,6 @@ export function recordMessageOutcome(
   cluster.arrivals[eventKind]!++;
   if (eventKind !== EventKind.deliver && cluster.nodes[to]!.program.isAsync && isSuccess(payload))
     pushTo(cluster.recorder.droppedReplies, { from, to, id: payload.id });
-  cluster.observer?.onArrival(cluster.kernel.nowUs, from, to, eventKind);
 }
 
 function isSuccess(payload: unknown): payload is ClientReply {

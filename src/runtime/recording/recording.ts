@@ -1,4 +1,3 @@
-import type { EventKind } from "../event-kind.ts";
 import type { NodeId } from "../program/program.ts";
 import type { ClientEntry } from "./recorder.ts";
 
@@ -15,17 +14,10 @@ export interface Recording {
 }
 
 /**
- * Receives the messages and operations of a run in time order, without affecting the run. Its state is included in the
+ * Receives the operations of a run in time order, without affecting the run. Its state is included in the
  * run's checkpoints.
  */
 export interface Observer {
-  /** Called when a message is sent. A duplicate counts as a separate message. */
-  onSend(timeUs: number, from: NodeId, to: NodeId): void;
-  /**
-   * Called once for every sent message, when it is handled or dropped. The event kind is `deliver` or one of the drop
-   * kinds.
-   */
-  onArrival(timeUs: number, from: NodeId, to: NodeId, fate: EventKind): void;
   /** Called when a client invokes or completes an operation. */
   onEntry(timeUs: number, client: NodeId, entry: ClientEntry): void;
   /**

@@ -21,14 +21,9 @@ const REQUIRED_NOTES = ["role", "status", "elected", "leader-heard", "fault", "f
 const HISTORY_FUNCTIONS: readonly string[] = ["outcome", "result"];
 
 /**
- * Returns the recording configuration for a run without a history. It records the metrics that the scenario requests
- * and, if `hasSeries` is set, time series of all messages and operations.
+ * Returns the recording configuration for a run without a history. It records the metrics that the scenario requests.
  */
-export function countingOnly(
-  scenario: Scenario,
-  { nodes }: Pick<ClusterSpec, "nodes">,
-  hasSeries: boolean,
-): Recording {
+export function countingOnly(scenario: Scenario, { nodes }: Pick<ClusterSpec, "nodes">): Recording {
   const calls = callsOf(scenario);
   const parts = requestedMetrics(scenario)
     .filter(usesTally)
@@ -40,7 +35,7 @@ export function countingOnly(
   const keyEventKinds = nodes.flatMap(({ program }) => program.keyEvents ?? []);
   return {
     notes: new Set([...REQUIRED_NOTES, ...keyEventKinds, ...counted]),
-    observer: new RunMetrics(hasSeries ? nodes.length : 0, parts, groupNames(nodes)),
+    observer: new RunMetrics(parts, groupNames(nodes)),
   };
 }
 

@@ -18,7 +18,7 @@ export function requestLog(cluster: Cluster): RequestLog {
   if (observer instanceof RunMetrics) return observer.log;
   const known = logs.get(cluster);
   if (known?.events === events) return known.log;
-  const metrics = new RunMetrics(0, [], groupNames(spec.nodes));
+  const metrics = new RunMetrics([], groupNames(spec.nodes));
   for (const entry of valuesOf(history)) metrics.onEntry(entry.timeUs, entry.node, entry);
   logs.set(cluster, { events, log: metrics.log });
   return metrics.log;

@@ -152,9 +152,7 @@ export function createRun(scenario: Scenario, options: RunOptions = {}): Run {
   const isMinimal = options.record === "least" && !requiresSamples(scenario);
   const spec: ClusterSpec = { ...compiled, sampling: isMinimal ? "recovery" : samplingOf(scenario) };
   const level = traceLevel(scenario, options.trace);
-  const recording = shouldRecordHistory(scenario, options.record)
-    ? undefined
-    : countingOnly(scenario, spec, options.record !== "least");
+  const recording = shouldRecordHistory(scenario, options.record) ? undefined : countingOnly(scenario, spec);
   const cluster =
     options.from === undefined
       ? Cluster.create(spec, seed, level, {

@@ -559,7 +559,7 @@ export function createControl(
   spec: Cluster["spec"],
   notes: ReadonlySet<string> = new Set(),
 ): Cluster {
-  const recording = { notes, observer: new RunMetrics(0, [], groupNames(spec.nodes)) };
+  const recording = { notes, observer: new RunMetrics([], groupNames(spec.nodes)) };
   return Cluster.create(spec, kernel.seed, "off", { recording });
 }
 
