@@ -11,6 +11,7 @@ export {
   type AppendList,
 } from "./collections/append-list.ts";
 export * from "./assert.ts";
+export * from "./clamp.ts";
 export * from "./clone.ts";
 export * from "./collections/count-leading.ts";
 export { pluralize, groupDigits } from "./text/pluralize.ts";
@@ -40,6 +41,7 @@ export * from "./collections/heap.ts";
 export * from "./histogram.ts";
 export * from "./input-error.ts";
 export { growInt32Array, IntList } from "./collections/int-list.ts";
+export * from "./is-record.ts";
 export * from "./leading-role.ts";
 export * from "./text/nearest-name.ts";
 export * from "./text/percent.ts";

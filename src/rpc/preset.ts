@@ -1,3 +1,5 @@
+import { isRecord } from "../base/index.ts";
+
 /** A preset that models specific versions of real software. */
 export interface Versioned {
   /** The versions that have this behavior. The first is the default. */
@@ -34,11 +36,7 @@ export function override<T extends object>(base: T, overrides: T): T {
   const merged = { ...base } as Record<string, unknown>;
   for (const [key, value] of Object.entries(overrides)) {
     const before = merged[key];
-    merged[key] = isPlainObject(before) && isPlainObject(value) ? { ...before, ...value } : value;
+    merged[key] = isRecord(before) && isRecord(value) ? { ...before, ...value } : value;
   }
   return merged as T;
-}
-
-function isPlainObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -1,4 +1,4 @@
-import { formatDisconnect, formatFaultLabel, isAppendList } from "../base/index.ts";
+import { formatDisconnect, formatFaultLabel, isAppendList, isRecord } from "../base/index.ts";
 import { EventKind, type Cluster, type FaultPayload, type Message, type Note } from "../runtime/index.ts";
 import { NO_CAUSE, type Trace } from "../kernel/index.ts";
 import type { EventDetail } from "./api.ts";
@@ -112,8 +112,9 @@ export function formatDiskCell(cluster: Cluster, id: number, cell: string): stri
   const value = disk.cells.get(cell);
   if (program.describeCell !== undefined)
     return program.describeCell(cell, value, (node) => cluster.nameOf(node));
-  const isRecord = typeof value === "object" && value !== null && !Array.isArray(value);
-  return isRecord && !isAppendList(value) ? formatFields(Object.entries(value)) : formatPlainData(value);
+  return isRecord(value) && !isAppendList(value)
+    ? formatFields(Object.entries(value))
+    : formatPlainData(value);
 }
 
 function formatFields(fields: readonly (readonly [name: string, value: unknown])[]): string {

@@ -1,4 +1,4 @@
-import { mean } from "../../base/index.ts";
+import { mean, clamp } from "../../base/index.ts";
 import type { Estimate } from "../statistics/estimate.ts";
 import { difference } from "../statistics/mean.ts";
 import { proportionInterval } from "../statistics/proportion.ts";
@@ -90,11 +90,11 @@ export function varianceIndices(
     const ratio = isResolved ? (i === j ? byGroup : byPair).ratio(terms, variances[i]!) : undefined;
     if (ratio !== undefined)
       return {
-        value: clamp(ratio.value),
-        low: Math.min(1 - unseen, clamp(ratio.low)),
-        high: Math.max(unseen, clamp(ratio.high)),
+        value: clamp(ratio.value, 0, 1),
+        low: Math.min(1 - unseen, clamp(ratio.low, 0, 1)),
+        high: Math.max(unseen, clamp(ratio.high, 0, 1)),
       };
-    const value = detected[i] && detected[j] && explained > 0 ? clamp(mean(terms) / explained) : 0;
+    const value = detected[i] && detected[j] && explained > 0 ? clamp(mean(terms) / explained, 0, 1) : 0;
     return { value, low: 0, high: 1 };
   };
   const firstOrder = (i: number): number[] =>
@@ -121,8 +121,4 @@ export function varianceIndices(
     isResolved,
     noise: Math.sqrt(mean(noises.map((one) => one * one)) / 2),
   };
-}
-
-function clamp(fraction: number): number {
-  return Math.min(1, Math.max(0, fraction));
 }

@@ -1,5 +1,5 @@
 import { isMap, isSeq, type YAMLMap, type YAMLSeq } from "yaml";
-import { err, formatDuration, ok, type InputError, type Result } from "../../base/index.ts";
+import { err, formatDuration, ok, isRecord, type InputError, type Result } from "../../base/index.ts";
 import { formatFlowYaml } from "./flow-text.ts";
 import {
   addItem,
@@ -53,7 +53,7 @@ export function parseFaultYaml(faultYaml: string): Result<Entry, readonly InputE
   const read = readYaml(migrated, "the fault");
   if (!read.ok) return read;
   const { data } = read.value;
-  if (typeof data === "object" && data !== null && !Array.isArray(data)) {
+  if (isRecord(data)) {
     return ok(withoutKeys(data as Entry, ["at", "disabled"]));
   }
   return err([

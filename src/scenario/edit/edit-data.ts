@@ -1,5 +1,5 @@
 import { isMap, isSeq, type YAMLMap, type YAMLSeq } from "yaml";
-import { err, hashValue, ok, type InputError, type Result } from "../../base/index.ts";
+import { err, hashValue, ok, isRecord, type InputError, type Result } from "../../base/index.ts";
 import { formatFlowYaml } from "./flow-text.ts";
 import {
   addItem,
@@ -18,7 +18,7 @@ import { readYaml, type YamlText } from "../parse/yaml-text.ts";
 /** Parses a scenario's text into plain data. Returns an empty object if the text is invalid or is not a map. */
 export function dataOf(text: string): Entry {
   const yaml = readYaml(text, "");
-  return yaml.ok && isEntry(yaml.value.data) ? yaml.value.data : {};
+  return yaml.ok && isRecord(yaml.value.data) ? yaml.value.data : {};
 }
 
 /**
@@ -33,7 +33,7 @@ export function editData(
   const yaml = readYaml(text, file);
   if (!yaml.ok) return yaml;
   const { data, document } = yaml.value;
-  if (!isEntry(data) || !isMap(document.contents)) return editError(file, "a scenario must be a map");
+  if (!isRecord(data) || !isMap(document.contents)) return editError(file, "a scenario must be a map");
   const wanted = change(data);
   const edited = splice(text, mapSplices(yaml.value, document.contents, data, wanted));
   return parsesTo(edited, wanted)
@@ -66,7 +66,7 @@ function nestedSplices(
   before: unknown,
   after: unknown,
 ): readonly Splice[] | undefined {
-  if (isMap(node) && isEntry(before) && isEntry(after) && Object.keys(after).length > 0)
+  if (isMap(node) && isRecord(before) && isRecord(after) && Object.keys(after).length > 0)
     return mapSplices(yaml, node, before, after);
   return isSeq(node) && Array.isArray(before) && Array.isArray(after) && after.length > 0
     ? listSplices(yaml, node, before, after)
@@ -102,8 +102,4 @@ function listSplices(
 
 function isSame(one: unknown, other: unknown): boolean {
   return hashValue(one) === hashValue(other);
-}
-
-function isEntry(value: unknown): value is Entry {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

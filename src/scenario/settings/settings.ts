@@ -1,4 +1,4 @@
-import { nearestName, type InputError } from "../../base/index.ts";
+import { nearestName, isRecord, type InputError } from "../../base/index.ts";
 import { keysAt, knownPaths, schemasAt } from "../schema/json-schema.ts";
 import { findMeant } from "../parse/schema-diagnostics.ts";
 import { formatPath, hasPath, parsePath, valueAtPath, type Path } from "../parse/source-location.ts";
@@ -61,10 +61,6 @@ export function paramPaths(data: unknown): Map<string, string> {
     if (isRecord(param) && typeof param["path"] === "string") found.set(name, param["path"]);
   }
   return found;
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 function unknownPath(yaml: ScenarioData, name: string): SettingError {

@@ -1,5 +1,6 @@
 /** A map of settings. A preset is untriggered if all the settings that it supplies are untriggered. */
 import { findPreset, override, policyPresets } from "../../rpc/index.ts";
+import { isRecord } from "../../base/index.ts";
 import type { Ineffective } from "../../runtime/index.ts";
 import { valueAtPath } from "../parse/source-location.ts";
 import { optionPath } from "./ineffective-settings.ts";
@@ -19,9 +20,9 @@ export function withPresets(findings: Ineffective, written: unknown, parsed: unk
   const presets = ["", ...policies].flatMap((prefix) => {
     const option = `${prefix}preset`;
     const own = valueAtPath(written, optionPath([], option).slice(0, -1));
-    if (!isGroup(own) || own["preset"] === undefined) return [];
+    if (!isRecord(own) || own["preset"] === undefined) return [];
     const preset = prefix === "" ? valueAtPath(parsed, ["preset"]) : presetOfPolicy(own);
-    if (!isGroup(preset)) return [];
+    if (!isRecord(preset)) return [];
     return [[option, untriggeredPreset(preset, own, (setting) => findings[prefix + setting])] as const];
   });
   // A program's own finding for its preset takes precedence.
@@ -59,13 +60,9 @@ function untriggeredPreset(
 function suppliedSettings(preset: Settings, own: Settings, prefix: string): string[] {
   return Object.entries(preset).flatMap(([key, value]) => {
     const written = own[key];
-    const isMerged = prefix === "" ? isGroup(written) : key === "compat";
-    if (isMerged && isGroup(value))
-      return suppliedSettings(value, isGroup(written) ? written : {}, `${prefix}${key}.`);
+    const isMerged = prefix === "" ? isRecord(written) : key === "compat";
+    if (isMerged && isRecord(value))
+      return suppliedSettings(value, isRecord(written) ? written : {}, `${prefix}${key}.`);
     return written === undefined ? prefix + key : [];
   });
-}
-
-function isGroup(value: unknown): value is Settings {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -1,5 +1,5 @@
 import type * as z from "zod";
-import { err, ok, type InputError, type Result } from "../../base/index.ts";
+import { err, ok, isRecord, type InputError, type Result } from "../../base/index.ts";
 import { findJsonLocation, parseJsonText, type Value } from "../../history/index.ts";
 import type { SavedRun } from "../api.ts";
 import { savedRunSchema } from "./saved-run-schema.ts";
@@ -22,7 +22,7 @@ export function isRunFile(text: string): boolean {
   if (!/^\s*\{/.test(text) || !/"lightcone"\s*:\s*"run"/.test(text)) return false;
   try {
     const json: unknown = JSON.parse(stripBom(text));
-    return isObject(json) && json["lightcone"] === "run";
+    return isRecord(json) && json["lightcone"] === "run";
   } catch {
     return true;
   }
@@ -48,7 +48,7 @@ export function readSavedRun(json: Value, locate: LocateFn): Result<SavedRun, In
 }
 
 function migrateToCurrent(json: Value, locate: LocateFn): Result<JsonObject, InputError> {
-  if (!isObject(json) || json["lightcone"] !== "run") {
+  if (!isRecord(json) || json["lightcone"] !== "run") {
     const accepted = ['{"lightcone": "run", "version": 1, …}'];
     return err({ ...locate([]), problem: "this is not a run that Lightcone saved", accepted });
   }
@@ -73,8 +73,4 @@ function toInputError({ path, message }: z.core.$ZodIssue, locate: LocateFn): In
 /** Strips the byte order mark that some editors write. */
 function stripBom(text: string): string {
   return text.replace(/^\ufeff/, "");
-}
-
-function isObject(value: unknown): value is JsonObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

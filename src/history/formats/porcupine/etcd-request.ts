@@ -1,4 +1,5 @@
 import type { Value } from "../../value.ts";
+import { isRecord } from "../../../base/index.ts";
 
 export type Fields = { readonly [name: string]: Value | undefined };
 
@@ -33,7 +34,7 @@ export function errorOf(output: Value | undefined): string | undefined {
 }
 
 export function toFields(value: Value | undefined): Fields {
-  return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Fields) : {};
+  return isRecord(value) ? value : {};
 }
 
 export function toList(value: Value | undefined): readonly Value[] {

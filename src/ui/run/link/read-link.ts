@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { err, ok, type Result } from "../../../base/index.ts";
+import { err, ok, isRecord, type Result } from "../../../base/index.ts";
 import { savedRunSchema } from "../../../session/index.ts";
 import { LINK_VERSION, shortHash } from "./link-json.ts";
 import type { LinkState } from "./link-state.ts";
@@ -53,8 +53,8 @@ export async function readState(
 const SCENARIO_CHANGED_NOTICE = "The scenario has changed since this was created, so the run may differ.";
 
 function migrate(json: unknown): Result<JsonObject, string> {
-  const version = isObject(json) ? json["link"] : undefined;
-  if (!isObject(json) || typeof version !== "number" || !Number.isInteger(version) || version < 0)
+  const version = isRecord(json) ? json["link"] : undefined;
+  if (!isRecord(json) || typeof version !== "number" || !Number.isInteger(version) || version < 0)
     return err("it is not in a Lightcone format");
   if (version > LINK_VERSION)
     return err(
@@ -69,7 +69,7 @@ async function withText(
   findText: FindText,
 ): Promise<Result<{ readonly json: JsonObject; readonly isChanged: boolean }, string>> {
   const { run } = json;
-  if (!isObject(run) || "text" in run) return ok({ json, isChanged: false });
+  if (!isRecord(run) || "text" in run) return ok({ json, isChanged: false });
   const { textHash, ...named } = run;
   const text = await findText(String(named["file"]));
   if (text === undefined) return err(`there is no scenario "${String(named["file"])}" here`);
@@ -90,8 +90,4 @@ const linkSchema = z.object({
 function formatSchemaError({ issues }: z.ZodError): string {
   const [{ path, message }] = issues as [z.core.$ZodIssue];
   return path.length === 0 ? message : `${path.join(".")}: ${message}`;
-}
-
-function isObject(value: unknown): value is JsonObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -1,4 +1,5 @@
 import { create, type StoreApi, type UseBoundStore } from "zustand";
+import { isRecord } from "../../../base/index.ts";
 
 /**
  * Creates a store that persists in `localStorage` and syncs across tabs. If storage is unavailable, the state lasts
@@ -8,7 +9,7 @@ export function createPersistedStore<T extends object>(key: string, initial: T):
   const stored = (): Partial<T> => {
     try {
       const parsed: unknown = JSON.parse(localStorage.getItem(key) ?? "{}");
-      return typeof parsed === "object" && parsed !== null && !Array.isArray(parsed) ? parsed : {};
+      return isRecord(parsed) ? (parsed as Partial<T>) : {};
     } catch {
       return {};
     }

@@ -1,3 +1,5 @@
+import { isRecord } from "../../../base/index.ts";
+
 /** Untyped scenario data, as edited by the builder. */
 export type Data = Readonly<Record<string, unknown>>;
 
@@ -62,7 +64,7 @@ export function mapAt(data: Data, key: string): Data {
 }
 
 function entryOf(value: unknown): Data {
-  return typeof value === "object" && value !== null && !Array.isArray(value) ? (value as Data) : {};
+  return isRecord(value) ? value : {};
 }
 
 /** Returns the key under which a component names the systems that it calls. */

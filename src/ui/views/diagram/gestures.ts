@@ -1,4 +1,5 @@
 import { useEffect, useRef, useState, type PointerEvent } from "react";
+import { clamp } from "../../../base/index.ts";
 import { hoverOn, selectOn, useSide, type Side } from "../../run/state/sides.ts";
 import { scrollLanes } from "./lane-window.ts";
 import { pickEvent, pickLane } from "./pick.ts";
@@ -166,8 +167,10 @@ function spread({ fingers }: Gesture, { plot }: Scene): { at: number; apart: num
 }
 
 function areaBetween({ plot }: Scene, a: number, b: number): Area {
-  const clamp = (x: number): number => Math.min(plot.right, Math.max(plot.left, x));
-  const [left, right] = [clamp(Math.min(a, b)), clamp(Math.max(a, b))];
+  const [left, right] = [
+    clamp(Math.min(a, b), plot.left, plot.right),
+    clamp(Math.max(a, b), plot.left, plot.right),
+  ];
   return { left, width: right - left };
 }
 

@@ -1,4 +1,4 @@
-import { countLeading } from "../../../base/index.ts";
+import { countLeading, clamp } from "../../../base/index.ts";
 import type { NodePhase } from "../../../session/index.ts";
 import type { Scene } from "./scene.ts";
 
@@ -62,8 +62,4 @@ export function coneParts(
     [cuts[1], cuts[2], true],
     [cuts[2], cuts[3], false],
   ];
-}
-
-function clamp(value: number, low: number, high: number): number {
-  return Math.min(high, Math.max(low, value));
 }

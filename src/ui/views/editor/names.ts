@@ -1,4 +1,5 @@
 import { knownPaths, type JsonSchema } from "../../../session/index.ts";
+import { isRecord } from "../../../base/index.ts";
 import type { YamlLocation } from "../common/yaml-location.ts";
 
 /** Node selectors for faults. A test checks that they match the engine's. */
@@ -137,8 +138,4 @@ function mapIn(value: unknown, key: string): Record<string, unknown> {
 
 function field(value: unknown, key: string): unknown {
   return isRecord(value) && Object.hasOwn(value, key) ? value[key] : undefined;
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

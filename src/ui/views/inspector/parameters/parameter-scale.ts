@@ -1,4 +1,5 @@
 import type { ParamInfo } from "../../../../session/index.ts";
+import { clamp } from "../../../../base/index.ts";
 
 /** Maps slider steps to and from parameter text, such as `0` to `0.3` or `10ms` to `200ms`. */
 export interface ParameterSlider {
@@ -46,7 +47,8 @@ function linear(low: Quantity, high: Quantity): ParameterSlider {
   const steps = Math.round((high.value - low.value) / step);
   return {
     steps,
-    toStep: (text) => clamp(((parseSliderQuantity(text)?.value ?? low.value) - low.value) / step, steps),
+    toStep: (text) =>
+      nearestStep(((parseSliderQuantity(text)?.value ?? low.value) - low.value) / step, steps),
     fromStep: (at) => `${Number(((low.value + at * step) / scale).toPrecision(6))}${unit}`,
   };
 }
@@ -64,14 +66,14 @@ function logarithmic(low: Quantity, high: Quantity): ParameterSlider {
     steps,
     toStep: (text) => {
       const value = parseSliderQuantity(text)?.value ?? low.value;
-      return clamp((Math.log10(Math.max(value, low.value) / low.value) / decades) * steps, steps);
+      return nearestStep((Math.log10(Math.max(value, low.value) / low.value) / decades) * steps, steps);
     },
     fromStep: (at) => formatQuantity(valueAt(at), high),
   };
 }
 
-function clamp(step: number, steps: number): number {
-  return Math.min(steps, Math.max(0, Math.round(step)));
+function nearestStep(step: number, steps: number): number {
+  return clamp(Math.round(step), 0, steps);
 }
 
 /**
