@@ -223,7 +223,7 @@ const walksOfWide: Walks = {
     });
     await walk.dialog("moments", async () => {
       await page.getByRole("button", { name: "Key events" }).click();
-      return page.locator("#moment-filter");
+      return page.getByRole("dialog", { name: "Key events" });
     });
     await walk.dialog("seed", async () => {
       await page.getByRole("button", { name: /^Seed .*: change$/ }).click();

@@ -38,12 +38,16 @@ browserTest("clicking a term in a lesson shows its definition and an example run
     .or(page.getByRole("button", { name: /^quorums?$/i }))
     .first()
     .click();
-  const says = page.locator("#term-says");
-  await says.getByRole("link", { name: "Quorum overlap" }).or(says.getByRole("link")).first().waitFor();
-  await says.locator("canvas.drawn").waitFor();
-  expect(await axeFindings(says)).toEqual([]);
+  const definition = page.getByRole("dialog", { name: "Definition" });
+  await definition
+    .getByRole("link", { name: "Quorum overlap" })
+    .or(definition.getByRole("link"))
+    .first()
+    .waitFor();
+  await definition.locator("canvas.drawn").waitFor();
+  expect(await axeFindings(definition)).toEqual([]);
   await escape(page);
-  await says.waitFor({ state: "hidden" });
+  await definition.waitFor({ state: "hidden" });
   expect(problems).toEqual([]);
 });
 

@@ -178,7 +178,10 @@ browserTest("sets the playback speed on a phone by touch and by keyboard", async
   const slider = page.getByRole("slider", { name: "Speed" });
   const box = (await slider.boundingBox())!;
   expect(box.width).toBeGreaterThan(150);
-  await until("all of it is seen", async () => (await page.locator("#speed").boundingBox())!.x >= 0);
+  await until(
+    "all of it is seen",
+    async () => (await page.getByRole("dialog", { name: "Playback speed" }).boundingBox())!.x >= 0,
+  );
   await page.mouse.click(box.x + box.width - 2, box.y + box.height / 2);
   await until("the fastest", async () => (await now.getAttribute("aria-label")) === "Speed: 1000×");
   await slider.press("Home");
@@ -230,6 +233,17 @@ browserTest("reports a failure to load the help and keeps the run open", async (
   expect(await page.locator(".stage .node").count()).toBe(5);
 });
 
+browserTest("the page header fits the window at every width", async ({ openPage }) => {
+  for (const hash of ["#/gallery", "#/answers"]) {
+    const { page } = await openPage(hash);
+    await page.getByRole("link", { name: "Check a history" }).first().waitFor();
+    for (const width of [390, 720, 860, 1040, 1100, 1440]) {
+      await page.setViewportSize({ width, height: 720 });
+      expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(width);
+    }
+  }
+});
+
 // These tests must come last, because they change the appearance of the shared page.
 browserTest("the header shows the most common actions and puts the rest in a menu", async ({ visit }) => {
   const { page, problems } = await visit(landing);
@@ -237,13 +251,15 @@ browserTest("the header shows the most common actions and puts the rest in a men
   const nav = page.getByRole("navigation", { name: "Page" });
   expect(await nav.innerText()).toMatch(/^Gallery\s+Models\s+Compare\s+Share\s+More$/);
   await nav.getByRole("button", { name: "More" }).press("Enter");
+  const menu = page.getByRole("dialog", { name: "More tools" });
   for (const name of ["Open a file", "Projector", "Dark", "Help"]) {
-    await nav.getByRole("button", { name, exact: true }).waitFor();
+    await menu.getByRole("button", { name, exact: true }).waitFor();
   }
   expect(await axeFindings(nav)).toEqual([]);
+  expect(await axeFindings(menu)).toEqual([]);
   await screenshot(page, "page-more");
-  await nav.getByRole("button", { name: "Dark" }).click();
-  await nav.getByRole("button", { name: "Help" }).waitFor({ state: "hidden" });
+  await menu.getByRole("button", { name: "Dark" }).click();
+  await menu.waitFor({ state: "hidden" });
   expect(problems).toEqual([]);
 });
 

@@ -13,6 +13,7 @@ import {
   scrubTo,
   until,
   landing,
+  selectFromMoreMenu,
 } from "./run-page-steps.ts";
 
 browserTest(
@@ -161,12 +162,18 @@ browserTest("the view tabs are a single tab stop, and arrow keys cycle through t
     ["ArrowRight", "Space-time"],
   ] as const) {
     await page.keyboard.press(key);
+    await chosen.getByText(view, { exact: true }).waitFor();
     expect(await page.locator(":focus").textContent()).toBe(view);
-    expect(await chosen.textContent()).toBe(view);
     const panel = page.getByRole("tabpanel", { name: view });
     expect(await panel.isVisible()).toBe(true);
   }
   expect(await page.locator(".view-tab[tabindex='0']").count()).toBe(1);
+  // PageDown remains a playback shortcut, because presentation remotes send it.
+  const before = await clock(page);
+  await page.keyboard.press("PageDown");
+  await page.keyboard.press("PageDown");
+  await until("the playhead advances", async () => (await clock(page)) > before);
+  expect(await chosen.textContent()).toBe("Space-time");
   expect(problems).toEqual([]);
 });
 
@@ -178,7 +185,9 @@ browserTest("reports an invalid scenario and keeps the current run", async ({ vi
     mimeType: "text/yaml",
     buffer: Buffer.from("lightcone: 2\ntitel: typo\n"),
   };
-  await page.locator("input[type=file]").first().setInputFiles(file);
+  const chooser = page.waitForEvent("filechooser");
+  await selectFromMoreMenu(page, "Open a file");
+  await (await chooser).setFiles(file);
   const alert = page.getByRole("alert");
   await alert.waitFor();
   expect(await page.getByRole("heading", { level: 1 }).textContent()).toContain("Leader partition");

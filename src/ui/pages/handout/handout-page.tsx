@@ -11,7 +11,6 @@ import { findCourse } from "../../views/courses/courses.ts";
 import { isFile } from "../../shared/navigation/is-file.ts";
 import { runHash } from "../../shared/navigation/route.ts";
 import { toAbsoluteUrl } from "../../views/share/use-shared.ts";
-import { TermPanel } from "../../views/glossary/glossary-term.tsx";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import "../../views/lesson/lesson.css";
 import "./handout.css";
@@ -68,7 +67,6 @@ export function HandoutPage({ of }: Props): ReactNode {
           ),
         )}
       </main>
-      <TermPanel />
     </>
   );
 }

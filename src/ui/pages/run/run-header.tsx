@@ -25,7 +25,7 @@ import { useFingerprint } from "./use-fingerprint.ts";
 import { useIsDiagramOpen } from "./use-diagram-open.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
-import { OpenFile } from "../../views/file-import/open-file.tsx";
+import { useOpenFile } from "../../views/file-import/open-file.tsx";
 
 // Not needed until the run ends and has a verdict.
 const RunResult = onDemand(async () => (await import("../../views/common/run-result.tsx")).RunResult);
@@ -75,12 +75,13 @@ function PageTools(): ReactNode {
   const isProjector = useTheme((state) => state.isProjector);
   const isNarrow = useIsNarrow();
   const isClassMode = useView((state) => state.hide !== undefined);
+  const openFile = useOpenFile("wide");
   const tools = (
     <>
       {isNarrow && !isClassMode && <ModelsButton />}
       {!isClassMode && <BuildButton />}
       {!isClassMode && !isProjector && <SweepButton />}
-      <OpenFile className="wide" />
+      {openFile.button}
       <ThemeToggles />
       <button type="button" aria-label="Help" onClick={() => setView({ isHelpOpen: true })}>
         <CircleQuestionMarkIcon />
@@ -88,11 +89,17 @@ function PageTools(): ReactNode {
       </button>
     </>
   );
-  if (isProjector) return tools;
   return (
-    <Popover id="page-tools" panelClass="page-tools" words="More" closesOnClick>
-      {tools}
-    </Popover>
+    <>
+      {isProjector ? (
+        tools
+      ) : (
+        <Popover trigger="More" label="More tools" className="page-tools" align="end" closesOnClick>
+          {tools}
+        </Popover>
+      )}
+      {openFile.input}
+    </>
   );
 }
 

@@ -1,12 +1,13 @@
 import { ChevronDownIcon, ChevronUpIcon } from "lucide-react";
-import { Suspense, useId, type ReactNode } from "react";
+import { Tabs } from "radix-ui";
+import { Suspense, type ReactNode } from "react";
 import { ZoomTools } from "../../views/diagram/zoom-tools.tsx";
 import { hasLesson, useLesson } from "../../run/state/lesson-store.ts";
 import { useIsPhone } from "../../shared/browser/use-media.ts";
 import { useCompared, useRun } from "../../run/state/run-store.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";
-import { panelId, tabId, TabList } from "./tab-list.tsx";
+import { handlePageKeys } from "../../views/playback/keys.ts";
 import { VIEWS } from "./views.ts";
 import { formatSeconds, formatTimestamp } from "../../shared/format/time.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
@@ -28,7 +29,6 @@ export function NarrowPanels(): ReactNode {
 
 function Panels({ isNarrow }: { readonly isNarrow: boolean }): ReactNode {
   const isPhone = useIsPhone();
-  const idBase = useId();
   const wanted = useView((state) => state.tab);
   const isLesson = useLesson(hasLesson);
   const isBuilding = useView((state) => state.isBuilding === true);
@@ -47,15 +47,15 @@ function Panels({ isNarrow }: { readonly isNarrow: boolean }): ReactNode {
   const defaultTab = isBuilding ? (isNarrow ? "build" : "scenario") : hasServices ? "charts" : "space-time";
   const tab = views.some((view) => view.id === wanted) ? wanted : defaultTab;
   return (
-    <div className="views">
+    <Tabs.Root className="views" value={tab} onValueChange={(next) => setView({ tab: next })}>
       <div className="view-bar">
-        <TabList
-          label="Views of this run"
-          tabs={tabs}
-          chosen={tab}
-          idBase={idBase}
-          onChoose={(next) => setView({ tab: next })}
-        />
+        <Tabs.List className="view-list" aria-label="Views of this run">
+          {tabs.map(({ id, title }) => (
+            <Tabs.Trigger key={id} className="view-tab" value={id} onKeyDown={handlePageKeys}>
+              {title}
+            </Tabs.Trigger>
+          ))}
+        </Tabs.List>
         {!isPhone && (
           <div className="view-ends">
             {tab === "space-time" && <ZoomTools />}
@@ -67,24 +67,16 @@ function Panels({ isNarrow }: { readonly isNarrow: boolean }): ReactNode {
         <p>Run A only. Swap to see run B.</p>
       )}
       {views.map(({ id, Component, showsEvents }) => (
-        <div
-          key={id}
-          className="view-body"
-          role="tabpanel"
-          id={panelId(idBase, id)}
-          aria-labelledby={tabId(idBase, id)}
-          hidden={id !== tab}
-          tabIndex={-1}
-        >
+        <Tabs.Content key={id} className="view-body" value={id} tabIndex={-1}>
           {id === tab && (
             <Suspense fallback={<p className="table-empty quiet">Loading…</p>}>
               {isCounted && showsEvents === true ? <CountedView /> : <Component />}
             </Suspense>
           )}
-        </div>
+        </Tabs.Content>
       ))}
       {RUN_DATA_VIEWS.includes(tab) && <Computing />}
-    </div>
+    </Tabs.Root>
   );
 }
 

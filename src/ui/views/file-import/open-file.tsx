@@ -4,9 +4,20 @@ import { ACCEPTED_FILES, openFiles } from "./opened-file.ts";
 
 /** Button that opens a local scenario, run, exported trace or recorded history, optionally together with a lesson. */
 export function OpenFile({ className = "" }: { readonly className?: string }): ReactNode {
-  const input = useRef<HTMLInputElement>(null);
+  const { button, input } = useOpenFile(className);
   return (
     <>
+      {button}
+      {input}
+    </>
+  );
+}
+
+/** Returns the parts of {@link OpenFile}. The input must stay mounted until the user has chosen a file. */
+export function useOpenFile(className: string): { readonly button: ReactNode; readonly input: ReactNode } {
+  const input = useRef<HTMLInputElement>(null);
+  return {
+    button: (
       <button
         type="button"
         className={className}
@@ -16,6 +27,8 @@ export function OpenFile({ className = "" }: { readonly className?: string }): R
         <FolderOpenIcon />
         <span className="word">Open a file</span>
       </button>
+    ),
+    input: (
       <input
         ref={input}
         className="visually-hidden"
@@ -29,6 +42,6 @@ export function OpenFile({ className = "" }: { readonly className?: string }): R
           event.currentTarget.value = "";
         }}
       />
-    </>
-  );
+    ),
+  };
 }

@@ -6,7 +6,6 @@ import { currentRunOrigin } from "../../run/link/run-origin.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useView } from "../../run/state/view-store.ts";
-import { TermPanel } from "../glossary/glossary-term.tsx";
 import { Markdown } from "./markdown.tsx";
 import { ThingsToTry, renderValueButton } from "./things-to-try.tsx";
 import "../courses/courses.css";
@@ -18,7 +17,6 @@ export function LessonBody({ text }: { readonly text: string }): ReactNode {
   return (
     <>
       <Markdown text={text} codeToTry={(code) => renderValueButton(params, code)} />
-      <TermPanel />
       <ThingsToTry />
       <NextLesson lesson={entry?.name ?? visitNow().hash} />
       {entry !== undefined && (

@@ -1,4 +1,4 @@
-import { useEffect } from "react";
+import { useEffect, type KeyboardEvent as ReactKeyboardEvent } from "react";
 import { fit, follow, panBy, zoomBy } from "../diagram/view.ts";
 import { redo, undo } from "../../run/engine/run-controller.ts";
 import { announce } from "../../shared/components/announcer.tsx";
@@ -59,8 +59,6 @@ export function useKeys(isPhone: boolean): void {
       if (undoOrRedo(event) || event.ctrlKey || event.metaKey || event.altKey) return;
       const target = event.target instanceof Element ? event.target : document.body;
       const isTimeline = target.closest("[data-keys]") !== null;
-      // Let the browser close the open popover.
-      if (event.key === "Escape" && document.querySelector(":popover-open") !== null) return;
       if (!isTimeline && controlHandlesKey(target, event.key)) return;
       const single =
         isTimeline && useView.getState().singleKeys ? characterShortcuts[event.key.toLowerCase()] : undefined;
@@ -73,6 +71,14 @@ export function useKeys(isPhone: boolean): void {
     addEventListener("keydown", onKeyDown);
     return () => removeEventListener("keydown", onKeyDown);
   }, [isPhone]);
+}
+
+/** Handles PageUp and PageDown as global shortcuts on a Radix control, which would otherwise use them to move the focus. */
+export function handlePageKeys(event: ReactKeyboardEvent): void {
+  const hasModifier = event.ctrlKey || event.metaKey || event.altKey || event.shiftKey;
+  if (hasModifier || (event.key !== "PageUp" && event.key !== "PageDown")) return;
+  event.preventDefault();
+  globalShortcuts[event.key]?.(event.nativeEvent);
 }
 
 /** Returns whether the event is Ctrl+K or ⌘K. The modifier makes it safe to handle in text fields too. */

@@ -186,7 +186,12 @@ function KeyEventControls(): ReactNode {
 
 function KeyEventFilter(): ReactNode {
   return (
-    <Popover id="moment-filter" className="moments-word wide" panelClass="moment-filter" words="Key events">
+    <Popover
+      trigger="Key events"
+      triggerClass="moments-word wide"
+      label="Key events"
+      className="moment-filter"
+    >
       <MomentChoice />
     </Popover>
   );
@@ -209,7 +214,13 @@ function SpeedControl(): ReactNode {
       </div>
     );
   return (
-    <Popover id="speed" className="speed-now" panelClass="speed" label={`Speed: ${words}`} words={words}>
+    <Popover
+      trigger={words}
+      triggerClass="speed-now"
+      triggerLabel={`Speed: ${words}`}
+      label="Playback speed"
+      className="speed"
+    >
       <Slider speed={speed} isAuto={isAuto} />
     </Popover>
   );

@@ -12,7 +12,7 @@ const RESERVED_KEYS: readonly (readonly [
 ])[] = [
   ["input:not([type=checkbox]):not([type=radio]), select", "all but a remote's"],
   ["textarea, [contenteditable]", "all"],
-  ["[role=menu], [role=listbox], [role=dialog], [popover]", "all"],
+  ["[role=menu], [role=listbox], [role=dialog]", "all"],
   ["[role=slider]", [...STEPS, ...REMOTE]],
   ["[role=tab]", [" ", ...STEPS]],
   ["[type=radio]", [" ", "ArrowLeft", "ArrowRight"]],

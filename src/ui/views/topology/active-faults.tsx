@@ -42,9 +42,9 @@ export function ActiveFaults(): ReactNode {
       ))}
       {hidden > 0 && (
         <Popover
-          id="standing-faults"
-          className="stage-more"
-          words={shown === 0 ? `${hidden} active` : `+${hidden} more`}
+          label="Active faults"
+          triggerClass="stage-more"
+          trigger={shown === 0 ? `${hidden} active` : `+${hidden} more`}
         >
           <ul className="stage-all-faults">
             {spans.map(({ id, text, startUs }) => (
