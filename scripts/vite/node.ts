@@ -4,7 +4,7 @@ import type { Plugin } from "vite";
 
 const WORKER_SUFFIX = ".node.ts";
 
-/** Returns a build entry for each Node worker: `workers/sweep.node.ts` becomes `dist/node/sweep.js`. */
+/** Returns a build entry for each Node worker: `workers/experiment.node.ts` becomes `dist/node/experiment.js`. */
 export function nodeWorkerEntries(): Record<string, string> {
   const files = readdirSync("workers").filter((file) => file.endsWith(WORKER_SUFFIX));
   return Object.fromEntries(files.sort().map((file) => [basename(file, WORKER_SUFFIX), `workers/${file}`]));

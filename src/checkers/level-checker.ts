@@ -13,7 +13,7 @@ export interface LevelChecker {
   /** Appends entries to the history. Long histories arrive in chunks. */
   add(entries: readonly HistoryEntry[]): void;
   /** Checks the named levels of the history's family. A level that exceeds the default step budget is `unknown`. */
-  judge(names: readonly string[]): LevelsReport;
+  check(names: readonly string[]): LevelsReport;
 }
 
 /** Creates a checker that counts steps, so its verdicts do not depend on the speed of the machine. */
@@ -33,7 +33,7 @@ export function createLevelChecker(): LevelChecker {
       for (const entry of more) entries.push(entry);
       operations = undefined;
     },
-    judge(names) {
+    check(names) {
       const found = findModel(model);
       if (!found.ok) throw new Error(found.error.problem);
       operations ??= toOperations(entries);

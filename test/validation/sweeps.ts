@@ -32,7 +32,7 @@ export class Sweeper {
   }
 
   static async create(): Promise<Sweeper> {
-    return new Sweeper(await bundle("experiment", "workers/sweep.node.ts"));
+    return new Sweeper(await bundle("experiment", "workers/experiment.node.ts"));
   }
 
   async run({ file, set, seeds }: Sweep): Promise<SweepRow[]> {

@@ -88,7 +88,7 @@ async function checkAllLevels(data: RunData, model: string, isWanted: () => bool
     const judging = nextLevelToCheck(family, results);
     if (judging === undefined) break;
     updateLevels(data, { judging });
-    const report = await unlessWorkerDies(checker.judge([judging]));
+    const report = await unlessWorkerDies(checker.check([judging]));
     if (!isWanted()) return;
     updateLevels(data, {
       results: withImpliedResults(family, { ...results, ...report.results }),
