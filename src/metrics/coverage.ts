@@ -1,4 +1,4 @@
-import { toPercent } from "../base/index.ts";
+import { groupDigits, pluralize, toPercent } from "../base/index.ts";
 
 /** The requests that a latency statistic or an availability is computed from. */
 export interface Coverage {
@@ -19,7 +19,7 @@ export interface Coverage {
 }
 
 /**
- * Formats a coverage for display next to a metric's value, such as "covers 83.6% of 1000 requests; 164 in flight".
+ * Formats a coverage for display next to a metric's value, such as "covers 83.6% of 1,000 requests; 164 in flight".
  * Returns "" if there is no coverage or there were no requests.
  */
 export function formatCoverage(coverage: Coverage | undefined): string {
@@ -27,7 +27,7 @@ export function formatCoverage(coverage: Coverage | undefined): string {
   const { requests, covered, inFlight } = coverage;
   // Rounded down, so that 100% means every request.
   const percent = toPercent(covered / requests, 1, Math.floor);
-  return `covers ${percent}% of ${requests} ${requests === 1 ? "request" : "requests"}${inFlight === 0 ? "" : `; ${inFlight} in flight`}`;
+  return `covers ${percent}% of ${pluralize(requests, "request")}${inFlight === 0 ? "" : `; ${groupDigits(inFlight)} in flight`}`;
 }
 
 /** A healthy run also ends with a few requests in flight, so a fraction up to this is not reported. */
@@ -65,7 +65,7 @@ export function formatTooFew(
   { operations, required }: { operations: number; required: number },
   coverage: Coverage | undefined,
 ): string {
-  const shortfall = `too few successful requests: ${operations} per run, but at least ${required} are required`;
+  const shortfall = `too few successful requests: ${groupDigits(operations)} per run, but at least ${groupDigits(required)} are required`;
   if (coverage !== undefined && coverage.covered < MIN_HEALTHY_COVERAGE * coverage.requests)
     return `${shortfall}; ${formatCoverage(coverage)}; the others failed or did not complete`;
   return operations === 0

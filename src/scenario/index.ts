@@ -36,6 +36,7 @@ export { knownMetric, metricNames } from "./metrics/metric-names.ts";
 export {
   argumentsToClauses,
   isBooleanMetric,
+  isFractionMetric,
   maxOfMetric,
   metricNameOf,
   nearestMetric,

@@ -54,7 +54,10 @@ it.each([
   ["run|--why|--metric|throughput of c1", "run|--explain|--metric|goodput of c1"],
   ["sweep|--metric=throughput|--time=1s", "sweep|--metric=goodput|--time-limit=1s"],
   ["boundary|--until|metric(throughput) > 5/s", "threshold|--condition|metric(goodput) > 5/s"],
-  ["cheapest|--keep|comes-back|--cost|inside mean", "optimize|--constraint|recovered|--minimize|in-flight mean"],
+  [
+    "cheapest|--keep|comes-back|--cost|inside mean",
+    "optimize|--constraint|recovered|--minimize|in-flight mean",
+  ],
   ["rare|--watch|waiting + busy of lag", "rare-event|--gauge|queue-length + active of lag"],
   ["run|throughput|--why|--|--metric|throughput", "run|throughput|--explain|--|--metric|throughput"],
   ["run|--explain|--metric|throughput", "run|--explain|--metric|throughput"],

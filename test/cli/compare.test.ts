@@ -98,7 +98,7 @@ run: { until: 2s }
 metrics: [latency p99]
 claims: [{ description: Two requests, with: { seed: 7 }, expect: "metric(operations) == 2" }]`,
   );
-  expect((await run("compare", "seeded.yaml")).out).toContain("ms (covers 50%)");
+  expect((await run("compare", "seeded.yaml")).out).toContain("1 s (covers 50%)");
   const { out } = await run("compare", "seeded.yaml", "--seed", "3", "--json");
   expect(JSON.parse(out)).toMatchObject({ runs: [{ result: { seed: "3" } }, { result: { seed: "7" } }] });
 });

@@ -1,9 +1,10 @@
 import { expect, it } from "vitest";
 import {
-  formatEstimateValue,
+  formatMetricCells,
   formatIntervalBounds,
   formatProportionCells,
 } from "../../src/cli/output/format-interval.ts";
+import { formatEstimateValue } from "../../src/cli/output/format-number.ts";
 
 it.each([
   [0, "0"],
@@ -31,4 +32,14 @@ it("rounds the ends of an interval outward", () => {
   expect(formatIntervalBounds(11.69, 15.01)).toBe("11.6 to 15.1");
   expect(formatIntervalBounds(-15.01, -0.01)).toBe("-15.1 to 0.0");
   expect(formatIntervalBounds(0.3, 2.9)).toBe("0.3 to 2.9");
+});
+
+it.each([
+  ["latency p99", 234.1, 229.62, 238.58, ["234.1 ms", "229.6 to 238.6", "±1.9%"]],
+  ["latency p99", 11_186, 10_686, 11_686, ["11.19 s", "10.68 to 11.69", "±4.5%"]],
+  ["goodput", 45.2, 12.3, 81.8, ["45 per s", "12 to 82", "-73% +81%"]],
+  ["availability", 0.9, 0.88, 0.92, ["90.0%", "88.0 to 92.0%", "±2.2%"]],
+  ["requests", 4_258, 4_000, 4_516, ["4,258", "4,000 to 4,516", "±6.1%"]],
+])("formats a mean of %s of %d with its interval", (metric, value, low, high, cells) => {
+  expect(formatMetricCells(metric, { value, low, high, runs: 5, missing: 0 }, 5)).toEqual([...cells, ""]);
 });

@@ -62,7 +62,9 @@ describe("lightcone run with several seeds", () => {
   it("attributes a small sample to failures rather than to the length of the run", async () => {
     const faults = "faults=[{ at: 1s, crash: all }]";
     const { out } = await run("run", "small.yaml", "--seeds", "3", "--set", faults);
-    expect(out).toMatch(/too few successful requests: .*; covers [\d.]+% of \d+ requests.*the others failed/);
+    expect(out).toMatch(
+      /too few successful requests: .*; covers [\d.]+% of [\d,]+ requests.*the others failed/,
+    );
     expect(out).not.toContain("times as many");
   });
 

@@ -36,7 +36,7 @@ describe("lightcone run", () => {
   });
 
   it("prints metrics with their units", async () => {
-    expect((await run("run", "small.yaml")).out).toMatch(/latency p99 +[\d.]+ ms \(covers /);
+    expect((await run("run", "small.yaml")).out).toMatch(/latency p99 +[\d.]+ ms +covers /);
   });
 
   it("reports discarded writes by default, and suggests marking the violation as expected", async () => {
@@ -214,7 +214,7 @@ run: { until: ${until}, record: metrics }
   write("short.yaml", queue("1s"));
   const short = await run("run", "short.yaml", "--steady-state");
   expect(short.out).toMatch(
-    /people +inconclusive: the run is too short: it has \d+ requests and needs about 10000/,
+    /people +– +inconclusive: the run is too short: it has \d+ requests and needs about 10,000/,
   );
   expect(short.code).toBe(2);
 });

@@ -3,7 +3,6 @@ import { formatSettingLabel, toPercent } from "../../base/index.ts";
 import { createRun, type RunResult, type Scenario, type SettingText } from "../../scenario/index.ts";
 import { STOP_REASON_TEXT, withCancellation, type Cancellation } from "../cancellation.ts";
 import { exitCodeOf, worstExitCode, EXIT, type ExitCode } from "../exit-code.ts";
-import { formatTable } from "../output/format-interval.ts";
 import { addRunFlags, openRun, type RunFlags } from "../input/open-run.ts";
 import {
   formatClaim,
@@ -13,8 +12,9 @@ import {
   printLine,
   verdictMark,
 } from "../output/print.ts";
-import { complete, evaluate, formatRunMetric } from "./run/run.ts";
+import { complete, evaluate, explainMissingValue, formatRunMetric } from "./run/run.ts";
 import { jsonOption } from "../options/common.ts";
+import { formatTable } from "../output/format-table.ts";
 
 interface CompareOptions extends RunFlags {
   readonly json?: boolean;
@@ -102,14 +102,20 @@ function describe(
   const rows = variants.map(({ set, result }) => [
     formatOverrides(set),
     ...metrics.map((name) => {
-      const value = result.metrics[name] ?? null;
-      if (value === null) return "–";
+      if ((result.metrics[name] ?? null) === null) return "–";
       const { requests = 0, covered = 0 } = result.coverage[name] ?? {};
       // The fraction of requests that the metric covers is rounded down, so that 100% means every request.
       const coverage = requests === 0 ? "" : ` (covers ${toPercent(covered / requests, 1, Math.floor)}%)`;
-      return formatRunMetric(name, value) + coverage;
+      return formatRunMetric(name, result) + coverage;
     }),
   ]);
+  const missing = variants.flatMap(({ set, result }) =>
+    metrics
+      .filter((name) => result.metrics[name] === null)
+      .map(
+        (name) => `  ${name} has no value (${formatOverrides(set)}): ${explainMissingValue(name, result)}`,
+      ),
+  );
   const claims = variants
     .filter(({ result }) => result.claims.length > 0)
     .flatMap(({ set, result }) => [
@@ -125,7 +131,9 @@ function describe(
     "",
     "Results",
     ...results,
-    ...(metrics.length === 0 ? [] : ["", ...formatTable([["", ...metrics], ...rows])]),
+    ...(metrics.length === 0
+      ? []
+      : ["", "Metrics", ...formatTable([["", ...metrics], ...rows]).map((line) => `  ${line}`), ...missing]),
     ...(claims.length === 0 ? [] : ["", "Claims", ...claims]),
     ...(unchecked.length === 0
       ? []

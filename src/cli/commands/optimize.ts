@@ -22,7 +22,6 @@ import { executeRuns, type ExperimentOutcome } from "../execution/run-experiment
 import { startUp, STOP_REASON_TEXT } from "../cancellation.ts";
 import { EXIT, type ExitCode } from "../exit-code.ts";
 import { parseTimeLimit } from "../options/experiment-options.ts";
-import { formatTable } from "../output/format-interval.ts";
 import { confidenceOption, parseProbabilityFlag, integerParser } from "../options/precision-options.ts";
 import { printInputErrors, printJson, printLine, formatThousands } from "../output/print.ts";
 import { parseVariation, settingsOption } from "../options/settings.ts";
@@ -30,6 +29,8 @@ import { readSource } from "../input/sweep-source.ts";
 import { addExecutorOptions, type ExecutorFlags } from "../options/executor-options.ts";
 import { jsonOption, scenarioArgument, timeLimitOption } from "../options/common.ts";
 import type { Invoked } from "../results/result-record.ts";
+import { formatTable, formatField } from "../output/format-table.ts";
+import { formatWallTime } from "../output/format-number.ts";
 
 interface OptimizeFlags extends OptimizationQuestion, Invoked, ExecutorFlags {
   readonly timeLimit?: string;
@@ -168,11 +169,13 @@ function describe(
     "",
     `  ${formatOptimizeResult(result, settingText)}`,
     "",
-    `  constraint ${constraint}, in ${formatPercent(probability)} of the runs`,
-    `  cost       ${minimize}${costUnit === "" ? "" : ` (${costUnit})`}`,
-    `  runs       ${formatThousands(runs)} in ${Math.round(wallMs / 100) / 10} s`,
-    ...(parseSearchCondition(constraint).kind === "expression" ? [`  counting   ${COUNTING_NOTE}`] : []),
-    ...(ended === undefined ? [] : [`  status     stopped early: ${STOP_REASON_TEXT[ended]}`]),
+    formatField("constraint", `${constraint}, in ${formatPercent(probability)} of the runs`),
+    formatField("cost", `${minimize}${costUnit === "" ? "" : ` (${costUnit})`}`),
+    formatField("runs", `${formatThousands(runs)} in ${formatWallTime(wallMs)}`),
+    ...(parseSearchCondition(constraint).kind === "expression"
+      ? [formatField("counting", COUNTING_NOTE)]
+      : []),
+    ...(ended === undefined ? [] : [formatField("status", `stopped early: ${STOP_REASON_TEXT[ended]}`)]),
     ...(rows.length === 0
       ? []
       : ["", ...formatTable([["", "setting", "cost", "passed", "example run"], ...rows])]),

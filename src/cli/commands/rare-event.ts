@@ -23,6 +23,8 @@ import { AtomicFile } from "../output/atomic-file.ts";
 import { addExecutorOptions, type ExecutorFlags } from "../options/executor-options.ts";
 import { jsonOption, scenarioArgument, timeLimitOption } from "../options/common.ts";
 import { withEngineComment, type Invoked } from "../results/result-record.ts";
+import { formatField } from "../output/format-table.ts";
+import { formatWallTime } from "../output/format-number.ts";
 
 interface RareEventFlags extends RareEventQuery, Invoked, ExecutorFlags {
   readonly set: Settings;
@@ -152,7 +154,7 @@ function describe(
           ? "not needed: the direct run is precise enough"
           : pluralize(estimates, "independent estimate")
         : `not applicable: ${inapplicable}`,
-    "wall time": `${Math.round(wallMs / 100) / 10} s`,
+    "wall time": formatWallTime(wallMs),
     status: ended && `stopped early: ${STOP_REASON_TEXT[ended]}`,
     scenario: out && (path ? `${out}: it happens at ${formatInstant(path.reachedUs)}` : "none was written"),
   };
@@ -163,9 +165,7 @@ function describe(
       ? `  Inconclusive: ${result.inconclusive!}.`
       : `  ${gauge} first reaches ${threshold} after about ${formatSpan(meanTimeS.value)} on average${method === "direct" ? ", as observed in direct runs" : ""}.`,
     "",
-    ...Object.entries(details).flatMap(([name, text]) =>
-      text === undefined ? [] : `  ${name.padEnd(13)}${text}`,
-    ),
+    ...Object.entries(details).flatMap(([name, text]) => (text === undefined ? [] : formatField(name, text))),
   ].join("\n");
 }
 
@@ -178,7 +178,7 @@ function formatObserved({
   const span = formatSpan(durationUs / 1e6);
   return firstHitUs === undefined
     ? `not reached in ${span}; the maximum was ${maxLevel}`
-    : `reached ${pluralize(hits, "time")} in ${span}, first at ${formatInstant(firstHitUs)}`;
+    : `reached ${pluralize(hits, "time")} in ${span}, first after ${formatSpan(firstHitUs / 1e6)}`;
 }
 
 const SPANS = [

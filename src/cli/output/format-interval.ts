@@ -1,35 +1,19 @@
 import { formatDuration, formatPercent, toPercent } from "../../base/index.ts";
-import type { MeanOfRuns, ReplicationResult, ProportionOfRuns } from "../../experiments/index.ts";
-import {
-  formatCensoring,
-  formatCoverage,
-  formatTooFew,
-  isBooleanMetric,
-  unitOfMetric,
-} from "../../scenario/index.ts";
+import type { Estimate, MeanOfRuns, ReplicationResult, ProportionOfRuns } from "../../experiments/index.ts";
+import { formatCensoring, formatCoverage, formatTooFew, isBooleanMetric } from "../../scenario/index.ts";
 import { formatThousands } from "./print.ts";
-
-/**
- * Formats a number with enough decimals for two significant digits of its interval's half-width. Without an interval,
- * uses enough decimals that the fractional part is not rounded away.
- */
-export function formatEstimateValue(value: number, half: number): string {
-  if (half > 0) return value.toFixed(decimalPlacesFor(half));
-  const fraction = Math.abs(value - Math.round(value));
-  const places = Math.max(3, fraction <= 1e-9 * Math.abs(value) ? 0 : decimalPlacesFor(fraction));
-  return value.toFixed(places).replace(/\.?0+$/, "");
-}
+import { formatField } from "./format-table.ts";
+import { formatEstimateValue, formatMetric, displayUnitOf, decimalPlacesFor } from "./format-number.ts";
 
 /** Formats the bounds of an interval, rounded outward, with the same number of decimals as its estimate. */
 export function formatIntervalBounds(
   low: number,
   high: number,
-  format = (text: string): string => text,
+  format: (text: string, end: number) => string = (text) => text,
 ): string {
-  // Treat a relative width below 1e-12 as floating-point error.
-  const half = high - low > 1e-12 * Math.abs(high) ? (high - low) / 2 : 0;
+  const half = halfWidthOf(low, high);
   const ends = half > 0 ? roundOutward(low, high, 10 ** -decimalPlacesFor(half)) : [low, high];
-  return ends.map((end) => format(formatEstimateValue(end, half))).join(" to ");
+  return ends.map((end) => format(formatEstimateValue(end, half), end)).join(" to ");
 }
 
 /** Returns the nearest multiples of `step` that enclose an interval, ignoring floating-point error. */
@@ -37,22 +21,47 @@ function roundOutward(low: number, high: number, step: number): [low: number, hi
   return [Math.floor(low / step + 1e-9) * step, Math.ceil(high / step - 1e-9) * step];
 }
 
-function decimalPlacesFor(size: number): number {
-  return Math.min(12, Math.max(0, 1 - Math.floor(Math.log10(size))));
+/** Returns the table cells for an estimate of a metric and its interval, such as `234.1 ms` and `229.6 to 238.5`. */
+export function formatEstimateCells(metric: string, { value, low, high }: Estimate): [string, string] {
+  const { factor, suffix } = displayUnitOf(metric, value);
+  const bounds = formatIntervalBounds(factor * low, factor * high);
+  return [
+    formatEstimateValue(factor * value, halfWidthOf(factor * low, factor * high)) + suffix,
+    suffix === "%" ? `${bounds}%` : bounds,
+  ];
+}
+
+/** Formats the distance from an estimate to its bounds, relative to the estimate: `±1.9%`, or `-73% +82%`. */
+function formatRelativeError({ value, low, high }: Estimate): string {
+  if (value === 0 || halfWidthOf(low, high) === 0) return "";
+  const [below, above] = [value - low, high - value];
+  const format = (distance: number): string => {
+    const percent = (100 * distance) / Math.abs(value);
+    return `${percent < 10 ? Number(percent.toPrecision(2)) : formatThousands(percent)}%`;
+  };
+  const larger = Math.max(below, above);
+  return Math.abs(above - below) <= 0.05 * larger
+    ? `±${format(larger)}`
+    : `-${format(below)} +${format(above)}`;
+}
+
+/** Returns the half-width of an interval, or 0 if its width is only floating-point error. */
+function halfWidthOf(low: number, high: number): number {
+  return high - low > 1e-9 * Math.abs(high) ? (high - low) / 2 : 0;
 }
 
 /**
  * Returns the table cells for a mean over `all` runs, such as `234.1 ms  229.6 to 238.5  ±1.9%`, and a note about
  * excluded data.
  */
-function formatMeanCells(mean: MeanOfRuns, unit: string, all: number): readonly string[] {
+function formatMeanCells(metric: string, mean: MeanOfRuns, all: number): readonly string[] {
   const { value, low, high, runs, tooFew, maxDifferingFraction } = mean;
   if (tooFew !== undefined) return ["–", "", "", formatTooFew(tooFew, mean.coverage)];
   const constant =
     maxDifferingFraction === undefined
       ? []
       : [
-          `the same in ${formatThousands(runs)} runs; up to ${formatPercent(maxDifferingFraction)} of runs may differ`,
+          `the same in ${formatThousands(runs)} runs; up to ${formatPercent(maxDifferingFraction, 1, Math.ceil)} of runs may differ`,
         ];
   const notes = [
     formatCoverage(mean.coverage),
@@ -68,24 +77,17 @@ function formatMeanCells(mean: MeanOfRuns, unit: string, all: number): readonly 
     .filter((note) => note !== "")
     .join("; ");
   if (value === undefined) return ["–", "", "", notes];
-  if (low === undefined || high === undefined)
-    return [`${formatEstimateValue(value, 0)} ${unit}`.trimEnd(), "", "", notes];
-  const half = (high - low) / 2;
-  // The interval can be asymmetric, for example if it is clamped to the metric's range.
-  const error = Math.max(high - value, value - low);
-  const relative = value === 0 || half === 0 ? "" : `±${formatPercent(error / Math.abs(value))}`;
+  if (low === undefined || high === undefined) return [formatMetric(metric, value), "", "", notes];
   return [
-    `${formatEstimateValue(value, half)} ${unit}`.trimEnd(),
-    formatIntervalBounds(low, high),
-    relative,
+    ...formatEstimateCells(metric, { value, low, high }),
+    formatRelativeError({ value, low, high }),
     notes,
   ];
 }
 
 /** Returns the table cells for a metric over `all` runs: a fraction of the runs if it is boolean, and a mean otherwise. */
 export function formatMetricCells(name: string, mean: MeanOfRuns, all: number): readonly string[] {
-  if (!isBooleanMetric(name) || mean.value === undefined)
-    return formatMeanCells(mean, unitOfMetric(name), all);
+  if (!isBooleanMetric(name) || mean.value === undefined) return formatMeanCells(name, mean, all);
   const passed = Math.round(mean.value * mean.runs);
   return [...formatProportionCells({ ...mean, passed }, mean.runs), formatExcludedRuns(mean, all).join("; ")];
 }
@@ -142,19 +144,6 @@ export function formatProportionCells(
   ];
 }
 
-/** Formats rows as lines, padding each column to its widest cell. */
-export function formatTable(rows: readonly (readonly string[])[]): string[] {
-  const widths: number[] = [];
-  for (const row of rows)
-    for (const [at, cell] of row.entries()) widths[at] = Math.max(widths[at] ?? 0, cell.length);
-  return rows.map((row) =>
-    row
-      .map((cell, at) => cell.padEnd(widths[at]!))
-      .join("  ")
-      .trimEnd(),
-  );
-}
-
 /**
  * Returns a line that states the simulated duration of an experiment's runs, or nothing if the duration is a varied
  * parameter.
@@ -162,5 +151,10 @@ export function formatTable(rows: readonly (readonly string[])[]): string[] {
 export function durationLines(untilUs: number | undefined): string[] {
   return untilUs === undefined
     ? []
-    : [`  covers     runs of ${formatDuration(untilUs)}, including any warm-up; longer runs can differ`];
+    : [
+        formatField(
+          "covers",
+          `runs of ${formatDuration(untilUs)}, including any warm-up; longer runs can differ`,
+        ),
+      ];
 }

@@ -6,6 +6,7 @@ import {
   formatTime,
   toPercent,
   valuesOf,
+  groupDigits,
 } from "../../base/index.ts";
 import { hasDefiniteResult, toOperations } from "../../history/index.ts";
 import {
@@ -257,7 +258,7 @@ function estimate(
   return mean.kind === "found"
     ? { ...mean, successRatio: main.successRatio, ...(caveat === undefined ? {} : { caveat }) }
     : inconclusive(
-        `the run is too short: it has ${mean.values} requests and needs about ${mean.atLeast}. If a longer run needs ever more, the system may be at its capacity and have no steady state`,
+        `the run is too short: it has ${groupDigits(mean.values)} requests and needs about ${groupDigits(mean.atLeast)}. If a longer run needs ever more, the system may be at its capacity and have no steady state`,
       );
 }
 

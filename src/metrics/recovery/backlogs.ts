@@ -7,6 +7,7 @@ import {
   formatTime,
   mean,
   standardDeviation,
+  groupDigits,
 } from "../../base/index.ts";
 import { stepAt } from "../../runtime/index.ts";
 import { inFlightAt, REQUEST_BIN_US, sumBins, type RequestBins } from "../request-log.ts";
@@ -869,7 +870,7 @@ function growingFinding(label: string, level: GaugeSummary): Finding {
 
 /** Describes the time span of a trend and the value at its end. */
 function describeTrendEnd({ after, lateFromUs, lastSampleUs }: GaugeSummary): string {
-  return `after ${formatInstant(lateFromUs)}, to ${after.at(-1)!} at ${formatInstant(lastSampleUs)}`;
+  return `after ${formatInstant(lateFromUs)}, to ${groupDigits(after.at(-1)!)} at ${formatInstant(lastSampleUs)}`;
 }
 
 /**

@@ -5,6 +5,7 @@ import {
   formatList,
   formatTime,
   groupBy,
+  groupDigits,
   MAX_LISTED,
   toPercent,
 } from "../../base/index.ts";
@@ -505,7 +506,7 @@ function concludeRequests(facts: RunFacts): Conclusion | undefined {
   const hasBacklog = inFlight > MAX_NORMAL_IN_FLIGHT * started;
   const isInTitle = succeeded > 0 && hasBacklog && inFlight > failed;
   const detail = [
-    `${succeeded} succeeded, ${failed} failed or timed out${inFlight === 0 || isInTitle ? "" : `, ${inFlight} in flight`}`,
+    `${groupDigits(succeeded)} succeeded, ${groupDigits(failed)} failed or timed out${inFlight === 0 || isInTitle ? "" : `, ${groupDigits(inFlight)} in flight`}`,
     ...(outageSinceUs === undefined || succeeded === 0
       ? []
       : [`none succeeded after ${formatInstant(outageSinceUs)}`]),
@@ -538,17 +539,20 @@ function concludeRequests(facts: RunFacts): Conclusion | undefined {
   const status = isOk ? "ok" : isCensored ? "unknown" : severity;
   // Round down, so that 100% means every request.
   const percent = toPercent(succeeded / completed, 1, Math.floor);
-  const amount = completed < 100 || percent === 0 ? `${succeeded} of ${completed}` : `${percent}% of`;
+  const amount =
+    completed < 100 || percent === 0
+      ? `${groupDigits(succeeded)} of ${groupDigits(completed)}`
+      : `${percent}% of`;
   const qualifier = mayBeStuck || inFlight > started / 100 ? "completed " : "";
   const title = `${amount} ${qualifier}${completed === 1 ? "request" : "requests"} succeeded`;
   if (mayBeStuck)
     return {
       status,
-      title: `${title}, but ${overdue} ${overdue === 1 ? "is" : "are"} overdue`,
-      detail: `${detail}; ${overdue} waited for longer than any completed request of the same client group and operation`,
+      title: `${title}, but ${groupDigits(overdue)} ${overdue === 1 ? "is" : "are"} overdue`,
+      detail: `${detail}; ${groupDigits(overdue)} waited for longer than any completed request of the same client group and operation`,
     };
   if (!isInTitle) return { status, title, detail };
-  const backlog = `${inFlight} of ${started} requests ${inFlight === 1 ? "is" : "are"} still in flight`;
+  const backlog = `${groupDigits(inFlight)} of ${groupDigits(started)} requests ${inFlight === 1 ? "is" : "are"} still in flight`;
   return { status, title: `${backlog}; ${title}`, detail };
 }
 

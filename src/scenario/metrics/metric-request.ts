@@ -126,9 +126,14 @@ export function isBooleanMetric(text: string): boolean {
   return knownMetric(metricNameOf(text))?.unit === "1 or 0";
 }
 
+/** Returns whether a metric is a fraction from 0 to 1, such as `availability`. */
+export function isFractionMetric(text: string): boolean {
+  return FRACTION_METRICS.includes(metricNameOf(text));
+}
+
 /** Returns the maximum possible value of a metric. The minimum is always 0. */
 export function maxOfMetric(text: string): number {
-  return isBooleanMetric(text) || FRACTION_METRICS.includes(metricNameOf(text)) ? 1 : Infinity;
+  return isBooleanMetric(text) || isFractionMetric(text) ? 1 : Infinity;
 }
 
 /** Returns the metric's name in a request, without the clauses. */

@@ -109,7 +109,14 @@ function systemFindings(
   const usage = usageOf(system, flows, topology, addsFaults);
   // An option is ineffective only if it is ineffective on every replica and no `reconfigure` fault can make it
   // effective.
-  const isFixed = !topology.isChanged(system, "concurrency", "maxInFlight", "queueSize", "queueDiscipline", "rateLimit");
+  const isFixed = !topology.isChanged(
+    system,
+    "concurrency",
+    "maxInFlight",
+    "queueSize",
+    "queueDiscipline",
+    "rateLimit",
+  );
   // On a node without peers, timers do nothing but still consume CPU time, so an unused option can still change the
   // run.
   const chargesTimers =

@@ -9,6 +9,7 @@ import {
   type RunResult,
 } from "../../../src/scenario/index.ts";
 import { summarizeRun } from "../../../src/scenario/evaluate/summary.ts";
+import { groupDigits } from "../../../src/base/index.ts";
 
 function run(text: string, maxEvents = Infinity): RunResult {
   const scenario = parseScenario(`lightcone: 2\ntitle: Test\n${text}`, "test.yaml");
@@ -78,13 +79,13 @@ describe("the headline of a run's summary", () => {
     const { invoke, ok } = operations;
     expect([summary.status, summary.title]).toEqual([
       "failed",
-      `${invoke - ok} of ${invoke} requests are still in flight; ${ok} of ${ok} completed requests succeeded`,
+      `${groupDigits(invoke - ok)} of ${groupDigits(invoke)} requests are still in flight; ${ok} of ${ok} completed requests succeeded`,
     ]);
   });
 
   it("states the number of requests in flight once", () => {
     expect(summarize({ requests: { started: 1000, succeeded: 800, failed: 0 } })).toMatchObject({
-      title: "200 of 1000 requests are still in flight; 100% of completed requests succeeded",
+      title: "200 of 1,000 requests are still in flight; 100% of completed requests succeeded",
       detail: "800 succeeded, 0 failed or timed out",
     });
   });
@@ -212,7 +213,7 @@ checks: [linearizable]`);
       "failed",
       { checks: linearizable, requests: { started: 1000, succeeded: 20, failed: 980 } },
     ],
-    ["1 of 5000 requests succeeded", "failed", { requests: { started: 5000, succeeded: 1, failed: 4999 } }],
+    ["1 of 5,000 requests succeeded", "failed", { requests: { started: 5000, succeeded: 1, failed: 4999 } }],
     [
       "No request completed",
       "failed",

@@ -156,7 +156,7 @@ describe("not recovered", () => {
       "s: { serviceTime: 10ms }",
       reads("rate: 50/s, policy: {}"),
       "{ at: 5s, load: p, to: 200/s }",
-      /the backlog of "s" grew by (9\d|10\d)\b.* per second after [\d.]+ s, to \d+ at [\d.]+ s/,
+      /the backlog of "s" grew by (9\d|10\d)\b.* per second after [\d.]+ s, to [\d,]+ at [\d.]+ s/,
     ],
     [
       "overload of shared cores",
@@ -304,7 +304,7 @@ describe("inconclusive until the run is longer", () => {
       "s: { serviceTime: 10ms }",
       reads("rate: 90/s, arrivals: constant, policy: { timeout: 500ms }"),
       "{ at: 5s, pause: s, for: 6s }",
-      /fell by (9\.9\d*|10(\.0\d*)?) per second after \S+ s, to \d+ at \S+ s\. Increase/,
+      /fell by (9\.9\d*|10(\.0\d*)?) per second after \S+ s, to [\d,]+ at \S+ s\. Increase/,
     ],
     [
       "a CPU queue that is draining",
@@ -768,7 +768,7 @@ it("reports a slow decline of a very large backlog", () => {
   ).toMatchObject({
     kind: "inconclusive",
     reason: expect.stringMatching(
-      /fell by (4\.9\d|5|5\.0\d) per second after 315 s, to 14[45]\d at 320 s/,
+      /fell by (4\.9\d|5|5\.0\d) per second after 315 s, to 1,4[45]\d at 320 s/,
     ) as string,
   });
 });

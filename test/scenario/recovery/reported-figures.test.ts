@@ -52,7 +52,9 @@ it("includes requests that wait for the CPU in the reported backlog", () => {
   const run = runOf(graph, 60);
   run.advance();
   const { reason } = formatRecovery(run.result().recovery!);
-  const quoted = Number(/the backlog of "db" grew .*, to (\d+) at 60 s/.exec(reason)![1]);
+  const quoted = Number(
+    /the backlog of "db" grew .*, to ([\d,]+) at 60 s/.exec(reason)![1]!.replace(",", ""),
+  );
   // A request that was sent and has no response is queued, unless it is in the network or among the 100 in service.
   const measured = createRun(open(JSON.stringify({ ...graph, run: { until: "60s" } })));
   measured.advance();
@@ -105,7 +107,7 @@ it("does not predict when consumer lag will clear if the total falls while one p
       "{ at: 10s, crash: w4 }",
       40,
     ),
-  ).toMatch(/fell by \S+ per second after 25 s, to \d+ at 40 s\. Increase run.until$/);
+  ).toMatch(/fell by \S+ per second after 25 s, to [\d,]+ at 40 s\. Increase run.until$/);
 });
 
 it("excludes the latest requests from the failure rate if failures are slower than successes", () => {

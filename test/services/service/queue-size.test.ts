@@ -38,7 +38,11 @@ it("does not count requests that have released their slot to wait for a call", (
 
 it("applies a reconfigured queueSize like the equivalent maxInFlight", () => {
   const reconfigure = (to: string) =>
-    run("serviceTime: exponential(10ms)", "rate: 300/s", `faults: [{ at: 0s, reconfigure: api, to: { ${to} } }]`);
+    run(
+      "serviceTime: exponential(10ms)",
+      "rate: 300/s",
+      `faults: [{ at: 0s, reconfigure: api, to: { ${to} } }]`,
+    );
   const { metrics } = reconfigure("queueSize: 5");
   expect(metrics["queue-length max of api"]).toBe(5);
   expect(metrics).toEqual(reconfigure("maxInFlight: 7").metrics);

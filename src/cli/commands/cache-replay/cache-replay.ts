@@ -7,13 +7,13 @@ import { STOP_REASON_TEXT, startUp } from "../../cancellation.ts";
 import { EXIT, type ExitCode } from "../../exit-code.ts";
 import { readInput } from "../../files.ts";
 import { hitRatioChart } from "./hit-ratio-chart.ts";
-import { formatTable } from "../../output/format-interval.ts";
 import { integerParser } from "../../options/precision-options.ts";
 import { printInputErrors, printJson, printLine, formatThousands } from "../../output/print.ts";
 import { Progress } from "../../output/progress.ts";
 import { AtomicFile } from "../../output/atomic-file.ts";
 import { withTaskThread } from "../../tasks/thread.ts";
 import { jsonOption } from "../../options/common.ts";
+import { formatTable } from "../../output/format-table.ts";
 
 interface CacheOptions {
   readonly capacity?: readonly number[];

@@ -12,6 +12,7 @@ import { formatOperationLocation, type StartUs } from "./describe-location.ts";
 import { formatThousands, verdictMark } from "../../output/print.ts";
 import { pluralize } from "../../../base/index.ts";
 import { FORMAT_TITLES } from "../../../history/index.ts";
+import { formatTable } from "../../output/format-table.ts";
 
 /** Number of operations printed from the end of a witness. JSON output includes all of them. */
 const MAX_WITNESS_OPERATIONS = 12;
@@ -36,11 +37,12 @@ export function describeCheck(report: CheckReport): string {
 }
 
 function listLevels(results: readonly [string, ReportedLevel][]): string[] {
-  const width = results.reduce((most, [name]) => Math.max(most, name.length), 0);
-  return results.map(([name, { verdict, follows }]) => {
-    const because = follows === undefined ? "" : `  (follows from ${follows})`;
-    return `  ${verdictMark(verdict)}  ${name.padEnd(because === "" ? 0 : width)}${because}`;
-  });
+  const rows = results.map(([name, { verdict, follows }]) => [
+    verdictMark(verdict),
+    name,
+    follows === undefined ? "" : `(follows from ${follows})`,
+  ]);
+  return formatTable(rows).map((line) => `  ${line}`);
 }
 
 /**

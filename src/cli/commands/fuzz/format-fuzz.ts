@@ -8,6 +8,8 @@ import {
 } from "../../../experiments/index.ts";
 import { STOP_REASON_TEXT, type StopReason } from "../../cancellation.ts";
 import { formatThousands } from "../../output/print.ts";
+import { formatField } from "../../output/format-table.ts";
+import { formatWallTime } from "../../output/format-number.ts";
 
 interface FuzzContext {
   readonly title: string;
@@ -21,7 +23,6 @@ interface FuzzContext {
 export function describeFuzz(result: FuzzResult, context: FuzzContext): string {
   const { title, seed, checked, skippedChecks, ended, wallMs } = context;
   const { runs, events, failures, unfinished } = result;
-  const seconds = Math.round(wallMs / 100) / 10;
   const isStoppedEarly = ended !== undefined && ended !== "time";
   const cut = isStoppedEarly ? `; ${ended === "interrupted" ? ended : STOP_REASON_TEXT[ended]}` : "";
   const inconclusive = whyInconclusive(result, checked);
@@ -31,9 +32,9 @@ export function describeFuzz(result: FuzzResult, context: FuzzContext): string {
   return [
     title,
     "",
-    `  ${pluralize(runs, "run")}, ${formatThousands(events)} events in ${seconds} s with the seed ${seed}${cut}`,
+    `  ${pluralize(runs, "run")}, ${formatThousands(events)} events in ${formatWallTime(wallMs)} with the seed ${seed}${cut}`,
     ...describeCoverage(result),
-    `  checked      ${checked.join(", ")}`,
+    formatField("checked", checked.join(", ")),
     ...Object.entries(result.coverage.undecided)
       .filter(([name]) => checked.includes(name))
       .map(([name, count]) => `  ${name} gave no verdict in ${pluralize(count, "run")}`),
@@ -65,10 +66,16 @@ function describeCoverage({ coverage, coincidences, states }: FuzzResult): strin
   const { invoke = 0, ok = 0 } = operations;
   const late = states.count === 0 ? 0 : toPercent(states.recent / states.count, 0);
   return [
-    `  faults       ${counts.map(([kind, count]) => `${formatThousands(count)} ${kind}`).join(", ") || "none"}`,
-    `  operations   ${formatThousands(invoke)}, of which ${formatThousands(ok)} succeeded`,
-    ...(leaders === 0 ? [] : [`  leaders      ${formatThousands(leaders)}`]),
-    `  coverage     ${pluralize(coincidences.length, "pair")} of fault kind and message kind`,
-    `  states       ${formatThousands(states.count)}, ${late}% of them first seen in the last ${pluralize(states.recentRuns, "run")}`,
+    formatField(
+      "faults",
+      counts.map(([kind, count]) => `${formatThousands(count)} ${kind}`).join(", ") || "none",
+    ),
+    formatField("operations", `${formatThousands(invoke)}, of which ${formatThousands(ok)} succeeded`),
+    ...(leaders === 0 ? [] : [formatField("leaders", formatThousands(leaders))]),
+    formatField("coverage", `${pluralize(coincidences.length, "pair")} of fault kind and message kind`),
+    formatField(
+      "states",
+      `${formatThousands(states.count)}, ${late}% of them first seen in the last ${pluralize(states.recentRuns, "run")}`,
+    ),
   ];
 }

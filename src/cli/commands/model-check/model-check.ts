@@ -22,6 +22,7 @@ import { AtomicFile } from "../../output/atomic-file.ts";
 import { jsonOption, scenarioArgument, timeLimitOption } from "../../options/common.ts";
 import { withEngineComment, type Invoked } from "../../results/result-record.ts";
 import { pluralize } from "../../../base/index.ts";
+import { formatField } from "../../output/format-table.ts";
 
 interface ModelCheckFlags extends Invoked {
   readonly set: Settings;
@@ -195,17 +196,20 @@ function describeModelCheck(
   return [
     title,
     "",
-    `  states       ${formatThousands(states)}, ${perSecond} per second, ${formatThousands(bytes / states)} bytes each`,
-    `  transitions  ${formatThousands(transitions)}`,
-    `  depth        ${depth}`,
-    `  ended        ${END_REASONS[ended]}`,
+    formatField(
+      "states",
+      `${formatThousands(states)}, ${perSecond} per second, ${formatThousands(bytes / states)} bytes each`,
+    ),
+    formatField("transitions", formatThousands(transitions)),
+    formatField("depth", formatThousands(depth)),
+    formatField("ended", END_REASONS[ended]),
     ...(reachedBounds.length === 0
       ? []
-      : [`  bounds met   ${reachedBounds.join(", ")}: higher bounds would reach more states`]),
-    ...randomizedNodes.map(
-      (name) => `  randomness   ${name} makes random choices; only one choice was explored`,
+      : [formatField("bounds met", `${reachedBounds.join(", ")}: higher bounds would reach more states`)]),
+    ...randomizedNodes.map((name) =>
+      formatField("randomness", `${name} makes random choices; only one choice was explored`),
     ),
-    ...(ignored.length === 0 ? [] : [`  ignored      ${ignored.join(", ")} (for runs only)`]),
+    ...(ignored.length === 0 ? [] : [formatField("ignored", `${ignored.join(", ")} (for runs only)`)]),
     "",
     ...(properties.length === 0 ? ["  There is no property to check."] : properties.map(describeProperty)),
     ...describeCounterExample(counterexample, out),

@@ -21,7 +21,6 @@ import {
   formatMetricCells,
   formatProportionCells,
   formatStoppedRuns,
-  formatTable,
   formatUnattainable,
 } from "../../output/format-interval.ts";
 import type { ExecutorFlags } from "../../options/executor-options.ts";
@@ -37,6 +36,8 @@ import type { Settings } from "../../options/settings.ts";
 import { readSource } from "../../input/sweep-source.ts";
 import { explainExitCode } from "../sweep/format-sweep.ts";
 import type { Invoked } from "../../results/result-record.ts";
+import { formatTable, formatField } from "../../output/format-table.ts";
+import { formatWallTime } from "../../output/format-number.ts";
 
 export interface RepeatOptions extends Invoked, ExecutorFlags {
   readonly seeds?: number;
@@ -100,11 +101,9 @@ function describe(
   const { runs, metrics, checks, claims, confidence } = result;
   if (runs === 0) {
     const why = ended === undefined ? "" : ` (${STOP_REASON_TEXT[ended]})`;
-    return [
-      title,
-      "",
-      `  No run finished in ${Math.round(wallMs / 100) / 10} s${why}, so there are no results.`,
-    ].join("\n");
+    return [title, "", `  No run finished in ${formatWallTime(wallMs)}${why}, so there are no results.`].join(
+      "\n",
+    );
   }
   const conditions = new Map(
     written
@@ -122,9 +121,14 @@ function describe(
   return [
     title,
     "",
-    `  runs         ${formatThousands(runs)}, with the seeds ${seedsOf(result)}, in ${Math.round(wallMs / 100) / 10} s`,
-    ...(result.stoppedEarly === 0 ? [] : [`  incomplete   ${formatStoppedRuns(result.stoppedEarly, runs)}`]),
-    `  precision    ${formatPrecisionStatus(result, ended, maxRuns)}`,
+    formatField(
+      "runs",
+      `${formatThousands(runs)}, with the seeds ${seedsOf(result)}, in ${formatWallTime(wallMs)}`,
+    ),
+    ...(result.stoppedEarly === 0
+      ? []
+      : [formatField("incomplete", formatStoppedRuns(result.stoppedEarly, runs))]),
+    formatField("precision", formatPrecisionStatus(result, ended, maxRuns)),
     ...section(
       `Metrics: mean over the runs, ${interval}`,
       Object.entries(metrics).map(([name, mean]) => [name, ...formatMetricCells(name, mean, runs)]),

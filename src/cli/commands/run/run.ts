@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import { Option, type Command } from "commander";
-import { formatDuration, toPercent } from "../../../base/index.ts";
+import { formatDuration } from "../../../base/index.ts";
 import {
   asMetricErrors,
   CONFIDENCE,
@@ -13,11 +13,11 @@ import {
   createRun,
   formatCoverage,
   findSkippedFaults,
+  isFractionMetric,
   reportedChecks,
   singleRunRecording,
   LIVELOCK_LIMIT,
   summarizeRun,
-  unitOfMetric,
   untriggeredSettings,
   WALL_TIME,
   warningsOf,
@@ -37,7 +37,6 @@ import { STOP_REASON_TEXT, withCancellation, type Cancellation } from "../../can
 import { checkHeap } from "../../heap-limit.ts";
 import { advanceSlice } from "../../output/interrupted-run.ts";
 import { EXIT, exitCodeOf, worstExitCode, type ExitCode } from "../../exit-code.ts";
-import { formatEstimateValue } from "../../output/format-interval.ts";
 import { metricOption } from "../../options/metric-option.ts";
 import {
   checkMark,
@@ -58,6 +57,8 @@ import { checkTraceFile, writeTrace } from "./trace-file.ts";
 import { unusedFlags } from "../../options/unused-flags.ts";
 import { addExecutorOptions, type ExecutorFlags } from "../../options/executor-options.ts";
 import { jsonOption } from "../../options/common.ts";
+import { formatTable, formatField } from "../../output/format-table.ts";
+import { formatMetric, formatWallTime } from "../../output/format-number.ts";
 
 interface RunOptions extends RunFlags, ExecutorFlags {
   readonly metric: readonly string[];
@@ -354,7 +355,7 @@ export async function evaluate(
 
 /** Formats a skipped fault, such as `! a.yaml:7: crash leader for 3s, at 1ms: REASON`. */
 function describeSkippedFault({ line, text, timeUs, why, count }: SkippedFault, file: string): string {
-  const times = count === 1 ? "" : ` (${count} times)`;
+  const times = count === 1 ? "" : ` (${formatThousands(count)} times)`;
   return `! ${file}:${line}: ${text}, at ${formatDuration(timeUs)}: ${why}${times}`;
 }
 
@@ -371,10 +372,12 @@ function describeResult(
 ): string {
   const { invoke, ok, fail, info, inFlight } = result.operations;
   const checks = [...reportedChecks(result.checks), ...(result.skippedChecks ?? [])];
-  const marks = checks.map((check) =>
-    result.skippedChecks?.includes(check) === true ? "– not checked" : checkMark(check),
+  const checkLines = formatTable(
+    checks.map((check) => [
+      result.skippedChecks?.includes(check) === true ? "– not checked" : checkMark(check),
+      `${check.name}${check.why === "" ? "" : `: ${check.why}`}`,
+    ]),
   );
-  const width = marks.reduce((most, mark) => Math.max(most, mark.length), 0);
   const settings = abridge(
     untriggered,
     ({ setting, evidence }) => `${setting} (${evidence})`,
@@ -384,20 +387,34 @@ function describeResult(
     title,
     ...formatSummary(result.summary),
     "",
-    `  seed         ${result.seed}`,
-    `  fingerprint  ${result.fingerprint}`,
-    `  events       ${formatThousands(result.events)} in ${result.virtualTimeUs / 1e6} s of virtual time, simulated in ${wallMs} ms, evaluated in ${evaluationMs} ms`,
-    `  operations   ${formatThousands(invoke)} invoked: ${formatThousands(ok)} ok, ${formatThousands(fail)} fail, ${formatThousands(info)} info${inFlight === 0 ? "" : ` (${formatThousands(inFlight)} still in flight)`}`,
+    formatField("seed", result.seed),
+    formatField("fingerprint", result.fingerprint),
+    formatField(
+      "events",
+      `${formatThousands(result.events)} in ${result.virtualTimeUs / 1e6} s of virtual time, simulated in ${formatWallTime(wallMs)}, evaluated in ${formatWallTime(evaluationMs)}`,
+    ),
+    formatField(
+      "operations",
+      `${formatThousands(invoke)} invoked: ${formatThousands(ok)} ok, ${formatThousands(fail)} fail, ${formatThousands(info)} info${inFlight === 0 ? "" : ` (${formatThousands(inFlight)} still in flight)`}`,
+    ),
     ...(result.discardedWrites === undefined
       ? []
       : [
-          `  discarded    ${formatThousands(result.discardedWrites)} acknowledged ${result.discardedWrites === 1 ? "update" : "updates"}, including any that later writes replaced`,
+          formatField(
+            "discarded",
+            `${formatThousands(result.discardedWrites)} acknowledged ${result.discardedWrites === 1 ? "update" : "updates"}, including any that later writes replaced`,
+          ),
         ]),
-    ...(settings.length === 0 ? [] : [`  untriggered  ${settings.map((text) => text.trim()).join(", ")}`]),
+    ...(settings.length === 0
+      ? []
+      : [formatField("untriggered", settings.map((text) => text.trim()).join(", "))]),
     ...(result.exceededLimit === undefined
       ? []
       : [
-          `  stopped      ${formatStopCause(result.exceededLimit)}${outcome === "done" ? " during the evaluation; the simulation was complete" : ""}`,
+          formatField(
+            "stopped",
+            `${formatStopCause(result.exceededLimit)}${outcome === "done" ? " during the evaluation; the simulation was complete" : ""}`,
+          ),
         ]),
     ...section(
       "Faults without effect",
@@ -409,10 +426,7 @@ function describeResult(
     ),
     ...section(
       "Checks",
-      checks.flatMap((check, index) => [
-        `${marks[index]!.padEnd(width)}  ${check.name}${check.why === "" ? "" : `: ${check.why}`}`,
-        ...causes(check).map((line) => `    ${line}`),
-      ]),
+      checks.flatMap((check, index) => [checkLines[index]!, ...causes(check).map((line) => `    ${line}`)]),
     ),
     ...section("Claims", result.claims.map(formatClaim)),
     ...expectedViolationHint(result),
@@ -421,15 +435,14 @@ function describeResult(
       : [`  ${claimsElsewhere.length} more, with other settings: lightcone compare ${file}`]),
     ...section(
       "Metrics",
-      Object.entries(result.metrics).map(([name, value]) => {
-        const note = [
-          formatCoverage(result.coverage[name]),
-          result.whyUnknown?.[name] ?? result.metricNotes?.[name] ?? "",
-        ]
-          .filter((text) => text !== "")
-          .join("; ");
-        return `${name.padEnd(24)} ${value === null ? "–" : formatRunMetric(name, value)}${note === "" ? "" : ` (${note})`}`;
-      }),
+      formatTable(
+        Object.entries(result.metrics).map(([name, value]) => {
+          const note =
+            value === null ? explainMissingValue(name, result) : (result.metricNotes?.[name] ?? "");
+          const notes = [formatCoverage(result.coverage[name]), note].filter((text) => text !== "");
+          return [name, formatRunMetric(name, result), notes.join("; ")];
+        }),
+      ),
     ),
   ].join("\n");
 }
@@ -453,18 +466,22 @@ function expectedViolationHint({ checks, claims }: RunResult): string[] {
   return [`  If the violation is expected, add { ${violated.name}: invalid } under checks.`];
 }
 
-export function formatRunMetric(name: string, value: number): string {
-  const rounded = Math.round(value * 1000) / 1000;
-  // Round an availability down, as the run summary does, so that both show the same digits.
-  const short = /^availability\b/.test(name)
-    ? Math.round(10 * toPercent(value, 1, Math.floor)) / 1000
-    : rounded;
-  // Print more digits where rounding would mislead, such as 0.9999 to 1 or 0.00078 to 0.001.
-  const text =
-    (Number.isInteger(rounded) || Math.abs(value) < 0.01) && rounded !== value
-      ? formatEstimateValue(value, 0)
-      : short;
-  return `${text} ${unitOfMetric(name)}`.trimEnd();
+/** Returns the value of a metric in a single run, or a dash if it has none. */
+export function formatRunMetric(name: string, { metrics }: RunResult): string {
+  const value = metrics[name] ?? null;
+  return value === null ? "–" : formatMetric(name, value);
+}
+
+/** Explains why a run has no value for a metric. */
+export function explainMissingValue(
+  name: string,
+  { whyUnknown, coverage, exceededLimit }: RunResult,
+): string {
+  if (whyUnknown?.[name] !== undefined) return whyUnknown[name];
+  if (exceededLimit !== undefined) return "the run stopped early";
+  if (coverage[name]?.requests === 0) return "there were no requests to measure";
+  if (coverage[name]?.covered !== 0) return "the run has nothing that this metric measures";
+  return isFractionMetric(name) ? "no request completed" : "no request succeeded";
 }
 
 function section(heading: string, lines: readonly string[]): string[] {

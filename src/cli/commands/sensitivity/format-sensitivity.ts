@@ -1,7 +1,6 @@
 import { formatPercent, toPercent } from "../../../base/index.ts";
 import {
   detectedPairs,
-  halfWidth,
   fixedDurationUs,
   rankFactors,
   sensitivityNotes,
@@ -9,16 +8,13 @@ import {
   type SensitivityPlan,
   type SensitivityResult,
 } from "../../../experiments/index.ts";
-import { unitOfMetric, type Scenario } from "../../../scenario/index.ts";
+import { type Scenario } from "../../../scenario/index.ts";
 import type { ExperimentOutcome } from "../../execution/run-experiment.ts";
 import { STOP_REASON_TEXT } from "../../cancellation.ts";
-import {
-  formatEstimateValue,
-  durationLines,
-  formatIntervalBounds,
-  formatTable,
-} from "../../output/format-interval.ts";
+import { durationLines, formatEstimateCells } from "../../output/format-interval.ts";
 import { formatThousands } from "../../output/print.ts";
+import { formatTable, formatField } from "../../output/format-table.ts";
+import { formatMetric, formatWallTime } from "../../output/format-number.ts";
 
 export function describeSensitivity(
   scenario: Scenario,
@@ -29,7 +25,10 @@ export function describeSensitivity(
   return [
     scenario.title,
     "",
-    `  runs       ${formatThousands(result.runs)} in ${Math.round(wallMs / 100) / 10} s; each trajectory and sample has its own seeds`,
+    formatField(
+      "runs",
+      `${formatThousands(result.runs)} in ${formatWallTime(wallMs)}; each trajectory and sample has its own seeds`,
+    ),
     ...durationLines(
       fixedDurationUs(
         scenario,
@@ -38,7 +37,7 @@ export function describeSensitivity(
     ),
     ...(ended === undefined
       ? []
-      : [`  status     stopped early: ${STOP_REASON_TEXT[ended]}; the results are partial`]),
+      : [formatField("status", `stopped early: ${STOP_REASON_TEXT[ended]}; the results are partial`)]),
     ...Object.keys(result.metrics).flatMap((metric) => describeMetric(metric, plan, result)),
   ].join("\n");
 }
@@ -48,21 +47,13 @@ function describeMetric(
   { factors, confidence }: SensitivityPlan,
   result: SensitivityResult,
 ): string[] {
-  const withUnit = (number: string): string => `${number} ${unitOfMetric(metric)}`.trimEnd();
-  const format = (value: number): string => withUnit(String(Number(value.toPrecision(3))));
+  const format = (value: number): string => formatMetric(metric, value);
   const ranked = rankFactors(factors, result, metric, format);
-  const effects = ranked.map(({ name, size, finding }) => {
-    if (size === undefined) return [name, "–", "", finding];
-    // Treat a confidence interval whose width is only floating-point error as zero, so that no extra digits are
-    // printed.
-    const half = halfWidth(size) > 1e-9 * size.value ? halfWidth(size) : 0;
-    return [
-      name,
-      withUnit(formatEstimateValue(size.value, half)),
-      formatIntervalBounds(size.low, size.high),
-      finding,
-    ];
-  });
+  const effects = ranked.map(({ name, size, finding }) => [
+    name,
+    ...(size === undefined ? ["–", ""] : formatEstimateCells(metric, size)),
+    finding,
+  ]);
   const sobolRows = ranked.flatMap(({ name, effect, alone, total }) =>
     alone && total
       ? [
@@ -92,7 +83,7 @@ function describeMetric(
     ...(sobolRows.length === 0
       ? []
       : section("share of its variance (Sobol indices)", [
-          ["", "alone", "", "with others"],
+          ["", "first order", "", "total"],
           ...sobolRows,
           ...pairs,
         ])),
@@ -101,5 +92,5 @@ function describeMetric(
 }
 
 function sobolCells({ value, low, high }: Estimate): string[] {
-  return [formatPercent(value, 0), `${toPercent(low, 0, Math.floor)} to ${toPercent(high, 0, Math.ceil)}`];
+  return [formatPercent(value, 0), `${toPercent(low, 0, Math.floor)} to ${toPercent(high, 0, Math.ceil)}%`];
 }

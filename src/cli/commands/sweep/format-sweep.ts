@@ -8,21 +8,26 @@ import {
   type ProportionOfRuns,
   type SweepQuestion,
 } from "../../../experiments/index.ts";
-import { DEADLINE_ADVICE, isBooleanMetric, unitOfMetric } from "../../../scenario/index.ts";
+import { DEADLINE_ADVICE, isBooleanMetric, isFractionMetric } from "../../../scenario/index.ts";
 import type { ExperimentOutcome } from "../../execution/run-experiment.ts";
 import { STOP_REASON_TEXT } from "../../cancellation.ts";
 import {
-  formatEstimateValue,
   durationLines,
   formatPrecision,
   formatIntervalBounds,
   formatMetricCells,
   formatProportionCells,
   formatStoppedRuns,
-  formatTable,
   formatUnattainable,
 } from "../../output/format-interval.ts";
 import { formatThousands } from "../../output/print.ts";
+import { formatTable, formatField } from "../../output/format-table.ts";
+import {
+  formatEstimateValue,
+  formatMetric,
+  formatWallTime,
+  displayUnitOf,
+} from "../../output/format-number.ts";
 
 /** The outcome of a sweep. `wallMs` is absent when the result was merged from shards. */
 export type SweepOutcome = Pick<ExperimentOutcome, "code" | "ended" | "skippedFaultRuns"> &
@@ -39,43 +44,52 @@ export function describeSweep(
   const stoppedEarly = all.reduce((sum, cell) => sum + cell.stoppedEarly, 0);
   const cells = all.filter((cell) => cell.runs > 0);
   const interval = `${formatPercent(options.confidence ?? CONFIDENCE)} interval`;
-  const timeText = wallMs === undefined ? "" : `, in ${Math.round(wallMs / 100) / 10} s`;
+  const timeText = wallMs === undefined ? "" : `, in ${formatWallTime(wallMs)}`;
   const cut = ended === undefined ? "" : STOP_REASON_TEXT[ended];
   if (runs === 0)
-    return [title, "", `  status     stopped early: ${cut}, before the first run ended`].join("\n");
+    return [title, "", formatField("status", `stopped early: ${cut}, before the first run ended`)].join("\n");
   const { steady, undecided, varied } = partitionByPassRate(cells);
   const hasMetrics = Object.keys(cells[0]!.metrics).length > 0;
   const baseline = options.baseline === undefined ? "" : `; difference from ${options.baseline.join("=")}`;
   return [
     title,
     "",
-    `  runs       ${formatThousands(runs)}, ${formatRunCounts(all)}${timeText}`,
+    formatField("runs", `${formatThousands(runs)}, ${formatRunCounts(all)}${timeText}`),
     ...durationLines(untilUs),
-    ...(stoppedEarly === 0 ? [] : [`  incomplete ${formatStoppedRuns(stoppedEarly, runs)}`]),
+    ...(stoppedEarly === 0 ? [] : [formatField("incomplete", formatStoppedRuns(stoppedEarly, runs))]),
     ...describeCensoring(cells),
     ...(cells.length === all.length
       ? []
       : [
-          `  not run    ${pluralize(all.length - cells.length, "combination")} of ${formatThousands(all.length)}`,
+          formatField(
+            "not run",
+            `${pluralize(all.length - cells.length, "combination")} of ${formatThousands(all.length)}`,
+          ),
         ]),
     ...(options.precision === undefined || !hasMetrics
       ? []
-      : [`  precision  ${formatPrecisionStatus(options.precision, all)}`]),
-    ...(ended === undefined ? [] : [`  status     stopped early: ${cut}`]),
+      : [formatField("precision", formatPrecisionStatus(options.precision, all))]),
+    ...(ended === undefined ? [] : [formatField("status", `stopped early: ${cut}`)]),
     ...(steady.length === 0
       ? []
       : [
-          `  always     ${pluralize(steady.length, "check or claim", "checks and claims")} passed in every run`,
+          formatField(
+            "always",
+            `${pluralize(steady.length, "check or claim", "checks and claims")} passed in every run`,
+          ),
         ]),
-    ...(hasMetrics ? [] : ['  metrics    the scenario names none; --metric "latency mean" adds one']),
-    ...(undecided.length === 0 ? [] : [`  undecided  no run could decide ${undecided.join("; ")}`]),
+    ...(hasMetrics
+      ? []
+      : [formatField("metrics", 'the scenario names none; --metric "latency mean" adds one')]),
+    ...(undecided.length === 0
+      ? []
+      : [formatField("undecided", `no run could decide ${undecided.join("; ")}`)]),
     ...Object.keys(cells[0]!.metrics).flatMap((name) => {
       const only = constantValue(name, cells);
       if (only !== undefined)
         return [
           "",
-          `${name}: ${formatEstimateValue(only, 0)} ${unitOfMetric(name)}`.trimEnd() +
-            ` in every run; ${formatDifferingBound(name, cells)}`,
+          `${name}: ${formatMetric(name, only)} in every run; ${formatDifferingBound(name, cells)}`,
         ];
       const what = isBooleanMetric(name) ? "fraction of runs" : "mean over the runs";
       return section(`${name}: ${what}, ${interval}${baseline}`, cells, (cell) => formatCell(name, cell));
@@ -97,7 +111,10 @@ function describeCensoring(cells: readonly CellResult[]): string[] {
       (max, { coverage }) => Math.max(max, coverage!.inFlight / coverage!.requests),
       0,
     );
-    return `  censored   "${name}" may be far off in ${pluralize(censored.length, "combination")}: it leaves out up to ${formatPercent(fraction)} of the requests, which were still in flight at the end. ${DEADLINE_ADVICE}.`;
+    return formatField(
+      "censored",
+      `"${name}" may be far off in ${pluralize(censored.length, "combination")}: it leaves out up to ${formatPercent(fraction, 1, Math.ceil)} of the requests, which were still in flight at the end. ${DEADLINE_ADVICE}.`,
+    );
   });
 }
 
@@ -121,7 +138,7 @@ function constantValue(name: string, cells: readonly CellResult[]): number | und
 
 function formatDifferingBound(name: string, cells: readonly CellResult[]): string {
   const fraction = cells.reduce((max, { metrics }) => Math.max(max, metrics[name]!.maxDifferingFraction!), 0);
-  return `up to ${formatPercent(fraction)} of a combination's runs may differ`;
+  return `up to ${formatPercent(fraction, 1, Math.ceil)} of a combination's runs may differ`;
 }
 
 function section(
@@ -157,15 +174,19 @@ function formatDifference(
     return "difference inconclusive: some runs give only a lower bound";
   if (value === undefined || pairs < 2)
     return `too few to compare: ${pluralize(pairs, "seed")} gave a value in both`;
+  // A difference between percentages is in percentage points.
+  const { factor: scale, suffix: unit } =
+    isBooleanMetric(name) || isFractionMetric(name)
+      ? { factor: 100, suffix: " points" }
+      : displayUnitOf(name, Math.max(Math.abs(low ?? value), Math.abs(high ?? value)));
   if (low === undefined || high === undefined) {
-    const size = `${value > 0 ? "+" : ""}${formatEstimateValue(value, 0)} ${unitOfMetric(name)}`.trimEnd();
+    const size = `${value > 0 ? "+" : ""}${formatEstimateValue(scale * value, 0)}${unit}`;
     return `${value === 0 ? "no difference" : size} with each of ${formatThousands(pairs)} seeds`;
   }
-  const [scale, unit] = isBooleanMetric(name) ? [100, " points"] : [1, ` ${unitOfMetric(name)}`.trimEnd()];
   const signed = (number: number): string =>
     `${number > 0 ? "+" : ""}${formatEstimateValue(scale * number, (scale * (high - low)) / 2)}`;
-  const ends = formatIntervalBounds(scale * low, scale * high, (end) => (Number(end) > 0 ? `+${end}` : end));
-  const range = `${ends}${unit}${pairs < runs ? `, from ${pairs} of ${runs} seeds` : ""}`;
+  const ends = formatIntervalBounds(scale * low, scale * high, (text, end) => (end > 0 ? `+${text}` : text));
+  const range = `${ends}${unit}${pairs < runs ? `, from ${formatThousands(pairs)} of ${formatThousands(runs)} seeds` : ""}`;
   return low <= 0 && high >= 0 ? `no clear difference: ${range}` : `${signed(value)}${unit}, ${range}`;
 }
 

@@ -17,8 +17,9 @@ import {
 import type { Scenario } from "../../../scenario/index.ts";
 import type { ThresholdFlags } from "./threshold.ts";
 import { STOP_REASON_TEXT, type StopReason } from "../../cancellation.ts";
-import { formatTable } from "../../output/format-interval.ts";
 import { formatThousands } from "../../output/print.ts";
+import { formatTable, formatField } from "../../output/format-table.ts";
+import { formatWallTime } from "../../output/format-number.ts";
 
 interface FormatContext {
   readonly scenario: Pick<Scenario, "title">;
@@ -48,24 +49,30 @@ export function describeThresholdResult(
         : [`Some long runs were skipped: ${result.longRunsSkipped}.`]),
     ].map((line) => `  ${line}`),
     "",
-    `  condition  ${options.condition}`,
-    `  runs       ${formatThousands(runs)}, each with its own seed, in ${Math.round(wallMs / 100) / 10} s`,
+    formatField("condition", options.condition),
+    formatField("runs", `${formatThousands(runs)}, each with its own seed, in ${formatWallTime(wallMs)}`),
     ...(parseSearchCondition(options.condition).kind === "expression"
-      ? [`  counting   ${COUNTING_NOTE}`]
+      ? [formatField("counting", COUNTING_NOTE)]
       : []),
     ...(undecided === 0
       ? []
       : [
-          `  undecided  ${formatThousands(undecided)} ${undecided === 1 ? "run counts" : "runs count"} as neither passed nor failed: ${undecidedReason}`,
+          formatField(
+            "undecided",
+            `${formatThousands(undecided)} ${undecided === 1 ? "run counts" : "runs count"} as neither passed nor failed: ${undecidedReason}`,
+          ),
         ]),
     ...(extended === 0
       ? []
       : [
-          `  extended   ${pluralize(extended, "run")} repeated with a later end, because recovery was still in progress or the run ended in a transient`,
+          formatField(
+            "extended",
+            `${pluralize(extended, "run")} repeated with a later end, because recovery was still in progress or the run ended in a transient`,
+          ),
         ]),
     ...(ended === undefined
       ? []
-      : [`  status     stopped early: ${STOP_REASON_TEXT[ended]}; the results are partial`]),
+      : [formatField("status", `stopped early: ${STOP_REASON_TEXT[ended]}; the results are partial`)]),
     "",
     `${options.vary[0]}: runs in which it passed`,
     ...trialLines(options, trials).map((line) => `  ${line}`),
@@ -90,7 +97,7 @@ function safeFinding(
   const side = !hasDirection ? "at" : holds === "up-to" ? "up to" : "from";
   const failures = formatFailedRequests(setting, result.requestsAtSafe);
   return [
-    `Safe ${side} ${setting}${formatScope(result)}: there it holds in ${often}, with ${formatPercent(confidence)} confidence (${safe.passed} of ${safe.runs}).`,
+    `Safe ${side} ${setting}${formatScope(result)}: there it holds in ${often}, with ${formatPercent(confidence)} confidence (${formatThousands(safe.passed)} of ${formatThousands(safe.runs)}).`,
     ...(untilUs === undefined ? [] : [formatConfirmation(safe.longRuns)]),
     ...(failures === undefined ? [] : [failures]),
   ];
@@ -190,7 +197,7 @@ function trialLines({ vary: [, range] }: ThresholdFlags, trials: readonly Trials
       return [
         rangeValue(range, at),
         bar,
-        `${passed} of ${runs}${undecided === 0 ? "" : `, and ${undecided} undecided`}`,
+        `${formatThousands(passed)} of ${formatThousands(runs)}${undecided === 0 ? "" : `, and ${undecided} undecided`}`,
       ];
     }),
   );

@@ -37,7 +37,8 @@ export function sweepHash({ of, seed, set = [], vary, metrics = [], ...rest }: S
   for (const [name, value] of Object.entries(rest))
     if (value !== undefined && value !== "") query.set(name, String(value));
   // Without the format version, metric names are read as version 1 names.
-  if (["metric", "show", "against", "keep", "cost"].some((name) => query.has(name))) query.set("lightcone", "2");
+  if (["metric", "show", "against", "keep", "cost"].some((name) => query.has(name)))
+    query.set("lightcone", "2");
   const text = query.toString();
   return `#/sweep/${of}${text === "" ? "" : `?${text}`}`;
 }

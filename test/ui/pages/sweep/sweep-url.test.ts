@@ -24,7 +24,8 @@ test.each([
 });
 
 test("converts the metrics of a version 1 link", () => {
-  const query = "metric=throughput&metric=delivered&show=delivered&against=inside+mean&keep=metric(answered)>0.9";
+  const query =
+    "metric=throughput&metric=delivered&show=delivered&against=inside+mean&keep=metric(answered)>0.9";
   expect(parseSweepUrl("a/b", query)).toMatchObject({
     metrics: ["goodput", "network-delivered"],
     show: "network-delivered",

@@ -1,0 +1,60 @@
+/** Formats numbers and metric values for people. JSON and CSV have the exact values, in the metric's own unit. */
+import { formatNumber, formatTime, groupDigits, toPercent } from "../../base/index.ts";
+import { isFractionMetric, metricNameOf, unitOfMetric } from "../../scenario/index.ts";
+
+/** The unit in which a value is printed: the value is multiplied by `factor` and followed by `suffix`. */
+export interface DisplayUnit {
+  readonly factor: number;
+  readonly suffix: string;
+}
+
+/** Chooses the unit for values of a metric that are about as large as `value`. */
+export function displayUnitOf(metric: string, value: number): DisplayUnit {
+  if (isFractionMetric(metric)) return { factor: 100, suffix: "%" };
+  const unit = unitOfMetric(metric);
+  if (unit === "ms" && Math.abs(value) >= 1_000) return { factor: 1 / 1_000, suffix: " s" };
+  return { factor: 1, suffix: unit === "" ? "" : ` ${unit}` };
+}
+
+/** Formats the value of a metric with about three significant digits, such as `11.2 s`, `87.3%` or `4,258`. */
+export function formatMetric(metric: string, value: number): string {
+  if (isFractionMetric(metric))
+    // Round availability down, as the run summary does, so that both show the same digits.
+    return formatFraction(value, metricNameOf(metric) === "availability" ? Math.floor : Math.round);
+  const { factor, suffix } = displayUnitOf(metric, value);
+  return withSeparators(formatNumber(value * factor)) + suffix;
+}
+
+/** Formats a fraction as a percentage. Only exactly 0 and 1 are printed as 0% and 100%. */
+function formatFraction(fraction: number, round: (value: number) => number): string {
+  const isNearEnd = Math.min(fraction, 1 - fraction) < 0.001;
+  return `${isNearEnd ? formatEstimateValue(100 * fraction, 0) : toPercent(fraction, 1, round)}%`;
+}
+
+/** Formats an elapsed wall-clock time, such as `14 ms` or `2.4 s`. */
+export function formatWallTime(ms: number): string {
+  return ms < 1_000
+    ? formatTime(Math.round(ms) * 1_000)
+    : `${withSeparators(String(Math.round(ms / 100) / 10))} s`;
+}
+
+/**
+ * Formats a number with enough decimals for two significant digits of its interval's half-width. Without an interval,
+ * uses enough decimals that the fractional part is not rounded away.
+ */
+export function formatEstimateValue(value: number, half: number): string {
+  if (half > 0) return withSeparators(value.toFixed(decimalPlacesFor(half)));
+  const fraction = Math.abs(value - Math.round(value));
+  const places = Math.max(3, fraction <= 1e-9 * Math.abs(value) ? 0 : decimalPlacesFor(fraction));
+  return withSeparators(value.toFixed(places).replace(/\.?0+$/, ""));
+}
+
+/** Returns the number of decimals that show two significant digits of `size`. */
+export function decimalPlacesFor(size: number): number {
+  return Math.min(12, Math.max(0, 1 - Math.floor(Math.log10(size))));
+}
+
+/** Adds thousands separators to the integer part of a formatted number. */
+function withSeparators(text: string): string {
+  return text.replace(/\d+/, (digits) => groupDigits(Number(digits)));
+}
