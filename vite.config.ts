@@ -6,7 +6,6 @@ import { resolve } from "node:path";
 import react from "@vitejs/plugin-react";
 import { defineConfig, esmExternalRequirePlugin, type UserConfig } from "vite";
 import { checks, comments, treeshake } from "./scripts/vite/bundler-options.ts";
-import { engineOnDemand } from "./scripts/vite/engine-on-demand.ts";
 import { gallery } from "./scripts/vite/gallery.ts";
 import { collectLicenses, licenseNotices } from "./scripts/vite/licenses.ts";
 import { makeExecutable, nodeWorkerEntries } from "./scripts/vite/node.ts";
@@ -39,7 +38,7 @@ function webAppConfig(mode: string): UserConfig {
     ],
     worker: {
       format: "es",
-      plugins: () => [engineOnDemand(), collectLicenses()],
+      plugins: () => [collectLicenses()],
       rolldownOptions: { treeshake, output: { comments, codeSplitting: { groups: [workerInitial] } } },
     },
     build: {
@@ -61,7 +60,6 @@ function singleFileConfig(): UserConfig {
     plugins: [react(), gallery(), report(), singleFile()],
     worker: {
       format: "iife",
-      plugins: () => [engineOnDemand()],
       rolldownOptions: { treeshake, output: { comments } },
     },
     build: {

@@ -69,8 +69,10 @@ function report(inChromium: Speed, inNode: Speed): void {
 
 /** Starts a single worker for all runs, so that its JIT warms up as Node's does. */
 async function openWorker(page: Page): Promise<void> {
-  await page.evaluate(() => {
-    Object.assign(window, { raft: new Worker("./worker.js", { type: "module" }) });
+  await page.evaluate(async () => {
+    const raft = new Worker("./worker.js", { type: "module" });
+    Object.assign(window, { raft });
+    await new Promise((resolve) => raft.addEventListener("message", resolve, { once: true }));
   });
 }
 

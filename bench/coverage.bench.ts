@@ -1,7 +1,9 @@
 import { steadyLatencies } from "../src/experiments/index.ts";
-import { createRun, parseScenario } from "../src/scenario/index.ts";
+import { createRun, loadPrograms, parseScenario } from "../src/scenario/index.ts";
 import { isQuick } from "./measure.ts";
 import { reportFigure } from "./row.ts";
+
+await loadPrograms();
 
 /** A queueing model with a known mean response time, in seconds. The mean service time is 1 s. */
 interface AnalyticQueue {

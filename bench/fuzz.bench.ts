@@ -13,11 +13,13 @@ import {
   type FuzzJob,
   type FuzzTarget,
 } from "../src/experiments/index.ts";
-import { parseScenario } from "../src/scenario/index.ts";
+import { loadPrograms, parseScenario } from "../src/scenario/index.ts";
 import { isQuick } from "./measure.ts";
 import { buildWorker } from "./models/built-worker.ts";
 import { knownBadNames, withBugDisabled, withoutSchedule } from "./models/known-bad.ts";
 import { reportFigure, reportTimes } from "./row.ts";
+
+await loadPrograms();
 
 /** Time limit for finding a program's bug on two threads. */
 const TIME_LIMIT_MS = 60_000;

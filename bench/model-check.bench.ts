@@ -1,8 +1,10 @@
 import { ModelChecker } from "../src/experiments/index.ts";
-import { parseScenario } from "../src/scenario/index.ts";
+import { loadPrograms, parseScenario } from "../src/scenario/index.ts";
 import { isQuick, speedOf } from "./measure.ts";
 import { buildSpinModel } from "./models/two-phase-spin.ts";
 import { reportFigure, reportMissing, reportSeconds, reportSpeed } from "./row.ts";
+
+await loadPrograms();
 
 function explore(managers: number, symmetry: boolean): { readonly states: number; readonly bytes: number } {
   const text = `lightcone: 2

@@ -1,9 +1,11 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { percentile } from "../src/base/index.ts";
-import { createRun, parseScenario, type Scenario } from "../src/scenario/index.ts";
+import { createRun, loadPrograms, parseScenario, type Scenario } from "../src/scenario/index.ts";
 import { cpuMs } from "./measure.ts";
 import { reportFigure, formatFigure } from "./row.ts";
+
+await loadPrograms();
 
 const costs = readdirSync("scenarios", { recursive: true, encoding: "utf8" })
   .filter((file) => file.endsWith(".yaml"))

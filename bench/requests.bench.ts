@@ -2,7 +2,9 @@ import { readFileSync } from "node:fs";
 import { cpuMs, isQuick, scaled } from "./measure.ts";
 import { requestsTo } from "./models/scenario.ts";
 import { reportFigure } from "./row.ts";
-import { createRun, parseScenario } from "../src/scenario/index.ts";
+import { createRun, loadPrograms, parseScenario } from "../src/scenario/index.ts";
+
+await loadPrograms();
 
 interface Cost {
   /** CPU time to run and compute the result, in seconds. Wall-clock time would depend on other load on the machine. */

@@ -1,6 +1,9 @@
 import { configureGlobal } from "fast-check";
 import { afterAll, vi } from "vitest";
 import { scaledRuns } from "./thorough.ts";
+import { loadPrograms } from "../src/scenario/index.ts";
+
+await loadPrograms();
 
 /**
  * Property tests use a fixed seed, so that a change does not fail because of a preexisting bug. Run

@@ -16,11 +16,8 @@ const translated = resolve("dist/test/engine");
 /** Front ends need the test runner's module transforms or depend on the location of their source files. */
 const FRONT_ENDS = ["ui", "cli", "library", "index.ts"];
 
-/**
- * Matches the compiled engine modules, including those in a sibling copy of the folder. Used for
- * `server.deps.external`.
- */
-export const nativeModules = /\/dist\/test\/engine[^/]*\//;
+/** Matches the compiled engine modules. Used for `server.deps.external`. */
+export const nativeModules = /\/dist\/test\/engine\//;
 
 /**
  * Returns a Vite plugin that makes tests load the engine as native Node modules.
@@ -39,19 +36,14 @@ export function nativeEngine(): Plugin {
       const file = resolve(dirname(importer), source);
       if (!file.startsWith(`${sources}/`) || !file.endsWith(".ts") || FRONT_ENDS.includes(layerOf(file)))
         return undefined;
-      await translateEngine();
+      await (translation ??= translate());
       return targetOf(file);
     },
   };
 }
 
+/** The engine is compiled once per process. */
 let translation: Promise<void> | undefined;
-
-/** Compiles the engine to JavaScript once per process and returns the output folder. */
-export async function translateEngine(): Promise<string> {
-  await (translation ??= translate());
-  return translated;
-}
 
 function layerOf(file: string): string {
   return file.slice(sources.length + 1).split("/", 1)[0]!;

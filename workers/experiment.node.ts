@@ -1,8 +1,8 @@
 import { setFlagsFromString } from "node:v8";
 import { BatchRunner, type BatchResult, type JobBatch } from "../src/experiments/index.ts";
-import { loadInheritedPlugins } from "./plugins.node.ts";
+import { loadThreadPrograms } from "./plugins.node.ts";
 
-await loadInheritedPlugins();
+await loadThreadPrograms();
 
 export interface ThreadTask<Output = unknown> extends JobBatch<Output> {
   /** Wall-clock time after which the thread returns the results that it has so far. Default: it runs all jobs. */

@@ -1,6 +1,6 @@
 /** Loads `--plugin` files, in the main thread and again in every worker thread, because functions cannot be sent between threads. */
 import { getEnvironmentData, isMainThread, setEnvironmentData } from "node:worker_threads";
-import { extendRegistry, isCustomProgram, setPrograms } from "../src/scenario/index.ts";
+import { extendRegistry, isCustomProgram, loadPrograms, setRegistry } from "../src/scenario/index.ts";
 
 /** The key under which new threads inherit the URLs of the plugins. */
 const PLUGIN_URLS = "lightcone:plugins";
@@ -16,9 +16,10 @@ export async function loadPlugin(url: string): Promise<string[]> {
   return names;
 }
 
-/** Registers the main thread's plugins in a worker thread. */
-export async function loadInheritedPlugins(): Promise<void> {
+/** Loads the built-in programs and, in a worker thread, the main thread's plugins. */
+export async function loadThreadPrograms(): Promise<void> {
   if (!isMainThread) for (const url of pluginUrls()) await register(url);
+  await loadPrograms();
 }
 
 function pluginUrls(): readonly string[] {
@@ -32,6 +33,6 @@ async function register(url: string): Promise<string[]> {
     throw new Error("the file exports no program; export the result of defineProgram()");
   const registry = extendRegistry(programs);
   if (!registry.ok) throw new Error(registry.error);
-  setPrograms(registry.value);
+  setRegistry(registry.value);
   return programs.map(({ name }) => name);
 }

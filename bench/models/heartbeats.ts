@@ -46,12 +46,14 @@ const heartbeats: Program<State, Beat, undefined> = {
     ctx.setTimer("beat", HEARTBEAT_US);
   },
   onRestart: () => ({ round: 0, heard: 0 }),
-  describe: ({ round, heard }) => ({
-    rows: [
-      ["round", String(round)],
-      ["heard", String(heard)],
-    ],
-  }),
+  display: {
+    describe: ({ round, heard }) => ({
+      rows: [
+        ["round", String(round)],
+        ["heard", String(heard)],
+      ],
+    }),
+  },
 };
 
 /** Runs the workload on Lightcone through the public program API. */

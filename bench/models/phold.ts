@@ -29,7 +29,7 @@ const phold: Program<{ jobs: number }, Job, undefined> = {
   },
   onTimer() {},
   onRestart: () => ({ jobs: 0 }),
-  describe: ({ jobs }) => ({ rows: [["jobs", String(jobs)]] }),
+  display: { describe: ({ jobs }) => ({ rows: [["jobs", String(jobs)]] }) },
 };
 
 /**

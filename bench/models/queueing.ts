@@ -1,8 +1,9 @@
 import { Cluster } from "../../src/runtime/index.ts";
-import { services, type ServiceState } from "../../src/services/index.ts";
+import { type ServiceState } from "../../src/services/index.ts";
 import { arrivals } from "../../test/services/arrivals.ts";
 import { clusterOf, distribution, node } from "./setup.ts";
 import type { Facility, SimJs } from "./simjs.ts";
+import { entry } from "../../src/services/service/service.ts";
 
 const SLICE_US = 10_000_000;
 
@@ -14,7 +15,7 @@ const SLICE_US = 10_000_000;
  * records histograms of response time and queue time.
  */
 export function runQueue(customers: number): Cluster {
-  const { program, options } = services["service"]!;
+  const { program, options } = entry;
   const gap = distribution("exponential(100ms)");
   const nodes = [
     node("service", program, options.parse({ serviceTime: "exponential(80ms)" })),

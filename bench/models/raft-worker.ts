@@ -12,4 +12,5 @@ export function raftSeconds(events: number): number {
 // In a web worker, reply to each event count with the elapsed seconds.
 if ("WorkerGlobalScope" in globalThis) {
   addEventListener("message", ({ data }: MessageEvent<number>) => postMessage(raftSeconds(data)));
+  postMessage("ready");
 }

@@ -1,5 +1,7 @@
-import { createRun, parseScenario, type Run, type Scenario } from "../../src/scenario/index.ts";
+import { createRun, loadPrograms, parseScenario, type Run, type Scenario } from "../../src/scenario/index.ts";
 import type { TraceLevel } from "../../src/kernel/index.ts";
+
+await loadPrograms();
 
 /** Parses a scenario, throwing if it is invalid. */
 export function scenarioOf(text: string): Scenario {

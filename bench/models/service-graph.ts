@@ -1,6 +1,8 @@
 import { readFileSync } from "node:fs";
-import { createRun, parseScenario } from "../../src/scenario/index.ts";
+import { createRun, loadPrograms, parseScenario } from "../../src/scenario/index.ts";
 import type { Facility, Request, SimJs } from "./simjs.ts";
+
+await loadPrograms();
 
 const PER_SECOND = 1_000;
 const CLIENTS = 50;

@@ -1,5 +1,6 @@
 import stdlibExp from "@stdlib/math-base-special-exp";
 import stdlibLn from "@stdlib/math-base-special-ln";
+import stdlibPow from "@stdlib/math-base-special-pow";
 
 /**
  * Deterministic transcendental functions. `Math.log`, `Math.exp` and `Math.pow` differ in the last bit between
@@ -12,3 +13,6 @@ export const ln: (x: number) => number = stdlibLn;
 
 /** Returns e raised to the power x. */
 export const exp: (x: number) => number = stdlibExp;
+
+/** Returns x raised to the power y. */
+export const pow: (x: number, y: number) => number = stdlibPow;

@@ -47,7 +47,6 @@ export * from "./text/nearest-name.ts";
 export * from "./text/percent.ts";
 export * from "./percentile.ts";
 export * from "./collections/persistent-map.ts";
-export * from "./power.ts";
 export * from "./collections/push-all.ts";
 export * from "./quantity.ts";
 export * from "./rate-curve.ts";

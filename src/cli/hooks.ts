@@ -4,12 +4,14 @@ import { addPluginOption } from "./options/plugin-option.ts";
 import { rejectInputOverwrite } from "./output/overwrite.ts";
 import { addWarnings } from "./output/warnings.ts";
 import { recordInvocation } from "./results/result-record.ts";
+import { loadPrograms } from "../scenario/index.ts";
 
 /** Adds the steps that precede every command's action. */
 export function addHooks(command: Command): void {
   command.hook("preAction", rejectInputOverwrite);
   command.hook("preAction", () => preloadPipes(possiblePipes(command)));
   command.hook("postAction", () => pipedInputs.clear());
+  command.hook("preAction", async () => void (await loadPrograms()));
   addPluginOption(command);
   recordInvocation(command);
   addWarnings(command);

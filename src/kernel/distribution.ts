@@ -2,7 +2,6 @@ import {
   err,
   exp,
   formatPercent,
-  hasPower,
   ok,
   parseExactDuration,
   pow,
@@ -199,10 +198,7 @@ const PARSERS: Readonly<Record<string, (args: readonly string[], depth: number) 
       deviationUs: deviation!,
     })),
   lognormal: (args) => withShape(args, (medianUs, sigma) => ({ kind: "lognormal", medianUs, sigma })),
-  pareto: (args) =>
-    !hasPower()
-      ? parseError("pareto requires the power function, which has not been loaded")
-      : withShape(args, (scaleUs, shape) => ({ kind: "pareto", scaleUs, shape })),
+  pareto: (args) => withShape(args, (scaleUs, shape) => ({ kind: "pareto", scaleUs, shape })),
   percentiles: parsePercentiles,
   mix: parseMix,
 };

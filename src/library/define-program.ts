@@ -10,12 +10,17 @@ import {
   probability,
   wholeNumber,
   type Context,
+  type DiskCapability,
+  type DisplayCapability,
   type Durable,
   type Invariant,
   type Message,
+  type NetworkCapability,
   type NodeId,
   type Program,
+  type ReplicationCapability,
   type Role,
+  type StoreCapability,
 } from "../runtime/index.ts";
 import { toCustomProgram, type CustomProgram } from "../scenario/index.ts";
 import { invalid, parseOptions } from "./options.ts";
@@ -61,11 +66,13 @@ export interface InvariantDefinition<S> {
  * A state machine that runs on each node. Handlers update `state` in place and act only through `ctx`. State and messages must be
  * plain data, and a message must not be modified after it is sent.
  */
-export interface ProgramDefinition<
-  S,
-  M extends Message,
-  O extends Record<string, OptionDefinition>,
-> extends Pick<Program<S, M>, "onDisk" | "onDisconnect" | "roles" | "roleOf" | "notes" | "contents"> {
+export interface ProgramDefinition<S, M extends Message, O extends Record<string, OptionDefinition>>
+  extends
+    Pick<DiskCapability<S, unknown>, "onDisk">,
+    Pick<NetworkCapability<S, M>, "onDisconnect">,
+    Pick<ReplicationCapability<S, unknown>, "roles" | "roleOf">,
+    Pick<DisplayCapability<S, M>, "notes">,
+    Pick<StoreCapability<S, unknown>, "contents"> {
   /** The value of `program:` in a scenario. Lowercase letters, digits and hyphens. */
   readonly name: string;
   readonly options?: O;
@@ -156,23 +163,32 @@ export function defineProgram<
       "contents",
       "a program that serves clients requires this function, which returns its keys and values",
     );
+  const { name, roles, roleOf, notes = [], contents, onDisk, onDisconnect } = handlers;
   const program: Program<S, M, OptionValues<O>> = {
-    onTimer: () => undefined,
-    onRestart: (_durable, ctx, values) => definition.init(values, ctx),
-    describe: (state) => ({ ...definition.roleOf?.(state), rows: [] }),
-    ...handlers,
-    timers,
-    notes: handlers.notes ?? [],
+    name,
     messages: Object.fromEntries(
       messages.map((kind) => [kind, CLIENT_MESSAGES[kind] ?? { family: "other" }]),
     ),
-    invariants: invariants.map(toInvariant),
+    timers,
+    init: (values, ctx) => definition.init(values, ctx),
+    onMessage: (state, from, message, ctx) => definition.onMessage(state, from, message, ctx),
+    onTimer: (state, timer, ctx, key) => definition.onTimer?.(state, timer, ctx, key),
+    onRestart: (durable, ctx, values) =>
+      definition.onRestart === undefined
+        ? definition.init(values, ctx)
+        : definition.onRestart(durable, ctx, values),
+    display: { describe: (state) => ({ ...roleOf?.(state), rows: [] }), notes },
+    safety: { invariants: invariants.map(toInvariant) },
+    ...(onDisk && { disk: { onDisk } }),
+    ...(onDisconnect && { network: { onDisconnect } }),
+    ...(contents && { store: { contents } }),
+    ...(roles && roleOf && { replication: { roles, roleOf } }),
   };
   const shape = Object.entries(options ?? {}).map(
-    ([name, option]) => [name, toOptionSchema(name, option)] as const,
+    ([key, option]) => [key, toOptionSchema(key, option)] as const,
   );
   const schema = z.strictObject(Object.fromEntries(shape)) as z.ZodType as z.ZodType<OptionValues<O>>;
-  return toCustomProgram(createProgramEntry(withRoleNotes(program), schema));
+  return toCustomProgram(createProgramEntry({ program: withRoleNotes(program), options: schema }));
 }
 
 /**
@@ -180,7 +196,12 @@ export function defineProgram<
  * claims such as `leaders()` are computed from these annotations.
  */
 function withRoleNotes<S, M extends Message, O>(program: Program<S, M, O>): Program<S, M, O> {
-  const { roleOf, onDisk, onDisconnect, notes = [] } = program;
+  const {
+    replication: { roleOf } = {},
+    disk: { onDisk } = {},
+    network: { onDisconnect } = {},
+    display,
+  } = program;
   if (roleOf === undefined) return program;
   const record = (state: S, ctx: Context, previous?: Role): S => {
     const { role, term } = roleOf(state);
@@ -197,16 +218,20 @@ function withRoleNotes<S, M extends Message, O>(program: Program<S, M, O>): Prog
   };
   return {
     ...program,
-    notes: [...notes, "role", "elected"],
+    display: { ...display, notes: [...(display.notes ?? []), "role", "elected"] },
     init: (options, ctx) => record(program.init(options, ctx), ctx),
     onRestart: (durable, ctx, options) => record(program.onRestart(durable, ctx, options), ctx),
     onMessage: (state, from, message, ctx) =>
       watch(state, ctx, () => program.onMessage(state, from, message, ctx)),
     onTimer: (state, name, ctx, key) => watch(state, ctx, () => program.onTimer(state, name, ctx, key)),
-    ...(onDisk && { onDisk: (state, token, ctx) => watch(state, ctx, () => onDisk(state, token, ctx)) }),
+    ...(onDisk && {
+      disk: { onDisk: (state, token, ctx) => watch(state, ctx, () => onDisk(state, token, ctx)) },
+    }),
     ...(onDisconnect && {
-      onDisconnect: (state, peer, reason, ctx) =>
-        watch(state, ctx, () => onDisconnect(state, peer, reason, ctx)),
+      network: {
+        onDisconnect: (state, peer, reason, ctx) =>
+          watch(state, ctx, () => onDisconnect(state, peer, reason, ctx)),
+      },
     }),
   };
 }

@@ -9,6 +9,7 @@ import {
   extendRegistry,
   findSettingConflicts,
   isCustomProgram,
+  loadPrograms,
   parseScenario,
   withRegistry,
   type CustomProgram,
@@ -60,7 +61,7 @@ export async function withScenario<T>(
   { programs, set, signal }: z.output<z.ZodObject<typeof scenarioShape>>,
   start: (source: SweepSource) => Task<T>,
 ): Promise<T> {
-  const { file, text } = await resolveInput(input);
+  const [{ file, text }] = await Promise.all([resolveInput(input), loadPrograms()]);
   const task = start({ file, text, set: Object.entries(set) });
   let pauseAtMs = performance.now() + TIME_SLICE_MS;
   try {

@@ -139,7 +139,7 @@ export async function createSimulation(
         name,
         program: program.name,
         status,
-        ...(state === undefined ? {} : program.roleOf?.(state)),
+        ...(state === undefined ? {} : program.replication?.roleOf?.(state)),
         state: clone(state),
       })),
     result: () => withRegistry(parsed.programs, () => evaluate(run, outcome)),

@@ -13,7 +13,7 @@ export function triggersBug<Bug extends string>(
 }
 
 /**
- * Returns the entry for `bug` in `Program.untriggeredOptions`: the reason that the option had no effect, or false if it
+ * Returns the entry for `bug` in `Program.config.untriggeredOptions`: the reason that the option had no effect, or false if it
  * had one.
  */
 export function untriggeredBug({ hasTriggeredBug }: BugEvidence): string | false {

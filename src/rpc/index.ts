@@ -27,7 +27,10 @@ export { createRequest } from "./request.ts";
 export * from "./latency-breakdown.ts";
 export type { Target } from "./target.ts";
 export * from "./discovery.ts";
-export { callPolicy, guarded, loadPolicies } from "./policies.ts";
+export { describeLayers } from "./policy/describe-layers.ts";
+export { changePolicy } from "./policy/guarded-caller.ts";
+export { callPolicy } from "./policy/schema.ts";
+export { untriggeredLayers } from "./policy/untriggered-layers.ts";
 export { hasTimeout, type CallPolicy } from "./policy/call-policy.ts";
 export {
   borrowedRequests,

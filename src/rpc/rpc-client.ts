@@ -18,10 +18,16 @@ import {
   recordCallResponse,
 } from "./attempt.ts";
 import type { Call, CallResult, CallOptions } from "./call.ts";
-import { guarded } from "./policies.ts";
 import type { CallPolicy } from "./policy/call-policy.ts";
-import type { PolicyState } from "./policy/layers.ts";
+import { createPolicyState, type PolicyState } from "./policy/layers.ts";
 import { firstNode, forgetNode, setLeaderHint, nextNode, type Target } from "./target.ts";
+import {
+  beginGuarded,
+  onGuardedDisconnect,
+  onGuardedResponse,
+  onGuardedTimer,
+} from "./policy/guarded-caller.ts";
+import { layerCooldowns, layerCountdowns } from "./policy/layer-cooldowns.ts";
 
 export interface RpcClientOptions {
   /** The index among the system's callers, in [0, callers). */
@@ -140,7 +146,7 @@ export function createRpcClient(
   };
   return options.policy === undefined
     ? caller
-    : { ...caller, layers: guarded.createLayers(options.policy, nowUs) };
+    : { ...caller, layers: createPolicyState(options.policy, nowUs) };
 }
 
 /** Starts a call and returns its session. */
@@ -152,7 +158,7 @@ export function beginCall(
 ): number {
   const slot = caller.idle.pop() ?? caller.processes++;
   if (caller.layers !== undefined) {
-    guarded.begin(caller, slot, operation, callOptions, route);
+    beginGuarded(caller, slot, operation, callOptions, route);
     return sessionOf(caller, slot, route);
   }
   const { f, key, value, operationId } = operation;
@@ -202,7 +208,7 @@ export function onResponse(
     if (isSuccess(response)) caller.late++;
     return undefined;
   }
-  if (caller.layers !== undefined) return guarded.onResponse(caller, slot, call, from, response, route);
+  if (caller.layers !== undefined) return onGuardedResponse(caller, slot, call, from, response, route);
   const { outcome, error, token } = response;
   if (token !== undefined && caller.options.hasToken === true) caller.tokens.set(slot, token);
   if (isSuccess(response)) caller.timely++;
@@ -259,7 +265,7 @@ export function onCallTimer(
 ): CallResult | undefined {
   const call = caller.calls.get(slot);
   if (call === undefined) return undefined;
-  if (caller.layers !== undefined) return guarded.onTimer(caller, name, slot, call, route);
+  if (caller.layers !== undefined) return onGuardedTimer(caller, name, slot, call, route);
   const nowUs = route.ctx.monotonicTime();
   const isPastDeadline = nowUs >= call.sinceUs + caller.options.deadlineUs;
   if (name === "backoff") {
@@ -287,7 +293,7 @@ export function onCallTimer(
  * outcome of a write is indeterminate.
  */
 export function onDisconnect(caller: RpcClient, node: NodeId, route: Route): readonly CallResult[] {
-  if (caller.layers !== undefined) return guarded.onDisconnect(caller, node, route);
+  if (caller.layers !== undefined) return onGuardedDisconnect(caller, node, route);
   forgetNode(caller, route, node);
   const ended: CallResult[] = [];
   for (const [slot, call] of caller.calls) {
@@ -310,10 +316,10 @@ export function onDisconnect(caller: RpcClient, node: NodeId, route: Route): rea
 
 /** Returns the states in which a caller's policy restricts traffic at `nowUs`, such as an open circuit breaker. */
 export function cooldownsOf(caller: RpcClient, nowUs: number): Cooldown[] {
-  return caller.layers === undefined ? [] : guarded.cooldowns(caller, nowUs);
+  return caller.layers === undefined ? [] : layerCooldowns(caller, nowUs);
 }
 
 /** Returns a caller's progress toward exhausting its retry budget and opening its circuit breaker. */
 export function countdownsOf(caller: RpcClient): Countdown[] {
-  return caller.layers === undefined ? [] : guarded.countdowns(caller);
+  return caller.layers === undefined ? [] : layerCountdowns(caller);
 }

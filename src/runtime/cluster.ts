@@ -138,7 +138,7 @@ export class Cluster {
     const { streams } = this.kernel;
     return this.spec.nodes.map((spec, id) => {
       const before = streamSource?.nodes[id];
-      const stream = before?.stream ?? streams.get(`${spec.program.stream ?? "timer"}:${spec.name}`);
+      const stream = before?.stream ?? streams.get(`${spec.program.timing?.stream ?? "timer"}:${spec.name}`);
       return new Node(this, id, spec, stream, this.#groups, before?.diskStream);
     });
   }
@@ -343,7 +343,7 @@ export class Cluster {
     if (tag === 0 || this.nodes[to] === undefined) throw this.#invalidSendError(from, to, message);
     countOffered(this.nodes[to], message);
     const { program } = this.nodes[from]!;
-    const sizeBytes = program.sizeBytes === undefined ? 100 : program.sizeBytes(message);
+    const sizeBytes = program.network?.sizeBytes === undefined ? 100 : program.network.sizeBytes(message);
     if (this.connections !== undefined && this.#sendConnected(from, to, tag, sizeBytes, message)) return;
     const { network } = this;
     network.route(from, to, this.kernel.queue.nowUs, kind, sizeBytes);

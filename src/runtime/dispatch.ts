@@ -114,7 +114,7 @@ function handle(
     case EventKind.disk:
       kernel.record(kind, node.id, peer, tag, cause, payload);
       if ((queued & ARRIVED) === 0) completeSync(node.disk, flushInterval(cluster, node));
-      node.program.onDisk?.(node.state, extra, context);
+      node.program.disk?.onDisk?.(node.state, extra, context);
       break;
     case EventKind.disconnect:
       if (node.status === "down") return;
@@ -123,8 +123,8 @@ function handle(
       break;
     default:
       kernel.record(kind, node.id, peer, tag, cause, payload);
-      if (node.program.formatDisk !== undefined)
-        format(node.disk, node.program.formatDisk(node.spec.options, context));
+      if (node.program.disk?.formatDisk !== undefined)
+        format(node.disk, node.program.disk.formatDisk(node.spec.options, context));
       node.state = node.program.init(node.spec.options, context);
   }
   cluster.checkInvariants(node);

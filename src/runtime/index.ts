@@ -12,7 +12,7 @@ export { meanUs, type Distribution } from "../kernel/index.ts";
 export * from "./node/clock.ts";
 export * from "./cluster.ts";
 export { willBeDropped } from "./network/connection-table.ts";
-export { connectionAssumptions, hasConnections, loadConnections } from "./network/connections.ts";
+export { connectionAssumptions } from "./network/connections.ts";
 export * from "./node/disk.ts";
 export { failureOutcome } from "./network/duplicates.ts";
 export * from "./event-kind.ts";

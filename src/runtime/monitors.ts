@@ -2,8 +2,11 @@ import { clone } from "../base/index.ts";
 import type { Kernel } from "../kernel/index.ts";
 import { replicasByGroup } from "./groups.ts";
 import type { Node, NodeSpec } from "./node/node.ts";
-import type { Invariant, NodeId, Program } from "./program/program.ts";
+import type { Invariant, NodeId } from "./program/program.ts";
 import type { NodeNames } from "./program/program-view.ts";
+import { type SafetyCapability } from "./program/capabilities.ts";
+
+type CheckAll = SafetyCapability<unknown>["checkAll"];
 
 /**
  * An invariant violation. Each invariant is reported at most once per run, because later violations follow from the
@@ -29,7 +32,7 @@ interface InvariantMonitor {
 interface MonitoredGroup {
   readonly replicas: readonly NodeId[];
   /** Set only if all of the program's invariants are checked. */
-  readonly checkAll: Program["checkAll"];
+  readonly checkAll: CheckAll;
   readonly invariants: readonly Pick<InvariantMonitor, "name" | "invariant">[];
 }
 
@@ -52,7 +55,7 @@ function findUnmet(name: string, nodes: readonly NodeSpec[]): string | undefined
   for (const ids of replicasByGroup(nodes).values()) {
     const members = ids.map((id) => nodes[id]!);
     const { program } = members[0]!;
-    const invariant = program.invariants?.find((one) => `${program.name}/${one.name}` === name);
+    const invariant = program.safety?.invariants?.find((one) => `${program.name}/${one.name}` === name);
     for (const { options } of members) {
       const unmet = invariant?.inapplicableReason?.(options, members.length);
       if (unmet !== undefined) return unmet;
@@ -72,7 +75,7 @@ export class Monitors {
   /** Indexed by node ID. Empty for clients. */
   readonly #watchesAt: readonly (readonly InvariantMonitor[])[];
   /** Indexed by node ID. */
-  readonly #checkAllAt: readonly Program["checkAll"][];
+  readonly #checkAllAt: readonly CheckAll[];
   readonly #names: NodeNames;
 
   /** @param template - The monitors of another run with the same nodes and invariants. */
@@ -85,7 +88,7 @@ export class Monitors {
     this.#groups = template === undefined ? monitoredGroups(spec) : template.#groups;
     const watches: InvariantMonitor[] = [];
     const watchesAt = spec.nodes.map((): readonly InvariantMonitor[] => []);
-    const checkAllAt = spec.nodes.map((): Program["checkAll"] => undefined);
+    const checkAllAt = spec.nodes.map((): CheckAll => undefined);
     for (const { replicas, invariants, checkAll } of this.#groups) {
       const own = invariants.map(({ name, invariant }): InvariantMonitor => {
         const ghost = invariant.ghost(spec.nodes.length, replicas.length);
@@ -170,10 +173,10 @@ function monitoredGroups({
   return Array.from(replicasByGroup(nodes).values(), (replicas) => {
     const members = replicas.map((id) => nodes[id]!);
     const { program } = members[0]!;
-    const invariants = (program.invariants ?? [])
+    const invariants = (program.safety?.invariants ?? [])
       .map((invariant) => ({ name: `${program.name}/${invariant.name}`, invariant }))
       .filter(({ name }) => wanted.includes(name) && unmetCondition(name, members) === undefined);
-    const isComplete = invariants.length === program.invariants?.length;
-    return { replicas, invariants, checkAll: isComplete ? program.checkAll : undefined };
+    const isComplete = invariants.length === program.safety?.invariants?.length;
+    return { replicas, invariants, checkAll: isComplete ? program.safety.checkAll : undefined };
   });
 }

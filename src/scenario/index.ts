@@ -4,12 +4,11 @@ export type { CheckResult } from "./evaluate/checks.ts";
 export { convergingCopies, copiesOf, copiesWith, type Copy } from "./evaluate/copies.ts";
 export { describeChecks } from "./schema/describe-checks.ts";
 export { hasOtherSettings } from "./claims/validate-claims.ts";
-export type { Claim, ClaimResult } from "./claims/claim.ts";
+export type { ClaimResult } from "./claims/claim.ts";
 export { columnsOf, type Column } from "./run/columns.ts";
 export { compile } from "./compile/compile.ts";
 export { countingOnly } from "./compile/recording.ts";
-export type { ScenarioDocument } from "./schema/scenario-schema.ts";
-export { divergeUs, type SeededScenario } from "./run/diverge.ts";
+export { divergeUs } from "./run/diverge.ts";
 export { moveFault, setFaultDisabled, removeFault, replaceFault } from "./edit/edit-faults.ts";
 export { ENGINE } from "./engine.ts";
 export { parseStateCondition, type StateCondition } from "./validate/state-condition.ts";
@@ -23,15 +22,9 @@ export { forwardedUpdates } from "./evaluate/forwarded-updates.ts";
 export { historyModelOf } from "./evaluate/history-model.ts";
 export { scenarioReference } from "./schema/reference.ts";
 export { findKeyEvent, type RunPosition } from "./evaluate/key-events.ts";
-export {
-  countOperations,
-  isDone,
-  evaluateRun,
-  type RunReport,
-  type EvaluateOptions,
-} from "./evaluate/evaluate-run.ts";
+export { countOperations, isDone, evaluateRun, type EvaluateOptions } from "./evaluate/evaluate-run.ts";
 export { faultMessagePairs } from "./run/fault-coverage.ts";
-export type { Metric, Unit } from "./metrics/metric.ts";
+export type { Unit } from "./metrics/metric.ts";
 export { knownMetric, metricNames } from "./metrics/metric-names.ts";
 export {
   argumentsToClauses,
@@ -44,7 +37,6 @@ export {
 } from "./metrics/metric-request.ts";
 export { hasTimeout, policyPresets, type CallPolicy } from "../rpc/index.ts";
 export { RandomStreams, type RandomStream } from "../kernel/index.ts";
-export { loadLazyModules } from "./parse/load-lazy-modules.ts";
 export { RAISE_LIMITS_ADVICE } from "./metrics/recovery/extra-run.ts";
 export { laterRequests } from "./metrics/recovery/follow-up.ts";
 export {
@@ -70,7 +62,7 @@ export {
 } from "./evaluate/skipped-faults.ts";
 export { migrateGaugeName } from "./migrate/v1-names.ts";
 export { migrateSource, parseScenario, type ParseOptions } from "./parse/parse-scenario.ts";
-export { parsePath, valueAtPath, withValueAt } from "./parse/source-location.ts";
+export { parsePath, withValueAt } from "./parse/source-location.ts";
 export { plannedFaults, type TimelineFault } from "./compile/planned-faults.ts";
 export {
   createRun,
@@ -101,8 +93,8 @@ export {
   type ClientLoadPlan,
 } from "../metrics/index.ts";
 export { successesOverTime, type SuccessesOverTime } from "./metrics/requests.ts";
-export { replayCommand, InternalError } from "./run/internal-error.ts";
-export { worstVerdict, type Param, type Scenario, type Verdict } from "./scenario.ts";
+export { InternalError } from "./run/internal-error.ts";
+export { type Param, type Scenario, type Verdict } from "./scenario.ts";
 export { knownPaths, schemasAt, type JsonSchema } from "./schema/schema-walk.ts";
 export { standaloneText } from "./edit/standalone-text.ts";
 export { programServesClients } from "./validate/program.ts";
@@ -126,7 +118,6 @@ export { findFeedback } from "./topology/feedback.ts";
 export { metricWarningsOf } from "./warnings/metric-warnings.ts";
 export { untriggeredSettings, type UntriggeredSetting } from "./warnings/untriggered-settings.ts";
 export { warningsOf, type WarningOptions } from "./warnings/warnings.ts";
-export { loadYamlParser } from "./parse/yaml-parser.ts";
 export { decodeScenarioFile } from "./parse/yaml-text.ts";
 export {
   labelOfCheck,
@@ -136,12 +127,15 @@ export {
   type Summary,
 } from "./evaluate/summary.ts";
 export { isSelfCheck } from "./evaluate/checks.ts";
-export { programs, setPrograms } from "./programs.ts";
 export {
   extendRegistry,
   isCustomProgram,
+  loadPrograms,
+  loadProgramsOf,
+  programs,
+  setRegistry,
   toCustomProgram,
   withRegistry,
   type CustomProgram,
-  type ProgramRegistry,
-} from "./program-registry.ts";
+} from "./programs.ts";
+export type { ProgramRegistry } from "../runtime/index.ts";

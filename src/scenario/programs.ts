@@ -1,14 +1,115 @@
-import type { ProgramEntry } from "../runtime/index.ts";
+/**
+ * Resolves the `program` names of a scenario in the thread's active registry.
+ *
+ * Parsing is synchronous and sees only the entries that are loaded, so every entry point first awaits `loadPrograms`.
+ * The web app's session loads only the programs that a scenario names, and the rest if the scenario is then invalid.
+ */
+import { err, ok, type Result } from "../base/index.ts";
 import { protocols } from "../protocols/index.ts";
-import { services } from "../services/index.ts";
+import type { ProgramEntry, ProgramLoader, ProgramRegistry } from "../runtime/index.ts";
+import { DEFAULT_PROGRAM, services } from "../services/index.ts";
+import { ENGINE } from "./engine.ts";
+import { valueAtPath } from "./parse/source-location.ts";
 
-/** All replica programs, by their `program` name in a scenario. The web app uses `programs.on-demand.ts` instead. */
-export let programs: Readonly<Record<string, ProgramEntry>> = { ...protocols, ...services };
+type LoadedPrograms = Readonly<Record<string, ProgramEntry>>;
 
-/** Loads all programs. Resolves to false if none was missing, which is always the case in this module. */
-export const loadPrograms = (): Promise<boolean> => Promise.resolve(false);
+/** A program that was defined outside Lightcone. Create one with `defineProgram`. */
+export interface CustomProgram {
+  readonly name: string;
+}
+
+let active: ProgramRegistry = { ...protocols, ...services };
+const loadedEntries = new Map<ProgramLoader, ProgramEntry>();
+/** The scenario schema is cached by the identity of `programs`, so each registry keeps its value until more is loaded. */
+let loadedByRegistry = new WeakMap<ProgramRegistry, LoadedPrograms>();
+
+/** The loaded entries of the active registry, in registry order. */
+export let programs: LoadedPrograms = {};
+
+/**
+ * Loads entries of the active registry.
+ *
+ * @param names - The programs to load. Default: all.
+ * @returns False if they were all loaded already.
+ */
+export async function loadPrograms(names: readonly string[] = Object.keys(active)): Promise<boolean> {
+  const loaders = names
+    .map((name) => active[name])
+    .filter((entry): entry is ProgramLoader => typeof entry === "function" && !loadedEntries.has(entry));
+  if (loaders.length === 0) return false;
+  const modules = await Promise.all(loaders.map((load) => load()));
+  for (const [index, { entry }] of modules.entries()) loadedEntries.set(loaders[index]!, entry);
+  loadedByRegistry = new WeakMap();
+  setRegistry(active);
+  return true;
+}
+
+/** Loads the programs that a scenario's unvalidated data names, or all programs if it names an unknown one or none. */
+export function loadProgramsOf(data: unknown): Promise<boolean> {
+  const systems = Object.values(valueAtPath(data, ["services"]) ?? {});
+  const names = [
+    valueAtPath(data, ["cluster", "program"]),
+    ...systems.map((system) => valueAtPath(system, ["program"]) ?? DEFAULT_PROGRAM),
+  ].filter((name) => typeof name === "string");
+  const areKnown = names.length > 0 && names.every((name) => Object.hasOwn(active, name));
+  return loadPrograms(areKnown ? [...new Set(names)] : undefined);
+}
 
 /** Replaces the active registry for the whole thread. To replace it temporarily, use `withRegistry`. */
-export function setPrograms(registry: typeof programs): void {
-  programs = registry;
+export function setRegistry(registry: ProgramRegistry): void {
+  active = registry;
+  programs =
+    loadedByRegistry.get(registry) ??
+    Object.fromEntries(
+      Object.entries(registry).flatMap(([name, entry]) => {
+        const loaded = typeof entry === "function" ? loadedEntries.get(entry) : entry;
+        return loaded === undefined ? [] : [[name, loaded]];
+      }),
+    );
+  loadedByRegistry.set(registry, programs);
+}
+
+/** Makes a registry the active one while `work` runs. `work` must be synchronous, so that concurrent callers stay isolated. */
+export function withRegistry<T>(registry: ProgramRegistry, work: () => T): T {
+  const previous = active;
+  setRegistry(registry);
+  try {
+    return work();
+  } finally {
+    setRegistry(previous);
+  }
+}
+
+/** Returns the active registry with additional programs, or an error message. Adding a program again has no effect. */
+export function extendRegistry(added: readonly CustomProgram[]): Result<ProgramRegistry, string> {
+  if (added.length === 0) return ok(active);
+  const registry = { ...active };
+  for (const program of added) {
+    const { name } = program;
+    const { engine, entry } = (program as WrappedProgram)[DETAILS];
+    if (engine !== ENGINE)
+      return err(`the program "${name}" was defined with ${engine}, but this is ${ENGINE}`);
+    if (!Object.hasOwn(registry, name)) registry[name] = entry;
+    else if (registry[name] !== entry) return err(`a program named "${name}" already exists`);
+  }
+  return ok(registry);
+}
+
+/**
+ * The key of a custom program's internals. It is a global symbol, because a plugin and the CLI that loads it may import
+ * different copies of the package.
+ */
+const DETAILS = Symbol.for("lightcone.program");
+
+interface WrappedProgram extends CustomProgram {
+  readonly [DETAILS]: { readonly engine: string; readonly entry: ProgramEntry };
+}
+
+export function toCustomProgram(entry: ProgramEntry): CustomProgram {
+  const wrapped: WrappedProgram = { name: entry.program.name, [DETAILS]: { engine: ENGINE, entry } };
+  return Object.freeze(wrapped);
+}
+
+export function isCustomProgram(value: unknown): value is CustomProgram {
+  return typeof value === "object" && value !== null && DETAILS in value;
 }

@@ -1,23 +1,13 @@
-import { createProgramEntry, type ProgramEntry } from "../runtime/index.ts";
-import { balancer } from "./load-balancer/load-balancer.ts";
-import { balancerCalls, balancerOptions, balancerProblems } from "./load-balancer/schema.ts";
-import { cache } from "./cache/cache.ts";
-import { cacheCalls, cacheOptions, cacheProblems } from "./cache/options.ts";
-import { queueCalls, queueOptions, queueProblems } from "./queue/options.ts";
-import { queue } from "./queue/queue.ts";
-import { serviceCalls, serviceOptions, serviceProblems } from "./service/options.ts";
-import { service } from "./service/service.ts";
-import { streamCalls, streamOptions, streamProblems } from "./stream/options.ts";
-import { stream } from "./stream/stream.ts";
+import type { ProgramRegistry } from "../runtime/index.ts";
 
-/** The service programs, by their `program` name in a scenario. */
-export const services: Readonly<Record<string, ProgramEntry>> = {
-  "load-balancer": {
-    ...createProgramEntry(balancer, balancerOptions, balancerProblems, balancerCalls),
-    isFlat: true,
-  },
-  cache: { ...createProgramEntry(cache, cacheOptions, cacheProblems, cacheCalls), isFlat: true },
-  queue: { ...createProgramEntry(queue, queueOptions, queueProblems, queueCalls), isFlat: true },
-  service: { ...createProgramEntry(service, serviceOptions, serviceProblems, serviceCalls), isFlat: true },
-  stream: { ...createProgramEntry(stream, streamOptions, streamProblems, streamCalls), isFlat: true },
+/** The program of an entry under `services` that names none. */
+export const DEFAULT_PROGRAM = "service";
+
+/** The service programs, by the value of `program` in a scenario. */
+export const services: ProgramRegistry = {
+  "load-balancer": () => import("./load-balancer/load-balancer.ts"),
+  cache: () => import("./cache/cache.ts"),
+  queue: () => import("./queue/queue.ts"),
+  service: () => import("./service/service.ts"),
+  stream: () => import("./stream/stream.ts"),
 };

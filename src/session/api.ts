@@ -1,6 +1,12 @@
 import type { ClientLoadPlan, Coverage, Recovery, Summary } from "../scenario/index.ts";
 import type { InputError, Result } from "../base/index.ts";
-import type { PendingMessage, Note, PartitionView, RecordedEntry } from "../runtime/index.ts";
+import {
+  type DisplayKind,
+  type Note,
+  type PartitionView,
+  type PendingMessage,
+  type RecordedEntry,
+} from "../runtime/index.ts";
 import type { TraceColumns } from "../kernel/index.ts";
 import type { ExportedFile, ExportFormat } from "./exports/format.ts";
 
@@ -261,6 +267,10 @@ export interface NodeInfo {
   readonly name: string;
   readonly kind: "replica" | "client";
   readonly program: string;
+  /** How the node's group is drawn. */
+  readonly displayKind: DisplayKind | "clients";
+  /** Whether the node responds before it forwards a request, as a queue does. */
+  readonly isAsync?: true;
   /** The node's system or client group, if the run has several. */
   readonly group?: string;
   /** For a client, the system that it calls, if the run has several. */

@@ -69,7 +69,7 @@ export function attemptsOf(
 /** Returns the node that handles a request, following it through a load balancer if there is one. */
 function findHandlingNode(cluster: Cluster, trace: Trace, at: number): number {
   const first = trace.node(at);
-  if (cluster.nodes[first]!.program.name !== "load-balancer") return first;
+  if (cluster.nodes[first]!.program.display.kind !== "load-balancer") return first;
   const reached = new Set([at]);
   const end = Math.min(trace.length, at + MAX_LOOKAHEAD);
   for (let next = at + 1, hops = 0; next < end && hops < MAX_HOPS; next++) {

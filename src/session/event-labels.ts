@@ -97,8 +97,8 @@ export function formatMessagePayload(cluster: Names, sender: number, payload: un
   if (payload === undefined || payload === null) return "";
   const program = cluster.nodes[sender]?.program;
   const message = payload as Message;
-  if (program?.describeMessage !== undefined)
-    return program.describeMessage(
+  if (program?.display.describeMessage !== undefined)
+    return program.display.describeMessage(
       message,
       (id) => cluster.nameOf(id),
       cluster.nodes[sender]!.context.replicas,
@@ -110,8 +110,8 @@ export function formatMessagePayload(cluster: Names, sender: number, payload: un
 export function formatDiskCell(cluster: Cluster, id: number, cell: string): string {
   const { disk, program } = cluster.nodes[id]!;
   const value = disk.cells.get(cell);
-  if (program.describeCell !== undefined)
-    return program.describeCell(cell, value, (node) => cluster.nameOf(node));
+  if (program.display.describeCell !== undefined)
+    return program.display.describeCell(cell, value, (node) => cluster.nameOf(node));
   return isRecord(value) && !isAppendList(value)
     ? formatFields(Object.entries(value))
     : formatPlainData(value);

@@ -51,12 +51,17 @@ function nodeFrame(
   const names = (other: number): string => cluster.nameOf(other);
   const isDescribed = node.status !== "down" && node.state !== undefined;
   const description = isDescribed
-    ? withHeldRequests(node.program.describe(node.state, names, cluster.nowUs), node, cluster.nowUs, released)
+    ? withHeldRequests(
+        node.program.display.describe(node.state, names, cluster.nowUs),
+        node,
+        cluster.nowUs,
+        released,
+      )
     : { rows: [] };
   const { disk } = node;
   return {
     status: node.status,
-    ...(isDescribed ? node.program.roleOf?.(node.state) : {}),
+    ...(isDescribed ? node.program.replication?.roleOf?.(node.state) : {}),
     ...description,
     ...(queuedFrom === undefined ? {} : { queuedFrom }),
     clock: { localUs: cluster.localTime(id), driftPpm: node.clock.driftPpm },
@@ -81,7 +86,7 @@ function withHeldRequests(
   nowUs: number,
   released: number,
 ): NodeDescription {
-  const names = Object.keys(node.program.measures ?? {});
+  const names = Object.keys(node.program.metrics?.measures ?? {});
   const count = (node.held?.count ?? 0) + released;
   if (count === 0 || !names.includes("queue-length")) return description;
   const measured = measureNode(node, nowUs);

@@ -45,7 +45,7 @@ export function runInfo(branch: Branch, cluster: Cluster, context: RunInfoContex
   const [clients, ...others] = groups;
   // A history that spans several systems does not fit a single model.
   const isOneSystem = others.every(({ calls }) => calls === clients?.calls);
-  const store = calledReplicas(cluster).find(({ program }) => program.contents !== undefined);
+  const store = calledReplicas(cluster).find(({ program }) => program.store?.contents !== undefined);
   const front = clients?.calls === store?.spec.group ? undefined : clients?.calls;
   const historyModel =
     clients !== undefined && isOneSystem && store !== undefined
@@ -86,7 +86,7 @@ export function runInfo(branch: Branch, cluster: Cluster, context: RunInfoContex
     ...predictOf(scenario.document),
     ...(historyModel === undefined ? {} : { historyModel, ...(front && { historyFront: front }) }),
     assumptions: assumptionsOf(cluster),
-    moments: Array.from(new Set(cluster.nodes.flatMap(({ program }) => program.keyEvents ?? []))),
+    moments: Array.from(new Set(cluster.nodes.flatMap(({ program }) => program.display.keyEvents ?? []))),
     keepRecords: sent.records,
     keepNotes: sent.notes,
     keepHistory: sent.history,
@@ -168,14 +168,16 @@ function nodeInfo(
 ): NodeInfo {
   const { name, spec, program, costUs } = node;
   const { kind, group, calls, options } = spec;
-  const { termLabel } = program;
+  const termLabel = program.replication?.termLabel;
   // Try pairs of changes, because a bottleneck may need both a change to `maxInFlight` and a change to `concurrency`.
   const variants = [{}, ...changes];
   const hasOtherBottleneck =
     costUs > 0 ||
     limited.has(group) ||
     variants.some((one) =>
-      variants.some((other) => program.hasOtherBottleneck?.({ ...(options as object), ...one, ...other })),
+      variants.some((other) =>
+        program.server?.hasOtherBottleneck?.({ ...(options as object), ...one, ...other }),
+      ),
     );
   const { slo } = (kind === "client" ? options : {}) as { slo?: number };
   const hasNoTimeout =
@@ -187,6 +189,8 @@ function nodeInfo(
     name,
     kind,
     program: program.name,
+    displayKind: kind === "client" ? "clients" : (program.display.kind ?? "store"),
+    ...(program.forwarding?.isAsync === true ? { isAsync: true } : {}),
     ...(group === undefined ? {} : { group }),
     ...(calls === undefined ? {} : { calls }),
     ...(clients === undefined ? {} : { workload: clients.kind }),
@@ -194,7 +198,7 @@ function nodeInfo(
     ...(slo === undefined ? {} : { slo }),
     ...(kind === "client" ? { load } : {}),
     ...(hasNoTimeout ? { hasNoTimeout: true } : {}),
-    ...(program.needsMajority?.(options) === true ? { needsMajority: true } : {}),
+    ...(program.replication?.needsMajority?.(options) === true ? { needsMajority: true } : {}),
     ...(hasOtherBottleneck ? { hasOtherBottleneck: true } : {}),
     ...(termLabel === undefined ? {} : { termLabel }),
   };
@@ -242,7 +246,7 @@ function assumptionsOf(cluster: Cluster): string[] {
     "Handling a message takes no CPU time unless the scenario or a fault specifies it.",
     "Disks have no bandwidth or seeks: a write is free, a sync takes its latency.",
     "Nodes fail by stopping; there are no Byzantine faults.",
-    ...Array.from(used).flatMap((program) => program.assumptions ?? []),
+    ...Array.from(used).flatMap((program) => program.display.assumptions ?? []),
   ];
 }
 

@@ -2,10 +2,11 @@ import { countLeading, type InputError, ok, type Result, valueAt, valuesOf } fro
 import { pendingMessages } from "../runtime/index.ts";
 import { NO_NODE } from "../kernel/index.ts";
 import {
+  dataOf,
   ENGINE,
   findExceededLimit,
-  loadLazyModules,
-  loadYamlParser,
+  loadPrograms,
+  loadProgramsOf,
   parseScenario,
 } from "../scenario/index.ts";
 import type {
@@ -78,26 +79,28 @@ export function createSession(nowMs: () => number, retention: RetentionLimits = 
   return {
     async prepare() {
       // Ignore failures. Any call that needs the module imports it again.
-      await withParser(import("./change.ts")).catch(() => undefined);
+      await import("./change.ts").catch(() => undefined);
     },
     open: (source) =>
       enqueueParse(async () => {
-        const isRead = source.data !== undefined && (source.set ?? []).length === 0;
-        if (!isRead) await loadYamlParser();
+        await loadProgramsOf(source.data ?? dataOf(source.text));
         return begin(openSource(source, retention));
       }),
     restore: (saved) =>
-      enqueueParse(async () =>
-        begin((await withParser(import("./open-saved.ts"))).openSaved(saved, retention)),
-      ),
+      enqueueParse(async () => {
+        const [{ openSaved }] = await Promise.all([
+          import("./open-saved.ts"),
+          loadProgramsOf(dataOf(saved.text)),
+        ]);
+        return begin(openSaved(saved, retention));
+      }),
     save: () => enqueue(() => saveTree(current())),
     advance: (wallMs, branch) =>
       enqueueExclusive(() => advance(current(), shownBranch(branch), wallMs, nowMs)),
     frame: ({ event, hash, branch }) =>
       enqueue(() => frameAt(current(), shownBranch(branch), event, hash === true)),
     event: (index, branch) => enqueue(() => detailOf(current(), shownBranch(branch), index)),
-    edit: (change) =>
-      enqueueParse(async () => edit(current(), change, await withParser(import("./change.ts")))),
+    edit: (change) => enqueueParse(async () => edit(current(), change, await import("./change.ts"))),
     undo: () => enqueue(() => goTo(current(), (shown) => current().branches.before(shown))),
     redo: () => enqueue(() => goTo(current(), (shown) => current().branches.after(shown))),
     show: (branch, fresh) => enqueue(() => show(current(), shownBranch(branch), fresh === true)),
@@ -114,35 +117,29 @@ export function createSession(nowMs: () => number, retention: RetentionLimits = 
       // The user is editing, so load everything now. The next text may refer to any program and should be validated
       // without delay.
       const parsed = await enqueueParse(async () => {
-        await loadLazyModules();
+        await loadPrograms();
         return parseScenario(text, open?.source.file ?? "scenario.yaml");
       });
       return parsed.ok ? [] : parsed.error;
     },
     async exportRun(format, branch) {
       const facts = await enqueueExclusive(() => snapshotForExport(current(), shownBranch(branch)));
-      const { exportRun } = await withParser(import("./exports/export-run.ts"));
+      const { exportRun } = await import("./exports/export-run.ts");
       return exportRun(format, facts);
     },
   };
-}
-
-/** Loads a module together with the YAML parser. Neither is needed for the first paint. */
-async function withParser<T>(part: Promise<T>): Promise<T> {
-  const [loaded] = await Promise.all([part, loadYamlParser()]);
-  return loaded;
 }
 
 type Read<T> = Result<T, readonly InputError[]>;
 type MaybePromise<T> = T | Promise<T>;
 
 /**
- * Runs `read` and, if it fails, retries after loading the remaining modules. The scenario may refer to a program that
- * was not loaded yet.
+ * Runs `read` and, if it fails, retries after loading all programs. The scenario may refer to a program that was not
+ * loaded yet, and an error message may list all programs.
  */
 async function retryAfterFullLoad<T>(read: () => MaybePromise<Read<T>>): Promise<Read<T>> {
   const first = await read();
-  return first.ok || !(await loadLazyModules()) ? first : read();
+  return first.ok || !(await loadPrograms()) ? first : read();
 }
 
 function branchOf({ branches }: SessionState, id: number | undefined): Branch {
@@ -379,7 +376,7 @@ function infoOf(open: SessionState, branch: Branch, keepFrom = branch.id): RunIn
 
 /** Evaluates a branch. The checkers are loaded lazily, because they are not needed until the first run finishes. */
 async function evaluate(open: SessionState, branch: Branch): Promise<RunReport> {
-  const { evaluateBranch } = await withParser(import("./evaluate.ts"));
+  const { evaluateBranch } = await import("./evaluate.ts");
   return evaluateBranch(branch, open.branches.timelineOf(branch).frontier);
 }
 

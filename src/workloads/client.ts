@@ -9,14 +9,15 @@ import {
 import {
   addCallLatency,
   beginCall,
-  RPC_TIMERS,
+  changePolicy,
   cooldownsOf,
   countdownsOf,
-  createRpcClient,
   createLatencyBreakdown,
+  createRpcClient,
+  describeLayers,
   DISCOVERY_MESSAGES,
-  guarded,
   isAdaptiveCaller,
+  LATENCY_COMPONENT,
   onCallTimer,
   onDisconnect,
   onDiscoveryUpdate,
@@ -24,17 +25,18 @@ import {
   outstandingOf,
   reactionsOf,
   RESUBSCRIBE_INTERVAL_US,
+  RPC_TIMERS,
   saturationOf,
   spentReserveOf,
   subscribe,
-  LATENCY_COMPONENT,
-  type RpcClient,
+  untriggeredLayers,
+  type CallOptions,
   type CallPolicy,
   type CallResult,
-  type CallOptions,
   type DiscoveryUpdate,
-  type Route,
   type LatencyBreakdown,
+  type Route,
+  type RpcClient,
 } from "../rpc/index.ts";
 import {
   CLIENT_MESSAGES,
@@ -125,6 +127,7 @@ export function createClient(
   workload: Workload,
 ): Program<ClientState, ClientRequest | ClientReply | DiscoveryUpdate, ClientOptions> {
   const client = new Client(workload);
+  const isOpenLoop = workload.arrivals.kind === "open";
   const { Subscribe } = DISCOVERY_MESSAGES;
   return {
     name: "client",
@@ -140,62 +143,71 @@ export function createClient(
       ...(workload.hasDirectory === true ? ["renew"] : []),
       ...(workload.choices.freshValue === undefined ? [] : ["again"]),
     ],
-    stream: "client",
-    ignoresWallClock: true,
     init: (options, ctx) => client.init(options, ctx),
     onMessage(state, from, message, ctx) {
       if (message.kind === "Response")
         client.onEnd(state, onResponse(state, from, message, client.route(ctx)), ctx);
       else if (message.kind === "Named") onDiscoveryUpdate(state, message);
     },
-    onDisconnect(state, peer, _reason, ctx) {
-      for (const ended of onDisconnect(state, peer, client.route(ctx))) client.onEnd(state, ended, ctx);
-    },
     onTimer: (state, name, ctx, key) => client.onTimer(state, name, ctx, key),
-    ...(workload.arrivals.kind === "open"
-      ? {
-          onLoad: (state, load, ctx) => client.onLoad(state, load, ctx),
-          onResume: (state, expired, ctx) => client.onResume(state, expired, ctx),
-        }
-      : {}),
-    hasFinished: (state, nowUs) => client.hasFinished(state, nowUs),
-    onReseed: (state, ctx) => client.onReseed(state, ctx),
-    reconfigurable: ["policy"],
-    onReconfigure: (state, { policy }, ctx) =>
-      guarded.changePolicy(state, policy as CallPolicy, client.route(ctx)),
-    onOperation: (state, operation, ctx) => client.onOperation(state, operation, ctx),
     onRestart: (_durable, ctx, options) => client.init(options, ctx),
-    describe,
-    describeMessage: describeClient,
-    cooldowns: cooldownsOf,
-    reactions: reactionsOf,
-    countdowns: countdownsOf,
-    isAdaptive: isAdaptiveCaller,
-    spentReserve: spentReserveOf,
-    saturation: (state) => [saturationOf(state)],
-    untriggeredOptions: ({ layers, hasBackedOff, hasNeededRetry, drawn, options }, neverFired) => ({
-      maxOperations: drawn < options.limit && "never reached",
-      ...(layers === undefined
-        ? {
-            timeout: neverFired("timeout"),
-            // A call that is backing off can reach its deadline without any timer firing. The deadline is therefore
-            // known to be untriggered only if no call backed off.
-            deadline: !hasBackedOff && neverFired("timeout"),
-            backoff: !hasBackedOff && "no call backed off",
-            retry: !hasNeededRetry && "no call could have been retried",
-          }
-        : guarded.untriggered("policy", [layers])),
-    }),
-    outstanding(state) {
-      const { load, policy } = state.options;
-      return load?.isClosedLoop === true || policy?.bulkhead !== undefined ? outstandingOf(state) : [];
+    network: {
+      onDisconnect(state, peer, _reason, ctx) {
+        for (const ended of onDisconnect(state, peer, client.route(ctx))) client.onEnd(state, ended, ctx);
+      },
     },
-    measures: clientMeasures,
-    measure: (state, nowUs) => measureClient(state, client.loadAt(state, nowUs), nowUs),
-    assumptions: [
-      "Clients do not crash.",
-      "A client forgets a request once it receives a response or abandons the request.",
-    ],
+    timing: {
+      stream: "client",
+      ignoresWallClock: true,
+      onReseed: (state, ctx) => client.onReseed(state, ctx),
+      ...(isOpenLoop && { onResume: (state, expired, ctx) => client.onResume(state, expired, ctx) }),
+    },
+    config: {
+      reconfigurable: ["policy"],
+      onReconfigure: (state, { policy }, ctx) => changePolicy(state, policy as CallPolicy, client.route(ctx)),
+      untriggeredOptions: ({ layers, hasBackedOff, hasNeededRetry, drawn, options }, neverFired) => ({
+        maxOperations: drawn < options.limit && "never reached",
+        ...(layers === undefined
+          ? {
+              timeout: neverFired("timeout"),
+              // A call that is backing off can reach its deadline without any timer firing. The deadline is therefore
+              // known to be untriggered only if no call backed off.
+              deadline: !hasBackedOff && neverFired("timeout"),
+              backoff: !hasBackedOff && "no call backed off",
+              retry: !hasNeededRetry && "no call could have been retried",
+            }
+          : untriggeredLayers("policy", [layers])),
+      }),
+    },
+    client: {
+      hasFinished: (state, nowUs) => client.hasFinished(state, nowUs),
+      onOperation: (state, operation, ctx) => client.onOperation(state, operation, ctx),
+      ...(isOpenLoop && { onLoad: (state, load, ctx) => client.onLoad(state, load, ctx) }),
+    },
+    metrics: {
+      measures: clientMeasures,
+      measure: (state, nowUs) => measureClient(state, client.loadAt(state, nowUs), nowUs),
+    },
+    recovery: {
+      cooldowns: cooldownsOf,
+      reactions: reactionsOf,
+      countdowns: countdownsOf,
+      isAdaptive: isAdaptiveCaller,
+      spentReserve: spentReserveOf,
+      saturation: (state) => [saturationOf(state)],
+      outstanding(state) {
+        const { load, policy } = state.options;
+        return load?.isClosedLoop === true || policy?.bulkhead !== undefined ? outstandingOf(state) : [];
+      },
+    },
+    display: {
+      describe,
+      describeMessage: describeClient,
+      assumptions: [
+        "Clients do not crash.",
+        "A client forgets a request once it receives a response or abandons the request.",
+      ],
+    },
   };
 }
 
@@ -611,7 +623,7 @@ function describe(state: ClientState, names: NodeNames, nowUs: number): NodeDesc
       ["target", formatTarget(state, names)],
       ...calls.slice(0, 8),
       ["completed", `${ok} ok, ${fail} fail, ${info} info`],
-      ...(state.layers === undefined ? [] : guarded.describe(state, nowUs)),
+      ...(state.layers === undefined ? [] : describeLayers(state, nowUs)),
     ],
   };
 }

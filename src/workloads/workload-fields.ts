@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { hasPower, ok, type QuantityError, type Result } from "../base/index.ts";
+import { ok, type QuantityError, type Result } from "../base/index.ts";
 import type { KeyDistribution } from "./key-distribution.ts";
 
 /** The syntax of a node, client or key name in a scenario. */
@@ -34,7 +34,7 @@ function parseKeyDistribution(text: string): Result<KeyDistribution, QuantityErr
   if (text === "uniform") return ok({ kind: "uniform" });
   const match = /^zipf\(\s*(\d*\.?\d+)\s*\)$/.exec(text);
   const alpha = match === null ? Number.NaN : Number(match[1]);
-  if (hasPower() && alpha >= 0 && alpha <= MAX_ALPHA) return ok({ kind: "zipf", alpha });
+  if (alpha >= 0 && alpha <= MAX_ALPHA) return ok({ kind: "zipf", alpha });
   const problem =
     match === null
       ? `"${text}" is not a key distribution`

@@ -13,7 +13,10 @@ test("keeps the initial load of the web app and its worker within the size budge
   const workers = readdirSync(`${folder}/assets`).filter((file) => /^session\.worker-.*\.js$/.test(file));
   expect(workers).toHaveLength(1);
   const page = gzippedBytes(withImports(folder, asked));
-  const worker = gzippedBytes(withImports(folder, [`assets/${workers[0]!}`]));
+  // The first scenario runs Raft, which the worker imports as soon as it opens that scenario.
+  const engine = withImports(folder, [`assets/${workers[0]!}`]);
+  const [raft] = /\braft-[\w-]+\.js/.exec(Buffer.concat([...engine.values()]).toString())!;
+  const worker = gzippedBytes(withImports(folder, [`assets/${workers[0]!}`, `assets/${raft}`]));
   console.log(`first load: page ${kB(page)} + worker ${kB(worker)} = ${kB(page + worker)}`);
   expect(page + worker).toBeLessThanOrEqual(BUDGET);
 });

@@ -75,7 +75,7 @@ export function checkRun(data: Generated): Findings {
 /** Describes every running node. The web app's inspector can do this in any state, so it must not throw. */
 function describeNodes(cluster: Cluster): void {
   for (const { program, state, status } of cluster.nodes)
-    if (status !== "down") program.describe(state, (id) => cluster.nameOf(id), cluster.nowUs);
+    if (status !== "down") program.display.describe(state, (id) => cluster.nameOf(id), cluster.nowUs);
 }
 
 /**
@@ -100,16 +100,22 @@ function falseViolations(
   const replicas = cluster.nodes.filter(({ isReplica }) => isReplica);
   const keepsInvariants = (check: string): boolean =>
     !BREAKS_ASSUMPTIONS.test(text) ||
-    replicas.some(({ program }) => check.startsWith(`${program.name}/`) && program.measures !== undefined);
-  const storing = replicas.filter(({ program }) => program.contents !== undefined);
+    replicas.some(
+      ({ program }) => check.startsWith(`${program.name}/`) && program.metrics?.measures !== undefined,
+    );
+  const storing = replicas.filter(({ program }) => program.store?.contents !== undefined);
   const isDirect = replicas.every((node) => storing.includes(node) || !("Response" in node.program.messages));
   const isConsistent =
     !BREAKS_ASSUMPTIONS.test(text) &&
     !WEAKENS_CONSISTENCY.test(JSON.stringify(data.services)) &&
     new Set(storing.map(({ spec }) => spec.group)).size === 1 &&
-    storing.every(({ program, spec }) => (program.tokens?.(spec.options) ?? "needless") === "needless") &&
+    storing.every(
+      ({ program, spec }) => (program.store?.tokens?.(spec.options) ?? "needless") === "needless",
+    ) &&
     // Caches, queues and streams can respond before a write reaches the store.
-    replicas.every((node) => storing.includes(node) || node.program.pendingWrites === undefined) &&
+    replicas.every(
+      (node) => storing.includes(node) || node.program.forwarding?.pendingWrites === undefined,
+    ) &&
     // The store sees a retry through a proxy as a new request, so a write really can be applied twice.
     (isDirect || values["updates-duplicated"] === 0);
   return checks
@@ -158,7 +164,9 @@ function measuresOutOfRange({ samples, nodes }: Cluster): string[] {
       const { program, name: nodeName } = nodes[node]!;
       const value = values[column]!;
       const min =
-        name === "queued" || program.measures?.[name]?.kind === "gauge" ? 0 : (previous?.[column] ?? 0);
+        name === "queued" || program.metrics?.measures?.[name]?.kind === "gauge"
+          ? 0
+          : (previous?.[column] ?? 0);
       if (!(value >= min - 1e-6 && value < Infinity))
         failures.set(
           name,

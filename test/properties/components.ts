@@ -49,7 +49,7 @@ export const components: readonly Component[] = Object.entries(programs).map(([n
 
 /** Programs that store data and serve clients. */
 export const stores = components.filter(
-  ({ program, answersClients }) => answersClients && program.contents !== undefined,
+  ({ program, answersClients }) => answersClients && program.store?.contents !== undefined,
 );
 
 /** Programs that serve clients and can call another system. */
@@ -60,7 +60,7 @@ export const callers = components.filter(
 /** Returns false if `caller` declares that it works only with other programs, as a stream does with its consumers. */
 export function canCall({ calls, options, calling }: Component, callee: Component): boolean {
   return calls(options.parse(calling!("callee"))).every(
-    (call) => call.programs?.includes(callee.name) ?? callee.answersClients,
+    (call) => call.accepts?.(callee.program) ?? callee.answersClients,
   );
 }
 

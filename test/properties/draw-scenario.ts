@@ -147,7 +147,7 @@ function drawClients(systems: readonly DrawnSystem[], luck: FuzzRandom): Record<
         calls: name,
         count: luck.between(1, 3),
         kind: luck.pick(
-          program.workloads?.(schema.parse(options)) ?? [
+          program.server?.workloads?.(schema.parse(options)) ?? [
             "key-value",
             "key-value",
             "key-value",
@@ -214,7 +214,7 @@ function drawFault(systems: readonly DrawnSystem[], groups: readonly string[], l
   const nodes = luck.chance(0.2) ? [...replicas, ...groups.map((name) => `${name}1`)] : replicas;
   const words = systems.flatMap(({ component: { program } }) => [
     ...program.timers,
-    ...(program.commands ?? []),
+    ...(program.admin?.commands ?? []),
     "none",
   ]);
   const fault = drawValue(
@@ -232,7 +232,7 @@ function drawFault(systems: readonly DrawnSystem[], groups: readonly string[], l
   const targets = [
     ...groups.map((name) => ({ name, keys: ["policy"] })),
     ...systems.flatMap(({ name, component: { program } }) =>
-      program.reconfigurable === undefined ? [] : [{ name, keys: program.reconfigurable }],
+      program.config?.reconfigurable === undefined ? [] : [{ name, keys: program.config.reconfigurable }],
     ),
   ];
   const { name, keys } = luck.pick(targets);

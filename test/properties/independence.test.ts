@@ -44,11 +44,11 @@ const generated = Array.from({ length: scaledRuns(1_200) }, (_, index): Generate
 /** Each program with its default options under load, followed by whatever it needs to call. */
 const defaults = components.map((component) => {
   const isMonitor = !component.answersClients && component.calling !== undefined;
-  const [monitored] = isMonitor ? component.calls(component.options.parse({}))[0]!.programs! : [];
+  const accepts = isMonitor ? component.calls(component.options.parse({}))[0]!.accepts : undefined;
   const data: Generated = {
     lightcone: 2,
     title: component.name,
-    services: servicesOf([component, ...components.filter(({ name }) => name === monitored)]),
+    services: servicesOf([component, ...components.filter(({ program }) => accepts?.(program))]),
     clients:
       component.answersClients || isMonitor
         ? { app: { calls: isMonitor ? "s1" : "s0", rate: "60/s", keys: 5 } }
@@ -174,7 +174,9 @@ describe("a neutral setting", () => {
 });
 
 describe("adding an idle store with clients", () => {
-  const stores = components.filter(({ answersClients, program }) => answersClients && program.contents);
+  const stores = components.filter(
+    ({ answersClients, program }) => answersClients && program.store?.contents,
+  );
   const NEIGHBORS = ["single-node", "quorum", "abd"];
 
   // These metrics have no `of` clause, so they cover both stores.

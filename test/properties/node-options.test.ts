@@ -17,7 +17,7 @@ it.each(choices)(
     const failures = values.flatMap((value, index) => {
       const services = servicesOf([component], { [key]: value });
       const { program, options } = component;
-      const kind = program.workloads?.(options.parse({ [key]: value }))[0] ?? "key-value";
+      const kind = program.server?.workloads?.(options.parse({ [key]: value }))[0] ?? "key-value";
       const nodeOptions = { s01: { [key]: values[(index + 1) % values.length] } };
       const data: Generated = {
         lightcone: 2,

@@ -35,7 +35,7 @@ it.each(pairs.filter(({ caller, callee }) => canCall(caller, callee)))(
     const store = Object.keys(data.services).at(-1);
     const stored = run.cluster.nodes
       .filter(({ spec }) => spec.group === store)
-      .flatMap(({ program, state }) => Array.from(program.contents?.(state) ?? []));
+      .flatMap(({ program, state }) => Array.from(program.store?.contents?.(state) ?? []));
     expect(Object.fromEntries(stored)).toEqual(Object.fromEntries(script.map(({ write }) => write)));
     expect(run.result().operations).toMatchObject({ invoke: script.length, ok: script.length });
     // A write that loses its `operationId` in transit counts as discarded. The metric is null for some stores.

@@ -46,11 +46,12 @@ function drains(services: Data, client: Data, change: Data): boolean {
   expect([invoke, inFlight], context).toEqual([100, 0]);
   const server = run.cluster.nodes[0]!;
   const measured = measureNode(server, scenario.untilUs);
-  const left = Object.keys(server.program.measures!).filter(
+  const left = Object.keys(server.program.metrics!.measures).filter(
     (name, index) => ["queue-length", "active"].includes(name) && measured[index] !== 0,
   );
   expect(left, context).toEqual([]);
-  const count = (name: string): number => measured[Object.keys(server.program.measures!).indexOf(name)] ?? 0;
+  const count = (name: string): number =>
+    measured[Object.keys(server.program.metrics!.measures).indexOf(name)] ?? 0;
   if (count("arrived") > 0)
     expect(
       OUTCOMES.reduce((sum, name) => sum + count(name), 0),
@@ -60,7 +61,7 @@ function drains(services: Data, client: Data, change: Data): boolean {
 }
 
 const settings = components.flatMap((component) =>
-  (component.program.reconfigurable ?? []).map((key) => ({
+  (component.program.config?.reconfigurable ?? []).map((key) => ({
     name: `${component.name}.${key}`,
     component,
     key,

@@ -1,12 +1,12 @@
 import { Cluster } from "../../src/runtime/index.ts";
-import { protocols } from "../../src/protocols/index.ts";
+import { programs } from "../../src/scenario/index.ts";
 
 /**
  * Runs a registered program on `count` nodes, named n1, n2 and so on, until `untilUs`. Network and fsync latency are 5
  * ms.
  */
 export function runCluster(name: string, options: unknown, count: number, untilUs: number): Cluster {
-  const { program, options: schema } = protocols[name]!;
+  const { program, options: schema } = programs[name]!;
   const latency = { kind: "constant", us: 5_000 } as const;
   const none = { loss: 0, duplicate: 0, reorder: 0, reorderDelay: latency, fifo: false };
   const cluster = Cluster.create(
@@ -20,7 +20,7 @@ export function runCluster(name: string, options: unknown, count: number, untilU
       network: { defaults: { latency, ...none }, overrides: [] },
       disk: { fsyncLatency: latency },
       faults: [],
-      invariants: (program.invariants ?? []).map((invariant) => `${name}/${invariant.name}`),
+      invariants: (program.safety?.invariants ?? []).map((invariant) => `${name}/${invariant.name}`),
       untilUs,
     },
     "1",

@@ -3,10 +3,13 @@ import * as z from "zod";
 import { clone } from "../../src/base/index.ts";
 import { protocols } from "../../src/protocols/index.ts";
 import { runCluster } from "./cluster-of.ts";
+import { programs } from "../../src/scenario/index.ts";
 
 // These tests run automatically for every registered protocol.
 
-describe.each(Object.entries(protocols))("%s", (name, { program, options, problems }) => {
+describe.each(Object.keys(protocols))("%s", (name) => {
+  const { program, options, problems } = programs[name]!;
+
   it("is registered under its name, and all its options have defaults", () => {
     expect(program.name).toBe(name);
     expect(problems(options.parse({}), ["n1", "n2", "n3"])).toEqual([]);
@@ -32,14 +35,16 @@ describe.each(Object.entries(protocols))("%s", (name, { program, options, proble
     expect(cluster.violations).toEqual([]);
     expect(() => cluster.checkpoint()).not.toThrow();
     for (const node of cluster.nodes) {
-      const shown = program.describe(node.state, (id) => cluster.nameOf(id), cluster.nowUs);
+      const shown = program.display.describe(node.state, (id) => cluster.nameOf(id), cluster.nowUs);
       expect(shown.rows.length).toBeGreaterThan(0);
-      expect(program.describe(clone(node.state), (id) => cluster.nameOf(id), cluster.nowUs)).toEqual(shown);
+      expect(program.display.describe(clone(node.state), (id) => cluster.nameOf(id), cluster.nowUs)).toEqual(
+        shown,
+      );
     }
   });
 
   it("gives each invariant a description and a source", () => {
-    for (const { name: invariant, description, source } of program.invariants ?? []) {
+    for (const { name: invariant, description, source } of program.safety?.invariants ?? []) {
       expect(invariant).toMatch(/^[a-z-]+$/);
       expect(description, invariant).toMatch(/^[A-Z].*\.$/);
       expect(source, invariant).not.toBe("");

@@ -3,8 +3,8 @@ import { Cluster, type ClusterSpec, type Fault, type LinkSpec, type Note } from 
 import { valuesOf } from "../../src/base/index.ts";
 import { toOperations, type Operation } from "../../src/history/index.ts";
 import { parseDistribution, type Distribution } from "../../src/kernel/index.ts";
-import { protocols } from "../../src/protocols/index.ts";
 import { workloads } from "../../src/workloads/index.ts";
+import { programs } from "../../src/scenario/index.ts";
 
 export const MS = 1_000;
 export const SECOND = 1_000_000;
@@ -22,7 +22,7 @@ export interface StoreSetup {
 }
 
 export function storeSpec(name: string, setup: StoreSetup): ClusterSpec {
-  const { program, options: schema } = protocols[name]!;
+  const { program, options: schema } = programs[name]!;
   const names = Array.from({ length: setup.nodes ?? 3 }, (_, index) => `n${index + 1}`);
   const options = schema.parse(setup.options ?? {});
   const untilUs = setup.untilUs ?? 2 * SECOND;
@@ -45,7 +45,7 @@ export function storeSpec(name: string, setup: StoreSetup): ClusterSpec {
     },
     disk: { fsyncLatency: distribution(setup.sync ?? "1ms..3ms") },
     faults: (setup.faults ?? []).map(([atUs, fault]) => ({ atUs, fault })),
-    invariants: (program.invariants ?? []).map((invariant) => `${name}/${invariant.name}`),
+    invariants: (program.safety?.invariants ?? []).map((invariant) => `${name}/${invariant.name}`),
     untilUs,
   };
 }
@@ -85,7 +85,7 @@ export function stateOf<S>(cluster: Cluster, name: string): S {
 export function contentsOf(cluster: Cluster): Map<string, Record<string, unknown>> {
   const contents = new Map<string, Record<string, unknown>>();
   for (const { name, isReplica, status, program, state } of cluster.nodes) {
-    const held = isReplica && status === "up" ? program.contents?.(state) : undefined;
+    const held = isReplica && status === "up" ? program.store?.contents?.(state) : undefined;
     if (held !== undefined) contents.set(name, Object.fromEntries(held));
   }
   return contents;

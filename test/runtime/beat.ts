@@ -31,6 +31,6 @@ export const beat: Program<BeatState, { kind: "Beat"; count: number }> = {
     ctx.setTimer("beat", 10_000);
     return { sent: 0, heard: [], ticks: [] };
   },
-  roleOf: (state) => ({ role: "leader", term: state.sent > 0 ? 1 : 0 }),
-  describe: () => ({ rows: [] }),
+  replication: { roleOf: (state) => ({ role: "leader", term: state.sent > 0 ? 1 : 0 }) },
+  display: { describe: () => ({ rows: [] }) },
 };

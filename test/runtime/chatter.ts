@@ -44,20 +44,26 @@ export const chatter: Program<ChatterState, ChatterMessage> = {
     ctx.send(peers[Math.floor(ctx.random() * peers.length)]!, { kind: "Say", count: ctx.localTime() });
     ctx.setTimer("talk", 1000 + Math.floor(ctx.random() * 9000));
   },
-  onDisconnect(state, peer, reason, ctx) {
-    state.keys.set(reason, peer);
-    if (reason === "closed") ctx.send(peer, { kind: "Say", count: 1 });
-  },
-  onDisk(state, token, ctx) {
-    state.keys.set("synced", token);
-    ctx.disk.write("last", token);
-  },
   onRestart(durable, ctx) {
     ctx.setTimer("talk", 1000);
     return { heard: durable.files["log"]?.length ?? 0, term: 0, keys: new Map() };
   },
-  roleOf: (state) => ({ role: state.heard % 2 === 0 ? "leader" : "follower", term: state.term }),
-  describe: (state) => ({ rows: [["heard", String(state.heard)]] }),
+  disk: {
+    onDisk(state, token, ctx) {
+      state.keys.set("synced", token);
+      ctx.disk.write("last", token);
+    },
+  },
+  network: {
+    onDisconnect(state, peer, reason, ctx) {
+      state.keys.set(reason, peer);
+      if (reason === "closed") ctx.send(peer, { kind: "Say", count: 1 });
+    },
+  },
+  replication: {
+    roleOf: (state) => ({ role: state.heard % 2 === 0 ? "leader" : "follower", term: state.term }),
+  },
+  display: { describe: (state) => ({ rows: [["heard", String(state.heard)]] }) },
 };
 
 export function distribution(text: string): Distribution {

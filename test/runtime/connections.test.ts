@@ -42,14 +42,16 @@ const talker: Program<TalkerState, Sent> = {
     if (ctx.self === 0) ctx.send(1, { kind: "Beat", count: state.sent });
     ctx.setTimer("beat", 10_000);
   },
-  onDisconnect(state, peer, reason, ctx) {
-    state.ended.push(`${ctx.nameOf(peer)} ${reason} at ${ctx.localTime() / 1000}`);
-  },
   onRestart(_durable, ctx) {
     ctx.setTimer("beat", 10_000);
     return { sent: 0, heard: [], ended: [] };
   },
-  describe: () => ({ rows: [] }),
+  network: {
+    onDisconnect(state, peer, reason, ctx) {
+      state.ended.push(`${ctx.nameOf(peer)} ${reason} at ${ctx.localTime() / 1000}`);
+    },
+  },
+  display: { describe: () => ({ rows: [] }) },
 };
 
 const connections = { timeoutUs: 50_000, resendUs: 20_000 };

@@ -173,7 +173,7 @@ const writer: Program<{ next: number; found: number[] }, never> = {
     ctx.setTimer("write", 10_000);
   },
   onRestart: (durable) => ({ next: 0, found: (durable.files["log"]?.chunks.flat() ?? []) as number[] }),
-  describe: () => ({ rows: [] }),
+  display: { describe: () => ({ rows: [] }) },
 };
 
 describe("disk", () => {
@@ -393,7 +393,7 @@ describe("message delivery", () => {
         ctx.setTimer("again", 1);
       },
       onRestart: () => ({ fired: 0 }),
-      describe: () => ({ rows: [] }),
+      display: { describe: () => ({ rows: [] }) },
     };
     const spec = specOf(spinner, { count: 1, untilUs: 1_000 });
     const fast = { ...spec, nodes: [{ ...spec.nodes[0]!, driftPpm: 9_000_000 }] };

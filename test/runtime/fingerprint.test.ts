@@ -43,7 +43,7 @@ function run(changes: Partial<typeof USUAL> = {}, level: TraceLevel = "off"): Cl
       ctx.record({ type: "invoke", process: ctx.self, f: "write", value: [{ [names.value]: count, m: 0 }] });
     },
     onRestart: () => ({}),
-    describe: () => ({ rows: [] }),
+    display: { describe: () => ({ rows: [] }) },
   };
   const cluster = Cluster.create(
     { ...spec, nodes: spec.nodes.map((node) => ({ ...node, program })) },

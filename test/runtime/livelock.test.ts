@@ -14,7 +14,7 @@ const restless: Program<null, never> = {
   onMessage: () => undefined,
   onTimer: (_state, _name, ctx) => ctx.setTimer("again", 0),
   onRestart: () => null,
-  describe: () => ({ rows: [] }),
+  display: { describe: () => ({ rows: [] }) },
 };
 
 it("throws if virtual time stops advancing", () => {

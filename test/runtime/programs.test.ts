@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
 import { Cluster, type NodeSpec } from "../../src/runtime/index.ts";
-import { protocols } from "../../src/protocols/index.ts";
-import { services, type ServiceState } from "../../src/services/index.ts";
+import { type ServiceState } from "../../src/services/index.ts";
 import { arrivals } from "../services/arrivals.ts";
 import { distribution, specOf } from "./chatter.ts";
+import { programs } from "../../src/scenario/index.ts";
 
 function nodeOf(name: string, program: string, options: unknown = {}): NodeSpec {
-  const entry = (protocols[program] ?? services[program])!;
+  const entry = programs[program]!;
   return { name, kind: "replica", program: entry.program, options: entry.options.parse(options) };
 }
 
@@ -24,7 +24,7 @@ function run(store: string): Cluster {
       calls: "called",
     },
   ];
-  const invariants = protocols[store]!.program.invariants!.map(({ name }) => `${store}/${name}`);
+  const invariants = programs[store]!.program.safety!.invariants.map(({ name }) => `${store}/${name}`);
   const cluster = Cluster.create({ ...specOf(undefined), nodes, invariants }, "1", "off");
   cluster.run(Infinity);
   return cluster;
@@ -32,7 +32,9 @@ function run(store: string): Cluster {
 
 it.each(["raft", "multi-paxos"])("%s counts and checks only its own nodes", (store) => {
   const cluster = run(store);
-  const roles = cluster.nodes.slice(2, 5).map(({ program, state }) => program.roleOf!(state).role);
+  const roles = cluster.nodes
+    .slice(2, 5)
+    .map(({ program, state }) => program.replication!.roleOf!(state).role);
   expect(roles.filter((role) => role === "leader")).toHaveLength(1);
   expect(cluster.violations).toEqual([]);
   const [idle, called] = cluster.nodes.map(({ state }) => state as ServiceState);

@@ -19,7 +19,7 @@ const alarms: Program<null, never> = {
   onRestart(_durable, ctx, options) {
     return alarms.init(options, ctx);
   },
-  describe: () => ({ rows: [] }),
+  display: { describe: () => ({ rows: [] }) },
 };
 
 function fired(...faults: readonly (readonly [number, Fault])[]): (readonly [number, string])[] {

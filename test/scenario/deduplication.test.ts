@@ -37,7 +37,7 @@ describe.each([
       run.advance({});
       const { program, state } = run.cluster.nodes.find(({ name }) => name === "d1")!;
       const isDeduplicated = coversCas || !operation.startsWith("cas");
-      expect(program.log!(state)).toHaveLength(isDeduplicated ? 1 : 2);
+      expect(program.store!.log!(state)).toHaveLength(isDeduplicated ? 1 : 2);
       expect(warningsFor(text)).toEqual(isDeduplicated ? [] : [expect.stringContaining(`\`${option}\``)]);
     },
   );
@@ -55,7 +55,7 @@ describe.each([
     const run = createRun(open(text));
     run.advance({});
     const { program, state } = run.cluster.nodes.find(({ name }) => name === "d1")!;
-    expect(program.log!(state)).toHaveLength(applied);
+    expect(program.store!.log!(state)).toHaveLength(applied);
   });
 
   it("applies separate operations that write the same value", () => {
@@ -64,7 +64,7 @@ describe.each([
     const run = createRun(open(scenarioText(services, `script: [${script.join(", ")}]`)));
     run.advance({});
     const { program, state } = run.cluster.nodes.find(({ name }) => name === "d1")!;
-    expect(program.log!(state)!.map((command) => command!.value)).toEqual([1, 1, null, 1, null]);
+    expect(program.store!.log!(state)!.map((command) => command!.value)).toEqual([1, 1, null, 1, null]);
   });
 });
 
@@ -121,7 +121,7 @@ it("drops a retry that waits at a full queue for longer than the deduplication w
   );
   run.advance({});
   const { program, state } = run.cluster.nodes.find(({ name }) => name === "d1")!;
-  expect(program.log!(state)).toHaveLength(20);
+  expect(program.store!.log!(state)).toHaveLength(20);
 });
 
 it("stores a retry that is blocked again after the deduplication window has passed", () => {
@@ -142,5 +142,5 @@ it("stores a retry that is blocked again after the deduplication window has pass
   );
   run.advance({});
   const { program, state } = run.cluster.nodes.find(({ name }) => name === "d1")!;
-  expect(program.log!(state)!.map((command) => command!.key)).toEqual(["x", "y", "z", "y"]);
+  expect(program.store!.log!(state)!.map((command) => command!.key)).toEqual(["x", "y", "z", "y"]);
 });

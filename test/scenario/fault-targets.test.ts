@@ -45,6 +45,8 @@ run: { until: 1001us }`);
   if (!scenario.ok) throw new Error(JSON.stringify(scenario.error));
   const simulation = createRun(scenario.value);
   simulation.advance();
-  const roles = simulation.cluster.nodes.map(({ program, state }) => program.roleOf!(state).role);
+  const roles = simulation.cluster.nodes.map(
+    ({ program, state }) => program.replication!.roleOf!(state).role,
+  );
   expect(roles.map((role) => role === "follower")).toEqual([false, true, false]);
 });

@@ -18,7 +18,8 @@ test("docs/scenario-format.md is up to date", async () => {
 
 test("src/scenario/metrics/known-metrics.ts is up to date", async () => {
   const groups = new Map<string, string[]>();
-  for (const { name, unit, hasWindow, scope, needsHistory, isSampled, hasLevel, readsRecovery } of metrics) {
+  for (const metric of metrics) {
+    const { name, unit, hasWindow, scope, needsHistory, isSampled, hasLevel, readsRecovery } = metric;
     const needs = needsHistory
       ? "history"
       : hasLevel
@@ -28,7 +29,9 @@ test("src/scenario/metrics/known-metrics.ts is up to date", async () => {
           : readsRecovery
             ? "recovery"
             : undefined;
-    const facts = [unit, hasWindow, scope, needs]
+    const isTallied = metric.fromCounts !== undefined || metric.coverage !== undefined;
+    const tally = metric.isEstimated === true ? "estimate" : isTallied ? "exact" : undefined;
+    const facts = [unit, hasWindow, scope, needs, tally]
       .map((fact) => JSON.stringify(fact) ?? "undefined")
       .join(", ");
     groups.set(facts, [...(groups.get(facts) ?? []), JSON.stringify(name)]);
@@ -42,6 +45,7 @@ type KnownMetrics = readonly [
   hasWindow: boolean,
   scope: Scope | undefined,
   needs: "history" | "samples" | "level" | "recovery" | undefined,
+  tally: "exact" | "estimate" | undefined,
   names: readonly string[],
 ];
 

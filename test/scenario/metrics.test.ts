@@ -38,7 +38,7 @@ function watch(scenario: Scenario, seed: string): Seen {
     hasLeader = false;
     for (const node of cluster.nodes) {
       if (!node.isReplica || node.state === undefined) continue;
-      const { role, term } = node.program.roleOf!(node.state);
+      const { role, term } = node.program.replication!.roleOf!(node.state);
       if (term > 0) seen.terms.add(term);
       if (role === "candidate") seen.candidates.add(term);
       if (role === "leader") seen.leaderships.add(`${node.id} ${term}`);

@@ -5,14 +5,7 @@ import * as z from "zod";
 import { formatInputError } from "../../src/base/index.ts";
 import { Cluster } from "../../src/runtime/index.ts";
 import { Trace } from "../../src/kernel/index.ts";
-import { protocols } from "../../src/protocols/index.ts";
-import {
-  compile,
-  createRun,
-  ENGINE,
-  parseScenario,
-  type CheckResult,
-  type Scenario, warningsOf } from "../../src/scenario/index.ts";
+import { compile, createRun, ENGINE, parseScenario, programs, warningsOf, type CheckResult, type Scenario } from "../../src/scenario/index.ts";
 import { compareScenarios, describeTopic } from "../../src/ui/views/scenario-list/topics.ts";
 import { isThorough, sample } from "../thorough.ts";
 
@@ -209,7 +202,7 @@ describe("known-bad variants", () => {
       const { program, options } = scenarios.get(file)!.document.cluster as ProgramChoice;
       return `${program} ${JSON.stringify(options["bug"])}`;
     });
-    const known = Object.entries(protocols).flatMap(([name, { options }]) =>
+    const known = Object.entries(programs).flatMap(([name, { options }]) =>
       bugsOf(options).map((bug) => `${name} ${JSON.stringify(bug)}`),
     );
     expect(shown).toEqual(expect.arrayContaining(known));

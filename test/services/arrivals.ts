@@ -12,7 +12,6 @@ export const arrivals: Program<Arrivals, ClientRequest | ClientReply, Pick<Arriv
   name: "arrivals",
   messages: { Request: { family: "client" } },
   timers: ["next"],
-  stream: "client",
   init({ gap }, ctx) {
     ctx.setTimer("next", ctx.sampleUs(gap));
     return { gap, sent: 0 };
@@ -24,5 +23,6 @@ export const arrivals: Program<Arrivals, ClientRequest | ClientReply, Pick<Arriv
     ctx.setTimer("next", ctx.sampleUs(state.gap));
   },
   onRestart: (_durable, ctx, options) => arrivals.init(options, ctx),
-  describe: ({ sent }) => ({ rows: [["sent", String(sent)]] }),
+  timing: { stream: "client" },
+  display: { describe: ({ sent }) => ({ rows: [["sent", String(sent)]] }) },
 };

@@ -79,7 +79,8 @@ describe.each(COMPONENTS)("%s }", (entry) => {
     const counted = sent.filter(({ timeUs }) => !entry.includes("cache") || !isDown(timeUs + 1000));
     expect(samples.at(-1)![arrived]).toBe(counted.length);
     columns.forEach(({ node, name }, column) => {
-      if (name === "queued" || cluster.nodes[node]!.program.measures?.[name]?.kind === "gauge") return;
+      if (name === "queued" || cluster.nodes[node]!.program.metrics?.measures?.[name]?.kind === "gauge")
+        return;
       const series = samples.map((values) => values[column]!);
       expect(series, name).toEqual(series.toSorted((a, b) => a - b));
     });

@@ -2,9 +2,9 @@ import { ok, type InputError, type Result } from "../../base/index.ts";
 import { shrinkFailure, type Failure } from "../../experiments/index.ts";
 import { openScenario, type OpenedScenario } from "../input/open-scenario.ts";
 import type { Settings } from "../options/settings.ts";
-import { loadInheritedPlugins } from "../../../workers/plugins.node.ts";
+import { loadThreadPrograms } from "../../../workers/plugins.node.ts";
 
-await loadInheritedPlugins();
+await loadThreadPrograms();
 
 export interface Shrunk {
   readonly title: string;

@@ -1,9 +1,9 @@
 import type { InputError } from "../../base/index.ts";
 import { warningsOf } from "../../scenario/index.ts";
 import { openScenario } from "../input/open-scenario.ts";
-import { loadInheritedPlugins } from "../../../workers/plugins.node.ts";
+import { loadThreadPrograms } from "../../../workers/plugins.node.ts";
 
-await loadInheritedPlugins();
+await loadThreadPrograms();
 
 export interface Validation {
   readonly file: string;

@@ -3,9 +3,9 @@ import { checkDeterminism, type DeterminismReport } from "../../scenario/index.t
 import { openRun, type RunFlags } from "../input/open-run.ts";
 import type { RunPosition } from "../output/progress.ts";
 import { compareWithSaved, type Comparison } from "../input/saved-fingerprint.ts";
-import { loadInheritedPlugins } from "../../../workers/plugins.node.ts";
+import { loadThreadPrograms } from "../../../workers/plugins.node.ts";
 
-await loadInheritedPlugins();
+await loadThreadPrograms();
 
 export interface Verified {
   readonly result: DeterminismReport;

@@ -17,8 +17,8 @@ export function abstractState({ nodes, network }: Cluster): string {
   const replicas = nodes.filter(({ isReplica }) => isReplica);
   const seen = replicas.map(({ status, state, program }) => {
     if (status === "down" || state === undefined) return { status, role: "", term: 0, length: 0, last: 0 };
-    const { role, term } = program.roleOf?.(state) ?? { role: "", term: 0 };
-    const log = program.log?.(state) ?? [];
+    const { role, term } = program.replication?.roleOf?.(state) ?? { role: "", term: 0 };
+    const log = program.store?.log?.(state) ?? [];
     const { session, id } = log.at(-1) ?? { session: 0, id: 0 };
     return { status, role, term, length: log.length, last: session * MAX_SESSION_REQUESTS + id };
   });

@@ -114,7 +114,7 @@ function monitorsOf({ nodes, invariants }: ClusterSpec): Monitor[] {
   return [...replicasByGroup(nodes).values()].flatMap((ids) => {
     const members = ids.map((id) => nodes[id]!);
     const { program } = members[0]!;
-    return (program.invariants ?? [])
+    return (program.safety?.invariants ?? [])
       .map((invariant) => ({ name: `${program.name}/${invariant.name}`, invariant }))
       .filter(({ name }) => invariants.includes(name) && unmetCondition(name, members) === undefined)
       .map(({ name, invariant }): Monitor => {

@@ -59,14 +59,14 @@ export class LocalSteps {
 
   roleOf(local: number): Role | undefined {
     const { state, isUp } = this.images[local]!;
-    return isUp ? this.#specs[this.nodeOf[local]!]!.program.roleOf?.(state) : undefined;
+    return isUp ? this.#specs[this.nodeOf[local]!]!.program.replication?.roleOf?.(state) : undefined;
   }
 
   /** Returns the length of the node's log, or 0 for a program without one. */
   entriesOf(local: number): number {
     const { state, isUp } = this.images[local]!;
     const { program } = this.#specs[this.nodeOf[local]!]!;
-    return isUp ? (program.log?.(state)?.length ?? 0) : 0;
+    return isUp ? (program.store?.log?.(state)?.length ?? 0) : 0;
   }
 
   /** Starts a node and returns its first step. */
@@ -75,7 +75,7 @@ export class LocalSteps {
     const context = this.#contexts[node]!;
     const { program, options } = this.#specs[node]!;
     context.enter(image);
-    if (program.formatDisk !== undefined) format(image.disk, program.formatDisk(options, context));
+    if (program.disk?.formatDisk !== undefined) format(image.disk, program.disk.formatDisk(options, context));
     image.state = program.init(options, context);
     return this.#finish(node, image);
   }
@@ -114,7 +114,7 @@ export class LocalSteps {
         program.onTimer(image.state, event.name, context, event.key);
         return;
       case "sync":
-        program.onDisk?.(image.state, completeOldest(image.disk), context);
+        program.disk?.onDisk?.(image.state, completeOldest(image.disk), context);
         return;
       case "crash":
         crashImage(image);
@@ -131,8 +131,8 @@ export class LocalSteps {
     const context = this.#contexts[node]!;
     const { program } = this.#specs[node]!;
     while (this.#isDiskInstant && image.disk.syncs.length > 0)
-      program.onDisk?.(image.state, completeOldest(image.disk), context);
-    if (image.isUp) program.canonical?.(image.state);
+      program.disk?.onDisk?.(image.state, completeOldest(image.disk), context);
+    if (image.isUp) program.modelChecking?.canonical?.(image.state);
     const { sent, succeeded } = context;
     return { local: this.numberOf(node, image), sent, succeeded, isRefused: false };
   }

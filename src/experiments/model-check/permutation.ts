@@ -13,8 +13,8 @@ export function permuteImage(
 ): NodeImage {
   const image = locals.images[local]!;
   const { program } = specs[locals.nodeOf[local]!]!;
-  if (!image.isUp || program.permute === undefined) return image;
-  return { ...image, state: program.permute(image.state, to) };
+  if (!image.isUp || program.modelChecking?.permute === undefined) return image;
+  return { ...image, state: program.modelChecking.permute(image.state, to) };
 }
 
 /**

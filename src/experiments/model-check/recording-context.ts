@@ -60,11 +60,11 @@ export class RecordingContext implements Context {
   }
 
   hasRoles(group: string): boolean {
-    return this.#programOf(group)?.roleOf !== undefined;
+    return this.#programOf(group)?.replication?.roleOf !== undefined;
   }
 
   cancels(group: string): boolean {
-    return this.#programOf(group)?.cancels === true;
+    return this.#programOf(group)?.server?.cancels === true;
   }
 
   /** The model checker ignores `initiallyDown`. */

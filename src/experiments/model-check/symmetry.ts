@@ -49,7 +49,7 @@ export class Symmetry {
     this.#specs = specs;
     const replicas = Array.from(specs.keys()).filter((node) => specs[node]!.kind === "replica");
     this.#interchangeable = largestGroup(
-      replicas.filter((node) => specs[node]!.program.permute !== undefined),
+      replicas.filter((node) => specs[node]!.program.modelChecking?.permute !== undefined),
       (node) => {
         const self = (id: NodeId): NodeId => (id === node ? THIS : id);
         const image = permuteImage(locals, specs, cells.localOf.data[start[node]!]!, self);

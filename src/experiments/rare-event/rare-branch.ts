@@ -190,7 +190,7 @@ export function findRareFeedback(run: Run, longer: Run): string | undefined {
     [run, -1],
   ] as const)
     for (const node of cluster.nodes)
-      for (const [index, measure] of Object.keys(node.program.measures ?? {}).entries()) {
+      for (const [index, measure] of Object.keys(node.program.metrics?.measures ?? {}).entries()) {
         if (!Object.hasOwn(FEEDBACK_MEASURES, measure)) continue;
         const key = `${FEEDBACK_MEASURES[measure]} "${cluster.spec.nodes[node.id]!.group ?? "clients"}"`;
         counts.set(key, (counts.get(key) ?? 0) + sign * measureNode(node, cluster.spec.untilUs)[index]!);
@@ -208,7 +208,7 @@ function nodesInUse({ scenario, cluster }: Run): Node[] {
 }
 
 function reactionsAt({ program, state }: Node): readonly Reaction[] {
-  return state === undefined ? [] : (program.reactions?.(state) ?? []);
+  return state === undefined ? [] : (program.recovery?.reactions?.(state) ?? []);
 }
 
 function sampleOf({ scenario, cluster }: Run, estimand: Estimand, spanUs: number): Sample {
@@ -217,7 +217,7 @@ function sampleOf({ scenario, cluster }: Run, estimand: Estimand, spanUs: number
   const total = invocations.length;
   const requests = nodes.map(({ kind, program, name }) => {
     if (kind === "client") return 0;
-    const arrived = Object.keys(program.measures ?? {}).indexOf("arrived");
+    const arrived = Object.keys(program.metrics?.measures ?? {}).indexOf("arrived");
     return arrived < 0 ? total : measureNode(cluster.nodeNamed(name)!, untilUs)[arrived]!;
   });
   for (const { node } of invocations) requests[node]!++;
@@ -230,7 +230,9 @@ function systemBranches({ name = "cluster", program, settings, replicas }: Syste
   const owner = `"${name}"`;
   const ids = replicas.map((one) => cluster.nodeNamed(one)!.id);
   const requests =
-    program.measures !== undefined && "arrived" in program.measures ? requestsAt(ids, sample) : total;
+    program.metrics?.measures !== undefined && "arrived" in program.metrics.measures
+      ? requestsAt(ids, sample)
+      : total;
   const fractions = { all: 1, reads: reads / total, writes: 1 - reads / total };
   const changes = initialFaults(sample, [name, ...replicas]).filter((fault) => fault.do === "reconfigure");
   // Replicas without options of their own share one object.

@@ -79,7 +79,7 @@ export function parseWatchedGauge(text: string, nodes: Nodes): Result<WatchedGau
 }
 
 function gaugesOf({ program }: Pick<Nodes[number], "program">): string[] {
-  return Object.entries(program.measures ?? {}).flatMap(([name, { kind }]) =>
+  return Object.entries(program.metrics?.measures ?? {}).flatMap(([name, { kind }]) =>
     kind === "gauge" ? [name] : [],
   );
 }
@@ -100,7 +100,7 @@ export function createGaugeReader(cluster: Cluster, { expression, nodes }: Watch
   const watched = cluster.nodes
     .filter(({ name }) => nodes.includes(name))
     .map((node) => {
-      const measures = node.program.measures!;
+      const measures = node.program.metrics!.measures;
       const columns = new Map(
         referencesIn(expression)
           .filter((name) => measures[name]?.kind === "gauge")

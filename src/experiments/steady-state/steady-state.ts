@@ -138,7 +138,9 @@ export async function steadyLatencies(
   const later = longer && laterRequests(longer.cluster, untilUs);
   const isAtRisk =
     caveats.some((caveat) => caveat !== undefined) ||
-    cluster.nodes.some(({ program, state }) => state !== undefined && program.isAdaptive?.(state) === true);
+    cluster.nodes.some(
+      ({ program, state }) => state !== undefined && program.recovery?.isAdaptive?.(state) === true,
+    );
   const stress =
     isAtRisk && longer !== undefined && isDone(longer.cluster) ? createStressRun(run, longer) : undefined;
   if (stress !== undefined) await execute(stress.run);

@@ -30,7 +30,9 @@ export interface StressRun {
 export function createStressRun(original: Run, longer: Run): StressRun {
   const { nodes, untilUs } = original.cluster.spec;
   const stallUs = Math.max(1, Math.round(STALL_FACTOR * largestFluctuationUs(longer, untilUs / 2)));
-  const servers = nodes.filter(({ kind, program }) => kind !== "client" && program.isAsync !== true);
+  const servers = nodes.filter(
+    ({ kind, program }) => kind !== "client" && program.forwarding?.isAsync !== true,
+  );
   const fault = { do: "pause", nodes: servers.map(({ name }) => name), forUs: stallUs } as const;
   const faults = Array.from({ length: STALLS }, (_, index) => ({
     atUs: Math.round(((index + 1) * untilUs) / (2 * STALLS)),

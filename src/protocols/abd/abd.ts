@@ -1,5 +1,6 @@
 import { PersistentMap, take } from "../../base/index.ts";
 import {
+  createProgramEntry,
   toCanonicalJson,
   type Context,
   type Durable,
@@ -19,7 +20,7 @@ import {
 } from "./coordinator.ts";
 import { invariants } from "./invariants.ts";
 import { MESSAGES, type AnyMessage } from "./messages.ts";
-import type { AbdOptions } from "./options.ts";
+import { abdOptions, type AbdOptions } from "./options.ts";
 import { KEY_CELL, onQuery, onUpdate, sendUpdateReply, SESSION_CELL } from "./replica.ts";
 import type { AbdState } from "./state.ts";
 import { INITIAL_VERSION, type Version } from "./version.ts";
@@ -94,34 +95,40 @@ export const abd: Program<AbdState, AnyMessage, AbdOptions> = {
   onRestart: restart,
   onMessage,
   onTimer: (state, _name, ctx, call) => onResend(state, call, ctx),
-  onDisk,
-  describe,
-  needsMajority: () => true,
-  describeMessage,
-  describeCell,
-  contents: ({ copies }) => new Map(Array.from(copies, ([key, { value }]) => [key, value])),
-  notes: [],
-  unsupportedOperations: ["cas"],
-  invariants,
-  untriggeredOptions: ({ observed }, neverFired) => ({
-    retransmitInterval: neverFired(RESEND),
-    operationTimeout: neverFired(RESEND),
-    bug: untriggeredBug(observed),
-  }),
-  ineffectiveOptions: ({ bug }, { replicas, hasReads }) => {
-    const isAlone = replicas === 1 && "the system has only one node";
-    return {
-      retransmitInterval: isAlone,
-      bug: bug === "no-write-back" ? !hasReads && "no client reads" : isAlone,
-    };
+  disk: { onDisk },
+  config: {
+    untriggeredOptions: ({ observed }, neverFired) => ({
+      retransmitInterval: neverFired(RESEND),
+      operationTimeout: neverFired(RESEND),
+      bug: untriggeredBug(observed),
+    }),
+    ineffectiveOptions: ({ bug }, { replicas, hasReads }) => {
+      const isAlone = replicas === 1 && "the system has only one node";
+      return {
+        retransmitInterval: isAlone,
+        bug: bug === "no-write-back" ? !hasReads && "no client reads" : isAlone,
+      };
+    },
   },
-  assumptions: [
-    "The client does not run the protocol: the node that it contacts acts as coordinator and is also a replica.",
-    "A register has no compare-and-set: that would require consensus (Herlihy 1991).",
-    "A write that its coordinator may have started is never restarted by another node: the client is redirected, and the outcome is ultimately unknown.",
-    "Membership never changes.",
-  ],
+  store: { contents: ({ copies }) => new Map(Array.from(copies, ([key, { value }]) => [key, value])) },
+  replication: { needsMajority: () => true },
+  server: { unsupportedOperations: ["cas"] },
+  safety: { invariants },
+  display: {
+    describe,
+    describeMessage,
+    describeCell,
+    notes: [],
+    assumptions: [
+      "The client does not run the protocol: the node that it contacts acts as coordinator and is also a replica.",
+      "A register has no compare-and-set: that would require consensus (Herlihy 1991).",
+      "A write that its coordinator may have started is never restarted by another node: the client is redirected, and the outcome is ultimately unknown.",
+      "Membership never changes.",
+    ],
+  },
 };
+
+export const entry = createProgramEntry({ program: abd, options: abdOptions });
 
 function createState(options: AbdOptions): AbdState {
   return {

@@ -1,10 +1,16 @@
 import { PersistentMap, valuesOf } from "../../base/index.ts";
-import type { Context, Durable, NodeId, Program } from "../../runtime/index.ts";
+import {
+  createProgramEntry,
+  type Context,
+  type Durable,
+  type NodeId,
+  type Program,
+} from "../../runtime/index.ts";
 import { describe, describeMessage } from "./describe.ts";
 import { causalOrder } from "./invariants/causal-order.ts";
 import { logMatching } from "./invariants/log-matching.ts";
 import { MESSAGES, sizeBytes, type CausalMessage } from "./messages.ts";
-import type { CausalOptions } from "./options.ts";
+import { causalOptions, type CausalOptions } from "./options.ts";
 import { onDigest, onWrites, onWritesDurable, sendDigests } from "./replication.ts";
 import { onDependencyTimeout, onRequest } from "./requests.ts";
 import type { CausalState } from "./state.ts";
@@ -25,36 +31,6 @@ export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
   name: "causal",
   messages: MESSAGES,
   timers: ["digest", "wait-timeout"],
-  readsWallClock: () => false,
-  ineffectiveOptions: (_, { hasSessionTokens, hasWrites, replicas }) => {
-    const isAlone = replicas === 1 && "the system has only one node";
-    const noWrites = !hasWrites && "no client writes";
-    return {
-      dependencies: isAlone || noWrites,
-      // Sessions with tokens timestamp their own writes, so writes can be concurrent even on a single node.
-      conflicts: (!hasSessionTokens && isAlone) || noWrites,
-      antiEntropyInterval: isAlone,
-      maxBatch: isAlone || noWrites,
-      dependencyTimeout: isAlone || (!hasSessionTokens && "it requires clients with `session: token`"),
-    };
-  },
-  untriggeredOptions: (
-    { observed: { hasEarlyWrite, hasConflict, hasSessionWrite, hasFullBatch } },
-    neverFired,
-  ) => ({
-    dependencyTimeout: neverFired("wait-timeout"),
-    // With `dependencies: false`, a write is applied twice (on arrival and when durable), which changes the outcome of
-    // conflicts.
-    dependencies:
-      hasEarlyWrite !== true && hasConflict !== true && "no write arrived before its dependencies",
-    // With `conflicts: arrival`, a session's write is dropped if a later write of the same session has overtaken it.
-    conflicts:
-      !(hasEarlyWrite && hasSessionWrite) &&
-      hasConflict !== true &&
-      "no write arrived after a newer one of its key",
-    maxBatch: hasFullBatch !== true && "no repair message was full",
-  }),
-  keepsLatestWrite: ({ conflicts }) => conflicts === "lww",
   init: (options, ctx) => start(options, undefined, ctx),
   onRestart: (durable, ctx, options) => start(options, durable, ctx),
   onMessage,
@@ -62,26 +38,64 @@ export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
     if (name === "digest") sendDigests(state, ctx);
     else onDependencyTimeout(state, key, ctx);
   },
-  onDisk: (state, _token, ctx) => onWritesDurable(state, ctx),
-  describe,
-  describeMessage,
-  sizeBytes,
-  contents: ({ store }) => new Map(Array.from(store, ([key, { value }]) => [key, value])),
-  appliedLogs: ({ visible }) => visible.map((length) => ({ length })),
-  notes: ["version", "discard", "held", "session-waits"],
-  keyEvents: ["held", "session-waits"],
-  tokens: () => "kept",
-  unsupportedOperations: ["cas"],
-  invariants: [causalOrder, logMatching],
-  assumptions: [
-    "Every replica holds every key.",
-    "Write logs are never truncated.",
-    "A client without a token is assumed to have seen everything visible at its replica; it loses that context when it switches replicas.",
-    "A write without a token that is sent to two replicas is applied twice.",
-    "The disk never loses a write that it has acknowledged.",
-    "With `conflicts: arrival`, a replica may pick a different winner among concurrent writes after a restart.",
-  ],
+  disk: { onDisk: (state, _token, ctx) => onWritesDurable(state, ctx) },
+  network: { sizeBytes },
+  timing: { readsWallClock: () => false },
+  config: {
+    ineffectiveOptions: (_, { hasSessionTokens, hasWrites, replicas }) => {
+      const isAlone = replicas === 1 && "the system has only one node";
+      const noWrites = !hasWrites && "no client writes";
+      return {
+        dependencies: isAlone || noWrites,
+        // Sessions with tokens timestamp their own writes, so writes can be concurrent even on a single node.
+        conflicts: (!hasSessionTokens && isAlone) || noWrites,
+        antiEntropyInterval: isAlone,
+        maxBatch: isAlone || noWrites,
+        dependencyTimeout: isAlone || (!hasSessionTokens && "it requires clients with `session: token`"),
+      };
+    },
+    untriggeredOptions: (
+      { observed: { hasEarlyWrite, hasConflict, hasSessionWrite, hasFullBatch } },
+      neverFired,
+    ) => ({
+      dependencyTimeout: neverFired("wait-timeout"),
+      // With `dependencies: false`, a write is applied twice (on arrival and when durable), which changes the outcome of
+      // conflicts.
+      dependencies:
+        hasEarlyWrite !== true && hasConflict !== true && "no write arrived before its dependencies",
+      // With `conflicts: arrival`, a session's write is dropped if a later write of the same session has overtaken it.
+      conflicts:
+        !(hasEarlyWrite && hasSessionWrite) &&
+        hasConflict !== true &&
+        "no write arrived after a newer one of its key",
+      maxBatch: hasFullBatch !== true && "no repair message was full",
+    }),
+  },
+  store: {
+    keepsLatestWrite: ({ conflicts }) => conflicts === "lww",
+    contents: ({ store }) => new Map(Array.from(store, ([key, { value }]) => [key, value])),
+    appliedLogs: ({ visible }) => visible.map((length) => ({ length })),
+    tokens: () => "kept",
+  },
+  server: { unsupportedOperations: ["cas"] },
+  safety: { invariants: [causalOrder, logMatching] },
+  display: {
+    describe,
+    describeMessage,
+    notes: ["version", "discard", "held", "session-waits"],
+    keyEvents: ["held", "session-waits"],
+    assumptions: [
+      "Every replica holds every key.",
+      "Write logs are never truncated.",
+      "A client without a token is assumed to have seen everything visible at its replica; it loses that context when it switches replicas.",
+      "A write without a token that is sent to two replicas is applied twice.",
+      "The disk never loses a write that it has acknowledged.",
+      "With `conflicts: arrival`, a replica may pick a different winner among concurrent writes after a restart.",
+    ],
+  },
 };
+
+export const entry = createProgramEntry({ program: causal, options: causalOptions });
 
 function start(options: CausalOptions, durable: Durable | undefined, ctx: Context): CausalState {
   const logs = readLogs(durable, ctx);

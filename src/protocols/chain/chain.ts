@@ -1,4 +1,10 @@
-import type { Context, Durable, NodeId, Program } from "../../runtime/index.ts";
+import {
+  createProgramEntry,
+  type Context,
+  type Durable,
+  type NodeId,
+  type Program,
+} from "../../runtime/index.ts";
 import { appliedLog, commandsOf, createLog, flush, lastIndex, onFlushed } from "../replicated-log/log.ts";
 import { untriggeredBug } from "../bug.ts";
 import { roleIn } from "./configuration.ts";
@@ -21,7 +27,7 @@ import {
   type StoredMember,
 } from "./membership.ts";
 import { MESSAGES, sizeBytes, type AnyMessage } from "./messages.ts";
-import type { ChainOptions } from "./options.ts";
+import { chainOptions, type ChainOptions } from "./options.ts";
 import { onRequest } from "./requests.ts";
 import type { ChainState } from "./state.ts";
 import { TIMERS } from "./timers.ts";
@@ -37,56 +43,68 @@ import { replay } from "../replicated-log/replication.ts";
 export const chain: Program<ChainState, AnyMessage, ChainOptions> = {
   name: "chain",
   messages: MESSAGES,
-  readsWallClock: () => false,
   timers: TIMERS,
   init: (options, ctx) => start(options, ctx),
   onRestart: (durable, ctx, options) => start(options, ctx, durable),
   onMessage,
   onTimer,
-  onDisk(state, sync, ctx) {
-    if (state.kind === "master") {
-      onPublished(state, sync, ctx);
-      return;
-    }
-    onFlushed(state.log, sync, ctx);
-    onDurable(state, sync, ctx);
-    flush(state.log, ctx);
+  disk: {
+    onDisk(state, sync, ctx) {
+      if (state.kind === "master") {
+        onPublished(state, sync, ctx);
+        return;
+      }
+      onFlushed(state.log, sync, ctx);
+      onDurable(state, sync, ctx);
+      flush(state.log, ctx);
+    },
   },
-  describe,
-  describeMessage,
-  describeCell,
-  appliedLogs: (state) => (state.kind === "master" ? undefined : [appliedLog(state.log, state.applied)]),
-  contents: (state) => (state.kind === "master" ? undefined : state.machine.store),
-  log: (state) => (state.kind === "master" ? undefined : commandsOf(state.log)),
-  committedCount: (state) => (state.kind === "master" ? 0 : state.acknowledged),
-  roleOf: (state) =>
-    state.kind === "master"
-      ? { role: "master", term: state.configuration.number }
-      : { role: roleIn(state.configuration, state.self), term: state.configuration.number },
-  termLabel: "chain",
-  sizeBytes,
-  roles: ["master", "head", "middle", "tail", "spare"],
-  notes: ["role", "failover", "commit"],
-  keyEvents: ["failover"],
-  minReplicas: 2,
-  tokens: ({ reads }) => (reads === "any" ? "ignored" : "needless"),
-  invariants,
-  untriggeredOptions: (state, neverFired) => ({
-    bug: untriggeredBug(state.kind === "master" ? {} : state.observed),
-    failureTimeout: neverFired("silent", "lease"),
-    reads:
-      (state.kind === "master" || state.observed.hasNonTailRead !== true) &&
-      "no read reached a server other than the tail",
-  }),
-  assumptions: [
-    "The first replica is the master and stores no data. In the paper, the master never fails. Here it is a single node, and while it is unavailable, the leases expire and no server responds.",
-    "The master considers a server failed when its heartbeats time out. The paper assumes fail-stop servers. Here an unreachable server may keep running, so a server needs a lease to respond. Leases are safe while clock rates differ by less than 20%.",
-    "The master monitors nodes, not links: if the link between two neighbors is cut, updates stop.",
-    "A server that rejoins becomes the tail immediately and responds once it has caught up. In the paper, the old tail responds until then.",
-    "Each server executes the command itself. In the paper, the head computes the result and forwards it.",
-    "The log is never compacted, and client sessions never expire.",
-  ],
+  network: { sizeBytes },
+  timing: { readsWallClock: () => false },
+  config: {
+    untriggeredOptions: (state, neverFired) => ({
+      bug: untriggeredBug(state.kind === "master" ? {} : state.observed),
+      failureTimeout: neverFired("silent", "lease"),
+      reads:
+        (state.kind === "master" || state.observed.hasNonTailRead !== true) &&
+        "no read reached a server other than the tail",
+    }),
+  },
+  store: {
+    appliedLogs: (state) => (state.kind === "master" ? undefined : [appliedLog(state.log, state.applied)]),
+    contents: (state) => (state.kind === "master" ? undefined : state.machine.store),
+    log: (state) => (state.kind === "master" ? undefined : commandsOf(state.log)),
+    committedCount: (state) => (state.kind === "master" ? 0 : state.acknowledged),
+    tokens: ({ reads }) => (reads === "any" ? "ignored" : "needless"),
+  },
+  replication: {
+    roleOf: (state) =>
+      state.kind === "master"
+        ? { role: "master", term: state.configuration.number }
+        : { role: roleIn(state.configuration, state.self), term: state.configuration.number },
+    termLabel: "chain",
+    roles: ["master", "head", "middle", "tail", "spare"],
+    minReplicas: 2,
+  },
+  safety: { invariants },
+  display: {
+    describe,
+    describeMessage,
+    describeCell,
+    notes: ["role", "failover", "commit"],
+    keyEvents: ["failover"],
+    assumptions: [
+      "The first replica is the master and stores no data. In the paper, the master never fails. Here it is a single node, and while it is unavailable, the leases expire and no server responds.",
+      "The master considers a server failed when its heartbeats time out. The paper assumes fail-stop servers. Here an unreachable server may keep running, so a server needs a lease to respond. Leases are safe while clock rates differ by less than 20%.",
+      "The master monitors nodes, not links: if the link between two neighbors is cut, updates stop.",
+      "A server that rejoins becomes the tail immediately and responds once it has caught up. In the paper, the old tail responds until then.",
+      "Each server executes the command itself. In the paper, the head computes the result and forwards it.",
+      "The log is never compacted, and client sessions never expire.",
+    ],
+  },
 };
+
+export const entry = createProgramEntry({ program: chain, options: chainOptions });
 
 function onMessage(state: ChainState, from: NodeId, message: AnyMessage, ctx: Context): void {
   if (message.kind === "Request") onRequest(state, from, message, 0, ctx);

@@ -1,5 +1,6 @@
 import * as z from "zod";
 import {
+  createProgramEntry,
   positiveDistribution,
   probability,
   type Context,
@@ -48,28 +49,34 @@ export const clocksOptions: z.ZodType<ClocksOptions> = z.strictObject({
  */
 export const clocks: Program<ClocksState, Tell, ClocksOptions> = {
   name: "clocks",
-  sharedOptions: ["clock"],
   messages: { Tell: { family: "other" } },
   timers: ["act"],
   init: start,
   onRestart: (_durable, ctx, options) => start(options, ctx),
   onMessage: onTell,
   onTimer: (state, _name, ctx) => onAct(state, ctx),
-  describe,
-  describeMessage: ({ text }) => `stamped ${text}`,
-  sizeBytes: ({ sizeBytes }) => 100 + sizeBytes,
-  ineffectiveOptions: (_, { replicas }) => ({
-    sendProbability: replicas === 1 && "the system has only one node",
-  }),
-  notes: ["backwards", "stamp", "ordered", "concurrent"],
-  keyEvents: ["backwards"],
-  invariants: [clockCondition, hybridBound],
-  assumptions: [
-    "Every message also carries its causal history, for observation only; no clock reads it.",
-    "A node that restarts loses its state; a real node would persist its logical clock.",
-  ],
-  usesTimeOfDay: () => true,
+  network: { sizeBytes: ({ sizeBytes }) => 100 + sizeBytes },
+  timing: { usesTimeOfDay: () => true },
+  config: {
+    sharedOptions: ["clock"],
+    ineffectiveOptions: (_, { replicas }) => ({
+      sendProbability: replicas === 1 && "the system has only one node",
+    }),
+  },
+  safety: { invariants: [clockCondition, hybridBound] },
+  display: {
+    describe,
+    describeMessage: ({ text }) => `stamped ${text}`,
+    notes: ["backwards", "stamp", "ordered", "concurrent"],
+    keyEvents: ["backwards"],
+    assumptions: [
+      "Every message also carries its causal history, for observation only; no clock reads it.",
+      "A node that restarts loses its state; a real node would persist its logical clock.",
+    ],
+  },
 };
+
+export const entry = createProgramEntry({ program: clocks, options: clocksOptions });
 
 function start(options: ClocksOptions, ctx: Context): ClocksState {
   const physicalUs = ctx.localTime();

@@ -1,7 +1,13 @@
 import { untriggeredBug } from "../bug.ts";
 import { REQUIRED_REPLICATION } from "./bugs.ts";
 import type { DataName } from "./data-types.ts";
-import type { Context, Durable, NodeId, Program } from "../../runtime/index.ts";
+import {
+  createProgramEntry,
+  type Context,
+  type Durable,
+  type NodeId,
+  type Program,
+} from "../../runtime/index.ts";
 import { onSummary, onUpdates, replay, sendSummary } from "./operation-based.ts";
 import { onContents, onContentsReply, recover, sendContents } from "./state-based.ts";
 import { onRequest } from "./client-requests.ts";
@@ -9,7 +15,7 @@ import { onClockReport } from "./max-skew.ts";
 import { valuesOfKeys } from "./contents.ts";
 import { describe, describeCell, describeMessage } from "./describe.ts";
 import { MESSAGES, sizeBytes, type AnyMessage } from "./messages.ts";
-import type { MultiLeaderOptions } from "./options.ts";
+import { multiLeaderOptions, multiLeaderProblems, type MultiLeaderOptions } from "./options.ts";
 import type { Lead, MultiLeaderState } from "./state.ts";
 import { createStorage, onSyncCompleted, syncWrites } from "./storage.ts";
 import { PersistentMap } from "../../base/index.ts";
@@ -33,63 +39,76 @@ const WORKLOADS: Readonly<Record<DataName, readonly string[]>> = {
  */
 export const multiLeader: Program<MultiLeaderState, AnyMessage, MultiLeaderOptions> = {
   name: "multi-leader",
-  sharedOptions: ["crdt", "replication"],
   messages: MESSAGES,
   timers: ["gossip"],
   init: start,
   onRestart: restart,
   onMessage,
   onTimer: onGossip,
-  onDisk: onSyncCompleted,
-  describe,
-  describeMessage,
-  describeCell,
-  contents: valuesOfKeys,
-  appliedLogs: ({ options, byOperation }) =>
-    options.replication === "operation" ? byOperation.logs : undefined,
-  notes: ["version", "discard", "conflict", "held", "clock-limit"],
-  keyEvents: ["conflict", "held", "clock-limit"],
-  sizeBytes,
-  tokens: () => "ignored",
-  unsupportedOperations: ["cas"],
-  workloads: ({ crdt }) => WORKLOADS[crdt],
-  assumptions: [
-    "Replicas keep every update and every tombstone forever.",
-    "A client's sessions never expire.",
-    "A client retries an update at another replica when the first one times out. The update may then be applied twice, unless operation-based replication had already delivered it there.",
-    "With state-based replication, a message carries the full state of each changed key, regardless of its size.",
-  ],
-  readsWallClock: ({ crdt, clock }) => crdt === "lww-register" && clock !== "lamport",
-  usesTimeOfDay: ({ crdt, clock }) => crdt === "lww-register" && clock !== "lamport",
-  keepsLatestWrite: ({ crdt }) => crdt === "lww-register",
-  untriggeredOptions: ({ observed }, _neverFired, _nowUs, hasClockSteppedBack) => ({
-    // Every clock orders the writes of one replica in the same way, unless its wall clock goes backward.
-    clock:
-      observed.hasSeveralWriters !== true &&
-      !hasClockSteppedBack &&
-      "no writes of different replicas compared",
-    bug: untriggeredBug(observed),
-    maxSkew: observed.hasRedirected !== true && "no write redirected",
-  }),
-  ineffectiveOptions: ({ crdt, bug, replication }, { replicas, hasWrites, hasDeletes }) => {
-    const isAlone = replicas === 1 && "the system has only one node";
-    const noWrites = !hasWrites && "no client writes";
-    const required = REQUIRED_REPLICATION[bug] ?? replication;
-    return {
-      clock: (crdt !== "lww-register" && "it applies only to `crdt: lww-register`") || noWrites,
-      replication: isAlone,
-      maxSkew: isAlone,
-      gossipInterval: isAlone,
-      bug:
-        // `tie-by-arrival` can matter even with a single node, because two writes at one node can have the same
-        // timestamp.
-        (bug !== "tie-by-arrival" && isAlone) ||
-        (required !== replication && `it applies only to \`replication: ${required}\``) ||
-        noWrites ||
-        (bug === "remove-by-value" && !hasDeletes && "no client removes an element"),
-    };
+  disk: { onDisk: onSyncCompleted },
+  network: { sizeBytes },
+  timing: {
+    readsWallClock: ({ crdt, clock }) => crdt === "lww-register" && clock !== "lamport",
+    usesTimeOfDay: ({ crdt, clock }) => crdt === "lww-register" && clock !== "lamport",
+  },
+  config: {
+    sharedOptions: ["crdt", "replication"],
+    untriggeredOptions: ({ observed }, _neverFired, _nowUs, hasClockSteppedBack) => ({
+      // Every clock orders the writes of one replica in the same way, unless its wall clock goes backward.
+      clock:
+        observed.hasSeveralWriters !== true &&
+        !hasClockSteppedBack &&
+        "no writes of different replicas compared",
+      bug: untriggeredBug(observed),
+      maxSkew: observed.hasRedirected !== true && "no write redirected",
+    }),
+    ineffectiveOptions: ({ crdt, bug, replication }, { replicas, hasWrites, hasDeletes }) => {
+      const isAlone = replicas === 1 && "the system has only one node";
+      const noWrites = !hasWrites && "no client writes";
+      const required = REQUIRED_REPLICATION[bug] ?? replication;
+      return {
+        clock: (crdt !== "lww-register" && "it applies only to `crdt: lww-register`") || noWrites,
+        replication: isAlone,
+        maxSkew: isAlone,
+        gossipInterval: isAlone,
+        bug:
+          // `tie-by-arrival` can matter even with a single node, because two writes at one node can have the same
+          // timestamp.
+          (bug !== "tie-by-arrival" && isAlone) ||
+          (required !== replication && `it applies only to \`replication: ${required}\``) ||
+          noWrites ||
+          (bug === "remove-by-value" && !hasDeletes && "no client removes an element"),
+      };
+    },
+  },
+  store: {
+    contents: valuesOfKeys,
+    appliedLogs: ({ options, byOperation }) =>
+      options.replication === "operation" ? byOperation.logs : undefined,
+    tokens: () => "ignored",
+    keepsLatestWrite: ({ crdt }) => crdt === "lww-register",
+  },
+  server: { unsupportedOperations: ["cas"], workloads: ({ crdt }) => WORKLOADS[crdt] },
+  display: {
+    describe,
+    describeMessage,
+    describeCell,
+    notes: ["version", "discard", "conflict", "held", "clock-limit"],
+    keyEvents: ["conflict", "held", "clock-limit"],
+    assumptions: [
+      "Replicas keep every update and every tombstone forever.",
+      "A client's sessions never expire.",
+      "A client retries an update at another replica when the first one times out. The update may then be applied twice, unless operation-based replication had already delivered it there.",
+      "With state-based replication, a message carries the full state of each changed key, regardless of its size.",
+    ],
   },
 };
+
+export const entry = createProgramEntry({
+  program: multiLeader,
+  options: multiLeaderOptions,
+  problems: multiLeaderProblems,
+});
 
 function onMessage(state: MultiLeaderState, from: NodeId, message: AnyMessage, ctx: Context): void {
   switch (message.kind) {

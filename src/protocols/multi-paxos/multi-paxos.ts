@@ -1,4 +1,11 @@
-import type { ClientRequest, Context, Durable, NodeId, Program } from "../../runtime/index.ts";
+import {
+  createProgramEntry,
+  type ClientRequest,
+  type Context,
+  type Durable,
+  type NodeId,
+  type Program,
+} from "../../runtime/index.ts";
 import { triggersBug, untriggeredBug } from "../bug.ts";
 import { describe, describeMessage, roleOf } from "./describe.ts";
 import { invariants } from "./invariants.ts";
@@ -13,7 +20,7 @@ import {
   type PaxosMessage,
   type Prepare,
 } from "./messages.ts";
-import type { PaxosOptions } from "./options.ts";
+import { paxosOptions, paxosProblems, type PaxosOptions } from "./options.ts";
 import {
   noteRole,
   onAcceptReply,
@@ -54,51 +61,64 @@ export const multiPaxos: Program<PaxosState, AnyMessage, PaxosOptions> = {
   onRestart: (durable: Durable, ctx, options) => start(readState(durable, options), ctx),
   onMessage,
   onTimer,
-  onDisk,
-  describe,
-  describeMessage,
-  sizeBytes,
-  roleOf,
-  termLabel: "ballot",
-  needsMajority: () => true,
-  usesConsensus: true,
-  contents: ({ machine }) => machine.store,
-  appliedLogs: ({ log }) => [{ length: log.length }],
-  // A command may be chosen and acknowledged before this node learns of it.
-  pendingWrites: ({ accepted, ahead }) =>
-    [...Array.from(accepted.values(), ({ command }) => command), ...ahead.values()].filter(
-      (command) => command !== null,
-    ),
-  roles: ["leader", "candidate", "follower", "proposer", "preparing", "acceptor"],
-  notes: ["role", "elected", "prepare", "commit"],
-  invariants,
-  assumptions: [
-    "Membership never changes (§3 reconfigures through the log).",
-    "The log is never compacted, and client sessions never expire.",
-    "The paper does not specify how to elect the distinguished proposer; this model uses heartbeats and randomized timeouts.",
-    "Reads are commands in the log.",
-    "A node that missed a chosen command learns it from the next heartbeat or, with `proposers: any`, from the next command.",
-  ],
-  readsWallClock: () => false,
-  untriggeredOptions: ({ observed }, neverFired) => ({
-    retransmitInterval: neverFired(RESEND),
-    bug: untriggeredBug(observed),
-  }),
-  ineffectiveOptions: ({ proposers, bug }, { replicas, restarts }) => {
-    const isAlone = replicas === 1 && "the system has only one node";
-    const hasNoLeader = proposers === "any" && "it applies only to `proposers: distinguished`";
-    return {
-      initialLeader: hasNoLeader,
-      retransmitInterval: isAlone,
-      bug:
-        (bug === "forget-promise" && !restarts && "no node restarts") ||
-        ((bug === "accept-anything" || !restarts) && isAlone),
-      heartbeatInterval: hasNoLeader || isAlone,
-      electionTimeout: hasNoLeader,
-      backoff: (proposers !== "any" && "it applies only to `proposers: any`") || isAlone,
-    };
+  disk: { onDisk },
+  network: { sizeBytes },
+  timing: { readsWallClock: () => false },
+  config: {
+    untriggeredOptions: ({ observed }, neverFired) => ({
+      retransmitInterval: neverFired(RESEND),
+      bug: untriggeredBug(observed),
+    }),
+    ineffectiveOptions: ({ proposers, bug }, { replicas, restarts }) => {
+      const isAlone = replicas === 1 && "the system has only one node";
+      const hasNoLeader = proposers === "any" && "it applies only to `proposers: distinguished`";
+      return {
+        initialLeader: hasNoLeader,
+        retransmitInterval: isAlone,
+        bug:
+          (bug === "forget-promise" && !restarts && "no node restarts") ||
+          ((bug === "accept-anything" || !restarts) && isAlone),
+        heartbeatInterval: hasNoLeader || isAlone,
+        electionTimeout: hasNoLeader,
+        backoff: (proposers !== "any" && "it applies only to `proposers: any`") || isAlone,
+      };
+    },
+  },
+  store: { contents: ({ machine }) => machine.store, appliedLogs: ({ log }) => [{ length: log.length }] },
+  replication: {
+    roleOf,
+    termLabel: "ballot",
+    needsMajority: () => true,
+    usesConsensus: true,
+    roles: ["leader", "candidate", "follower", "proposer", "preparing", "acceptor"],
+  },
+  forwarding: {
+    // A command may be chosen and acknowledged before this node learns of it.
+    pendingWrites: ({ accepted, ahead }) =>
+      [...Array.from(accepted.values(), ({ command }) => command), ...ahead.values()].filter(
+        (command) => command !== null,
+      ),
+  },
+  safety: { invariants },
+  display: {
+    describe,
+    describeMessage,
+    notes: ["role", "elected", "prepare", "commit"],
+    assumptions: [
+      "Membership never changes (§3 reconfigures through the log).",
+      "The log is never compacted, and client sessions never expire.",
+      "The paper does not specify how to elect the distinguished proposer; this model uses heartbeats and randomized timeouts.",
+      "Reads are commands in the log.",
+      "A node that missed a chosen command learns it from the next heartbeat or, with `proposers: any`, from the next command.",
+    ],
   },
 };
+
+export const entry = createProgramEntry({
+  program: multiPaxos,
+  options: paxosOptions,
+  problems: paxosProblems,
+});
 
 function start(state: PaxosState, ctx: Context): PaxosState {
   noteRole(state, ctx);

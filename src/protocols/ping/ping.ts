@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { duration, type Message, type Program } from "../../runtime/index.ts";
+import { createProgramEntry, duration, type Message, type Program } from "../../runtime/index.ts";
 
 interface PingState {
   readonly intervalUs: number;
@@ -22,7 +22,6 @@ export const pingOptions = z.strictObject({
 export const ping: Program<PingState, Ping, z.output<typeof pingOptions>> = {
   name: "ping",
   messages: { Ping: { family: "other" } },
-  readsWallClock: () => false,
   timers: ["pass-on"],
   init({ interval }, ctx) {
     if (ctx.index === 0) ctx.setTimer("pass-on", interval);
@@ -36,6 +35,8 @@ export const ping: Program<PingState, Ping, z.output<typeof pingOptions>> = {
     ctx.send(ctx.replicas[(ctx.index + 1) % ctx.replicas.length]!, { kind: "Ping" });
   },
   onRestart: (_durable, _ctx, { interval }) => ({ intervalUs: interval, received: 0 }),
-  notes: [],
-  describe: ({ received }) => ({ rows: [["received", String(received)]] }),
+  timing: { readsWallClock: () => false },
+  display: { notes: [], describe: ({ received }) => ({ rows: [["received", String(received)]] }) },
 };
+
+export const entry = createProgramEntry({ program: ping, options: pingOptions });

@@ -1,4 +1,4 @@
-import type { Context, NodeId, Program } from "../../runtime/index.ts";
+import { createProgramEntry, type Context, type NodeId, type Program } from "../../runtime/index.ts";
 import { appliedLog, commandsOf, flush, lastIndex, onFlushed } from "../replicated-log/log.ts";
 import { untriggeredBug } from "../bug.ts";
 import { acknowledge, skipCountdowns } from "./acknowledge.ts";
@@ -6,7 +6,7 @@ import { onAppend } from "./append.ts";
 import { describe, describeCell, describeMessage } from "./describe.ts";
 import { invariants } from "./invariants/index.ts";
 import { MESSAGES, sizeBytes, type AnyMessage, type AppendReply } from "./messages.ts";
-import type { PrimaryBackupOptions } from "./options.ts";
+import { primaryBackupOptions, primaryBackupProblems, type PrimaryBackupOptions } from "./options.ts";
 import { serveConfirmedReads } from "./reads.ts";
 import { sendHeartbeats, shipTo } from "./replication.ts";
 import { onRequest } from "./requests.ts";
@@ -43,92 +43,112 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
     else onFailoverTimeout(state, ctx);
     flush(state.log, ctx);
   },
-  onDisk(state, sync, ctx) {
-    onFlushed(state.log, sync, ctx);
-    onEpochDurable(state, sync, ctx);
-    flush(state.log, ctx);
-    if (state.role !== "primary") return;
-    acknowledge(state, ctx);
-    serveConfirmedReads(state, ctx);
+  disk: {
+    onDisk(state, sync, ctx) {
+      onFlushed(state.log, sync, ctx);
+      onEpochDurable(state, sync, ctx);
+      flush(state.log, ctx);
+      if (state.role !== "primary") return;
+      acknowledge(state, ctx);
+      serveConfirmedReads(state, ctx);
+    },
   },
-  onCommand(state, _request, _about, ctx) {
-    if (state.role === "primary") return `${ctx.nameOf(ctx.self)} is already the primary`;
-    state.promotion = "first";
-    startTakeover(state, ctx);
-    flush(state.log, ctx);
-    return undefined;
+  network: { sizeBytes },
+  timing: { readsWallClock: ({ unreachable }) => unreachable !== "block" },
+  admin: {
+    onCommand(state, _request, _about, ctx) {
+      if (state.role === "primary") return `${ctx.nameOf(ctx.self)} is already the primary`;
+      state.promotion = "first";
+      startTakeover(state, ctx);
+      flush(state.log, ctx);
+      return undefined;
+    },
+    commands: [PROMOTE],
+    takeoverCommand: PROMOTE,
   },
-  commands: [PROMOTE],
-  takeoverCommand: PROMOTE,
-  countdowns: skipCountdowns,
-  describe,
-  describeMessage,
-  describeCell,
-  contents: ({ machine }) => machine.store,
-  appliedLogs: ({ log, acknowledged }) => [appliedLog(log, acknowledged)],
-  log: ({ log }) => commandsOf(log),
-  committedCount: ({ acknowledged }) => acknowledged,
-  roleOf,
-  termLabel: "epoch",
-  needsMajority: ({ mode, fencing }) => mode === "semi-sync" || fencing,
-  sizeBytes,
-  roles: ["backup", "candidate", "primary"],
-  notes: ["role", "elected", "failover", "step-down", "fenced", "refused", "truncate", "skip", "commit"],
-  keyEvents: ["fenced", "truncate", "step-down", "skip"],
-  tokens: () => "kept",
-  invariants,
-  assumptions: [
-    "Membership never changes, the log is never compacted, and client sessions never expire.",
-    "Synchronous replication waits for every backup: while one is unreachable, no write is acknowledged, unless `unreachable: skip` is set.",
-    "Fencing relies on promises from a majority of the replicas; there is no lock service, and the old primary is not powered off.",
-    "An asynchronous primary responds without contacting a backup, so fencing stops it only once it learns of the later epoch.",
-    "Without fencing, a backup follows any primary that contacts it, and two primaries that reach each other keep the later epoch's log.",
-    "A client does not compare epochs itself; its session token carries the latest epoch to the node that it contacts.",
-  ],
-  readsWallClock: ({ unreachable }) => unreachable !== "block",
-  untriggeredOptions: (state, neverFired, nowUs) => {
-    const { mode, failover, unreachable } = state.options;
-    const { hasSkipped, hasBackupRead, hasLogEntry, hasPrimaryRead, hasTakeover } = state.observed;
-    return {
-      bug: untriggeredBug(state.observed),
-      acks: hasLogEntry !== true && "no log entry to acknowledge",
-      fencing:
-        hasTakeover !== true &&
-        (mode === "async" || hasPrimaryRead !== true) &&
-        "no takeover, and no read to confirm",
-      reads: hasBackupRead !== true && "no read reached a backup",
-      failover:
-        neverFired("failover") !== false &&
-        !hasLongSilence(state, nowUs) &&
-        "no backup went `failoverTimeout` without a primary",
-      unreachable: unreachable === "skip" && hasSkipped !== true && "no backup skipped",
-      // Only automatic failover sets the timer.
-      failoverTimeout: failover === "automatic" && hasSkipped !== true && neverFired("failover"),
-    };
+  config: {
+    untriggeredOptions: (state, neverFired, nowUs) => {
+      const { mode, failover, unreachable } = state.options;
+      const { hasSkipped, hasBackupRead, hasLogEntry, hasPrimaryRead, hasTakeover } = state.observed;
+      return {
+        bug: untriggeredBug(state.observed),
+        acks: hasLogEntry !== true && "no log entry to acknowledge",
+        fencing:
+          hasTakeover !== true &&
+          (mode === "async" || hasPrimaryRead !== true) &&
+          "no takeover, and no read to confirm",
+        reads: hasBackupRead !== true && "no read reached a backup",
+        failover:
+          neverFired("failover") !== false &&
+          !hasLongSilence(state, nowUs) &&
+          "no backup went `failoverTimeout` without a primary",
+        unreachable: unreachable === "skip" && hasSkipped !== true && "no backup skipped",
+        // Only automatic failover sets the timer.
+        failoverTimeout: failover === "automatic" && hasSkipped !== true && neverFired("failover"),
+      };
+    },
+    ineffectiveOptions: ({ mode, acks, fencing, bug }, { replicas, hasReads, restarts }) => {
+      const noBackup = replicas === 1 && "the system has only one node";
+      // A restarted primary waits for `failoverTimeout` before it takes over, even if it is the only node.
+      const alwaysPrimary = !restarts && noBackup;
+      const noWait =
+        (mode === "async" && "with `mode: async`, no write waits for a backup") ||
+        (mode === "semi-sync" && acks === 0 && "with `acks: 0`, no write waits for a backup");
+      return {
+        mode: noBackup,
+        heartbeatInterval: noBackup,
+        fencing: noBackup,
+        failover: noBackup,
+        failoverTimeout: alwaysPrimary,
+        acks: mode !== "semi-sync" && "it applies only to `mode: semi-sync`",
+        unreachable: noBackup || noWait,
+        reads: alwaysPrimary || (!hasReads && "no client reads"),
+        bug:
+          noBackup ||
+          (bug === "ack-before-backup" && noWait) ||
+          ((bug === "ignore-epoch" || bug === "shorter-log-takes-over") &&
+            !fencing &&
+            "it requires `fencing`"),
+      };
+    },
   },
-  ineffectiveOptions: ({ mode, acks, fencing, bug }, { replicas, hasReads, restarts }) => {
-    const noBackup = replicas === 1 && "the system has only one node";
-    // A restarted primary waits for `failoverTimeout` before it takes over, even if it is the only node.
-    const alwaysPrimary = !restarts && noBackup;
-    const noWait =
-      (mode === "async" && "with `mode: async`, no write waits for a backup") ||
-      (mode === "semi-sync" && acks === 0 && "with `acks: 0`, no write waits for a backup");
-    return {
-      mode: noBackup,
-      heartbeatInterval: noBackup,
-      fencing: noBackup,
-      failover: noBackup,
-      failoverTimeout: alwaysPrimary,
-      acks: mode !== "semi-sync" && "it applies only to `mode: semi-sync`",
-      unreachable: noBackup || noWait,
-      reads: alwaysPrimary || (!hasReads && "no client reads"),
-      bug:
-        noBackup ||
-        (bug === "ack-before-backup" && noWait) ||
-        ((bug === "ignore-epoch" || bug === "shorter-log-takes-over") && !fencing && "it requires `fencing`"),
-    };
+  store: {
+    contents: ({ machine }) => machine.store,
+    appliedLogs: ({ log, acknowledged }) => [appliedLog(log, acknowledged)],
+    log: ({ log }) => commandsOf(log),
+    committedCount: ({ acknowledged }) => acknowledged,
+    tokens: () => "kept",
+  },
+  replication: {
+    roleOf,
+    termLabel: "epoch",
+    needsMajority: ({ mode, fencing }) => mode === "semi-sync" || fencing,
+    roles: ["backup", "candidate", "primary"],
+  },
+  recovery: { countdowns: skipCountdowns },
+  safety: { invariants },
+  display: {
+    describe,
+    describeMessage,
+    describeCell,
+    notes: ["role", "elected", "failover", "step-down", "fenced", "refused", "truncate", "skip", "commit"],
+    keyEvents: ["fenced", "truncate", "step-down", "skip"],
+    assumptions: [
+      "Membership never changes, the log is never compacted, and client sessions never expire.",
+      "Synchronous replication waits for every backup: while one is unreachable, no write is acknowledged, unless `unreachable: skip` is set.",
+      "Fencing relies on promises from a majority of the replicas; there is no lock service, and the old primary is not powered off.",
+      "An asynchronous primary responds without contacting a backup, so fencing stops it only once it learns of the later epoch.",
+      "Without fencing, a backup follows any primary that contacts it, and two primaries that reach each other keep the later epoch's log.",
+      "A client does not compare epochs itself; its session token carries the latest epoch to the node that it contacts.",
+    ],
   },
 };
+
+export const entry = createProgramEntry({
+  program: primaryBackup,
+  options: primaryBackupOptions,
+  problems: primaryBackupProblems,
+});
 
 function onMessage(state: PrimaryBackupState, from: NodeId, message: AnyMessage, ctx: Context): void {
   switch (message.kind) {

@@ -1,4 +1,5 @@
 import {
+  createProgramEntry,
   toCanonicalJson,
   type ClientRequest,
   type Context,
@@ -23,7 +24,7 @@ import {
   type Write,
   type WriteReply,
 } from "./messages.ts";
-import type { QuorumOptions } from "./options.ts";
+import { quorumOptions, quorumProblems, type QuorumOptions } from "./options.ts";
 import { homesOf } from "./placement.ts";
 import { onReadReply, onReadTimeout, readReply, startRead } from "./reads.ts";
 import { restart, start } from "./start.ts";
@@ -82,64 +83,79 @@ const invariants: readonly Invariant[] = [monotonicVersions];
  */
 export const quorum: Program<QuorumState, AnyMessage, QuorumOptions> = {
   name: "quorum",
-  sharedOptions: ["n", "placement", "virtualNodes", "versions"],
   messages: MESSAGES,
   timers: [OPERATION_TIMER, UPKEEP_TIMER, ANTI_ENTROPY_TIMER],
   init: start,
   onRestart: restart,
   onMessage,
   onTimer,
-  onDisk,
-  describe,
-  describeMessage,
-  describeCell,
-  contents,
-  ownsKey: ({ placement, self }, key) => homesOf(placement, key).includes(self),
-  sizeBytes,
-  notes: ["version", "discard", "conflict", "read-repair", "hint", "handoff", "anti-entropy", "forget"],
-  keyEvents: ["conflict", "read-repair", "hint", "handoff", "anti-entropy", "forget"],
-  tokens: () => "kept",
-  unsupportedOperations: ["cas"],
-  invariants,
-  assumptions: [
-    "There is no compare-and-set: quorums do not provide mutual exclusion between operations.",
-    "r + w > n is not linearizable: a read that overlaps a write may see it while a later read does not, and a write that timed out may have reached some replicas.",
-    "With timestamps, a write is lost if its coordinator's clock is behind the timestamp of an earlier write. A Lamport clock is behind until its node learns of that write, so reads can be stale without any failure, even if r + w > n.",
-    "A request that arrives twice is executed twice and creates two versions.",
-    "A replica serves a version as soon as it receives it, and acknowledges it once it is on disk.",
-    "A node is considered unreachable from a timeout until its next message arrives; there is no gossip of membership or failures.",
-    "A write that would add a sibling to 100 existing ones is rejected until a session that has read them writes the key.",
-    "A fallback replica hands off a hint regardless of its age. Cassandra drops hints that are older than the tombstone TTL.",
-    "Cluster membership never changes.",
-  ],
-  keepsLatestWrite: ({ conflicts }) => conflicts === "lww",
-  readsWallClock: ({ versions }) => versions !== "lamport",
-  usesTimeOfDay: ({ versions }) => versions !== "lamport",
-  untriggeredOptions: ({ observed }, neverFired) => ({
-    timeout: neverFired(OPERATION_TIMER),
-    bug: untriggeredBug(observed),
-  }),
-  ineffectiveOptions: (
-    { placement, hintedHandoff, sloppy, n },
-    { replicas, hasDeletes, hasReads, hasWrites },
-  ) => {
-    const isAlone = replicas === 1 && "the system has only one node";
-    const noFallback =
-      n === replicas && "every node is a replica of every key, so there is no fallback replica";
-    return {
-      r: !hasReads && "no client reads",
-      w: !hasWrites && "no client writes",
-      readRepair: (!hasReads && "no client reads") || (n === 1 && !sloppy && "each key has only one replica"),
-      placement: isAlone,
-      antiEntropyInterval: isAlone,
-      virtualNodes: isAlone || (placement !== "ring" && "it applies only to `placement: ring`"),
-      handoffInterval: (!hintedHandoff && "it requires `hintedHandoff`") || noFallback,
-      tombstoneTtl: !hasDeletes && "no client deletes a key",
-      sloppy: noFallback,
-      hintedHandoff: noFallback,
-    };
+  disk: { onDisk },
+  network: { sizeBytes },
+  timing: {
+    readsWallClock: ({ versions }) => versions !== "lamport",
+    usesTimeOfDay: ({ versions }) => versions !== "lamport",
+  },
+  config: {
+    sharedOptions: ["n", "placement", "virtualNodes", "versions"],
+    untriggeredOptions: ({ observed }, neverFired) => ({
+      timeout: neverFired(OPERATION_TIMER),
+      bug: untriggeredBug(observed),
+    }),
+    ineffectiveOptions: (
+      { placement, hintedHandoff, sloppy, n },
+      { replicas, hasDeletes, hasReads, hasWrites },
+    ) => {
+      const isAlone = replicas === 1 && "the system has only one node";
+      const noFallback =
+        n === replicas && "every node is a replica of every key, so there is no fallback replica";
+      return {
+        r: !hasReads && "no client reads",
+        w: !hasWrites && "no client writes",
+        readRepair:
+          (!hasReads && "no client reads") || (n === 1 && !sloppy && "each key has only one replica"),
+        placement: isAlone,
+        antiEntropyInterval: isAlone,
+        virtualNodes: isAlone || (placement !== "ring" && "it applies only to `placement: ring`"),
+        handoffInterval: (!hintedHandoff && "it requires `hintedHandoff`") || noFallback,
+        tombstoneTtl: !hasDeletes && "no client deletes a key",
+        sloppy: noFallback,
+        hintedHandoff: noFallback,
+      };
+    },
+  },
+  store: {
+    contents,
+    ownsKey: ({ placement, self }, key) => homesOf(placement, key).includes(self),
+    tokens: () => "kept",
+    keepsLatestWrite: ({ conflicts }) => conflicts === "lww",
+  },
+  server: { unsupportedOperations: ["cas"] },
+  safety: { invariants },
+  display: {
+    describe,
+    describeMessage,
+    describeCell,
+    notes: ["version", "discard", "conflict", "read-repair", "hint", "handoff", "anti-entropy", "forget"],
+    keyEvents: ["conflict", "read-repair", "hint", "handoff", "anti-entropy", "forget"],
+    assumptions: [
+      "There is no compare-and-set: quorums do not provide mutual exclusion between operations.",
+      "r + w > n is not linearizable: a read that overlaps a write may see it while a later read does not, and a write that timed out may have reached some replicas.",
+      "With timestamps, a write is lost if its coordinator's clock is behind the timestamp of an earlier write. A Lamport clock is behind until its node learns of that write, so reads can be stale without any failure, even if r + w > n.",
+      "A request that arrives twice is executed twice and creates two versions.",
+      "A replica serves a version as soon as it receives it, and acknowledges it once it is on disk.",
+      "A node is considered unreachable from a timeout until its next message arrives; there is no gossip of membership or failures.",
+      "A write that would add a sibling to 100 existing ones is rejected until a session that has read them writes the key.",
+      "A fallback replica hands off a hint regardless of its age. Cassandra drops hints that are older than the tombstone TTL.",
+      "Cluster membership never changes.",
+    ],
   },
 };
+
+export const entry = createProgramEntry({
+  program: quorum,
+  options: quorumOptions,
+  problems: quorumProblems,
+});
 
 function onMessage(state: QuorumState, from: NodeId, message: AnyMessage, ctx: Context): void {
   if (state.suspects.size > 0) state.suspects.delete(from);
@@ -313,7 +329,7 @@ const MAX_ENTRIES = 64;
 function onHandoffTimer(state: QuorumState, ctx: Context): void {
   for (const [owner, hinted] of state.hints) {
     const entries: KeyedCopy[] = [];
-    for (const entry of hinted) if (entries.push(entry) === MAX_ENTRIES) break;
+    for (const hint of hinted) if (entries.push(hint) === MAX_ENTRIES) break;
     ctx.send<Handoff>(owner, { kind: "Handoff", entries });
   }
   armHandoff(state, ctx);

@@ -1,5 +1,11 @@
 import { valuesOf } from "../../base/index.ts";
-import type { Context, NodeId, NodeNames, Program } from "../../runtime/index.ts";
+import {
+  createProgramEntry,
+  type Context,
+  type NodeId,
+  type NodeNames,
+  type Program,
+} from "../../runtime/index.ts";
 import { untriggeredBug } from "../bug.ts";
 import { onAppendEntriesReply } from "./append-entries-reply.ts";
 import { onAppendEntries } from "./append-entries.ts";
@@ -18,7 +24,7 @@ import {
   type AppendEntries,
   type AppendEntriesReply,
 } from "./messages.ts";
-import type { RaftOptions } from "./options.ts";
+import { raftOptions, raftProblems, type RaftOptions } from "./options.ts";
 import { onRequestPreVote, onRequestPreVoteReply, startPreVote } from "./pre-vote.ts";
 import { beginReadRound } from "./reads.ts";
 import { sendHeartbeats } from "./replication.ts";
@@ -42,69 +48,80 @@ export const raft: Program<RaftState, AnyMessage, RaftOptions> = {
   name: "raft",
   messages: MESSAGES,
   timers: TIMERS,
-  formatDisk,
   init: start,
   onRestart: restart,
   onMessage,
   onTimer,
-  onDisk,
-  onDisconnect,
-  onCommand: (state, _request, about, ctx) => startTransfer(state, about, ctx),
-  commands: [TRANSFER_LEADERSHIP],
-  commandTargets: "one",
-  describe,
-  describeMessage,
-  describeCell,
-  contents: ({ machine }) => machine.store,
-  appliedLogs: ({ lastApplied }) => [{ length: lastApplied }],
-  log: ({ log }) => valuesOf(log.entries).map(({ command }) => command),
-  committedCount: ({ lastApplied }) => lastApplied,
-  canonical,
-  roleOf: ({ role, currentTerm }) => ({ role, term: currentTerm }),
-  needsMajority: () => true,
-  usesConsensus: true,
-  sizeBytes,
-  tokens: ({ reads }) => (reads === "local" ? "ignored" : "needless"),
-  roles: ["follower", "pre-candidate", "candidate", "leader"],
-  notes: ["role", "elected", "vote", "leader-heard", "transfer", "commit"],
-  invariants,
-  checkAll,
-  assumptions: [
-    "Cluster membership never changes (§6).",
-    "Logs are never compacted into log snapshots (§7).",
-    "Client sessions never expire.",
-    "currentTerm and votedFor are written together, atomically.",
-    "Handling an event takes no CPU time unless the node is slow.",
-    "A node uses its own clock to decide whether the leader is still active. This clock may drift and be stepped.",
-  ],
-  readsWallClock: ({ tickUs, preVote, checkQuorum, reads }) =>
-    tickUs !== undefined || preVote || checkQuorum || reads === "lease",
-  usesTimeOfDay: ({ tickUs }) => tickUs !== undefined,
-  untriggeredOptions: ({ observed }) => ({
-    maxBatch: observed.hasLimitedBatch !== true && "no batch limited",
-    bug: untriggeredBug(observed),
-  }),
-  ineffectiveOptions: ({ reads, bug }, { hasConnections, hasReads, replicas, restarts }) => {
-    const isAlone = replicas === 1 && "the system has only one node";
-    return {
-      // Leases also affect elections.
-      reads: reads !== "lease" && !hasReads && "no client reads",
-      heartbeatInterval: isAlone,
-      preVote: isAlone,
-      checkQuorum: isAlone,
-      maxBatch: isAlone,
-      voteSync: isAlone,
-      bug:
-        (bug === "forget-vote-on-restart" && !restarts && "no node restarts") ||
-        ((bug !== "commit-old-term" || !restarts) && isAlone),
-      clockDriftBound: isAlone || (reads !== "lease" && "it applies only to `reads: lease`"),
-      disconnectTimeout:
-        isAlone ||
-        (!hasConnections && "it requires `network.connections`") ||
-        (reads === "lease" && "`reads: lease` ignores it"),
-    };
+  disk: { formatDisk, onDisk },
+  network: { onDisconnect, sizeBytes },
+  timing: {
+    readsWallClock: ({ tickUs, preVote, checkQuorum, reads }) =>
+      tickUs !== undefined || preVote || checkQuorum || reads === "lease",
+    usesTimeOfDay: ({ tickUs }) => tickUs !== undefined,
+  },
+  admin: {
+    onCommand: (state, _request, about, ctx) => startTransfer(state, about, ctx),
+    commands: [TRANSFER_LEADERSHIP],
+    commandTargets: "one",
+  },
+  config: {
+    untriggeredOptions: ({ observed }) => ({
+      maxBatch: observed.hasLimitedBatch !== true && "no batch limited",
+      bug: untriggeredBug(observed),
+    }),
+    ineffectiveOptions: ({ reads, bug }, { hasConnections, hasReads, replicas, restarts }) => {
+      const isAlone = replicas === 1 && "the system has only one node";
+      return {
+        // Leases also affect elections.
+        reads: reads !== "lease" && !hasReads && "no client reads",
+        heartbeatInterval: isAlone,
+        preVote: isAlone,
+        checkQuorum: isAlone,
+        maxBatch: isAlone,
+        voteSync: isAlone,
+        bug:
+          (bug === "forget-vote-on-restart" && !restarts && "no node restarts") ||
+          ((bug !== "commit-old-term" || !restarts) && isAlone),
+        clockDriftBound: isAlone || (reads !== "lease" && "it applies only to `reads: lease`"),
+        disconnectTimeout:
+          isAlone ||
+          (!hasConnections && "it requires `network.connections`") ||
+          (reads === "lease" && "`reads: lease` ignores it"),
+      };
+    },
+  },
+  store: {
+    contents: ({ machine }) => machine.store,
+    appliedLogs: ({ lastApplied }) => [{ length: lastApplied }],
+    log: ({ log }) => valuesOf(log.entries).map(({ command }) => command),
+    committedCount: ({ lastApplied }) => lastApplied,
+    tokens: ({ reads }) => (reads === "local" ? "ignored" : "needless"),
+  },
+  replication: {
+    roleOf: ({ role, currentTerm }) => ({ role, term: currentTerm }),
+    needsMajority: () => true,
+    usesConsensus: true,
+    roles: ["follower", "pre-candidate", "candidate", "leader"],
+  },
+  safety: { invariants, checkAll },
+  modelChecking: { canonical },
+  display: {
+    describe,
+    describeMessage,
+    describeCell,
+    notes: ["role", "elected", "vote", "leader-heard", "transfer", "commit"],
+    assumptions: [
+      "Cluster membership never changes (§6).",
+      "Logs are never compacted into log snapshots (§7).",
+      "Client sessions never expire.",
+      "currentTerm and votedFor are written together, atomically.",
+      "Handling an event takes no CPU time unless the node is slow.",
+      "A node uses its own clock to decide whether the leader is still active. This clock may drift and be stepped.",
+    ],
   },
 };
+
+export const entry = createProgramEntry({ program: raft, options: raftOptions, problems: raftProblems });
 
 function onMessage(state: RaftState, from: NodeId, message: AnyMessage, ctx: Context): void {
   switch (message.kind) {

@@ -1,4 +1,5 @@
 import {
+  createProgramEntry,
   failureOutcome,
   type ClientRequest,
   type Context,
@@ -12,7 +13,7 @@ import { describeClientMessage } from "../replicated-log/describe-client-message
 import { keyRows } from "../replicated-log/describe-log.ts";
 import { readKey, requestErrorOf, type Outcome } from "../state-machines/key-value.ts";
 import { REDIS_MESSAGES, type InfoReply, type Pong, type RedisMessage } from "./messages.ts";
-import type { RedisOptions } from "./options.ts";
+import { redisOptions, redisProblems, type RedisOptions } from "./options.ts";
 import {
   CRON_US,
   hasTooFewReplicas,
@@ -40,47 +41,61 @@ export const redis: Program<RedisState, RedisMessage, RedisOptions> = {
   init: start,
   onRestart: (_durable, ctx, options) => start(options, ctx),
   onMessage,
-  onDisconnect(state, peer, reason) {
-    if (reason !== "silent") onClose(state, peer);
-  },
   onTimer(state, _name, ctx) {
     ctx.setTimer("cron", CRON_US);
     if (!isPrimary(state)) sendSync(state, ctx);
   },
-  countdowns({ copies, options: { minReplicas, maxLagUs } }, localUs) {
-    // Writes are rejected once fewer than `minReplicas` replicas have reported within `maxLag`, so track the replica
-    // with the `minReplicas`-th most recent report.
-    const silentUs =
-      copies.map(({ heardUs }) => localUs - heardUs).sort((a, b) => a - b)[minReplicas - 1] ?? 0;
-    return [{ name: "`maxLag` limit", elapsedUs: silentUs <= maxLagUs ? silentUs : 0 }];
+  network: {
+    onDisconnect(state, peer, reason) {
+      if (reason !== "silent") onClose(state, peer);
+    },
   },
-  describe,
-  describeMessage,
-  contents: ({ data }) => data,
-  appliedLogs: ({ log }) => [{ length: log.length, versionAt: (index) => valueAt(log, index) }],
-  log: ({ log }) => valuesOf(log),
-  ignoresSessions: true,
-  roleOf: (state) => ({ role: isPrimary(state) ? "primary" : "replica", term: state.epoch }),
-  termLabel: "configuration",
-  roles: ["primary", "replica"],
-  notes: ["role", "elected", "discards"],
-  keyEvents: ["discards"],
-  tokens: () => "ignored",
-  assumptions: [
-    "Persistence is off: a Redis node loses all data when it restarts.",
-    "A Redis node keeps every command since it started for replicas that reconnect, rather than a bounded backlog.",
-    "Retries are not deduplicated: a write that is sent twice is executed twice.",
-    "After a pause, a Redis node handles messages in order of arrival. Real Redis may accept all waiting writes before it notices that a replica has left.",
-  ],
-  readsWallClock: ({ minReplicas, maxLagUs }) => minReplicas > 0 && maxLagUs > 0,
-  untriggeredOptions: ({ hasRejectedWrite }) => ({
-    minReplicas: hasRejectedWrite !== true && "no write rejected",
-  }),
-  ineffectiveOptions: ({ minReplicas, maxLagUs }) => ({
-    maxLag: minReplicas === 0 && "it requires `minReplicas`",
-    minReplicas: maxLagUs === 0 && "`maxLag: 0` disables it, as in Redis",
-  }),
+  timing: { readsWallClock: ({ minReplicas, maxLagUs }) => minReplicas > 0 && maxLagUs > 0 },
+  config: {
+    untriggeredOptions: ({ hasRejectedWrite }) => ({
+      minReplicas: hasRejectedWrite !== true && "no write rejected",
+    }),
+    ineffectiveOptions: ({ minReplicas, maxLagUs }) => ({
+      maxLag: minReplicas === 0 && "it requires `minReplicas`",
+      minReplicas: maxLagUs === 0 && "`maxLag: 0` disables it, as in Redis",
+    }),
+  },
+  store: {
+    contents: ({ data }) => data,
+    appliedLogs: ({ log }) => [{ length: log.length, versionAt: (index) => valueAt(log, index) }],
+    log: ({ log }) => valuesOf(log),
+    ignoresSessions: true,
+    tokens: () => "ignored",
+  },
+  replication: {
+    roleOf: (state) => ({ role: isPrimary(state) ? "primary" : "replica", term: state.epoch }),
+    termLabel: "configuration",
+    roles: ["primary", "replica"],
+  },
+  recovery: {
+    countdowns({ copies, options: { minReplicas, maxLagUs } }, localUs) {
+      // Writes are rejected once fewer than `minReplicas` replicas have reported within `maxLag`, so track the replica
+      // with the `minReplicas`-th most recent report.
+      const silentUs =
+        copies.map(({ heardUs }) => localUs - heardUs).sort((a, b) => a - b)[minReplicas - 1] ?? 0;
+      return [{ name: "`maxLag` limit", elapsedUs: silentUs <= maxLagUs ? silentUs : 0 }];
+    },
+  },
+  display: {
+    describe,
+    describeMessage,
+    notes: ["role", "elected", "discards"],
+    keyEvents: ["discards"],
+    assumptions: [
+      "Persistence is off: a Redis node loses all data when it restarts.",
+      "A Redis node keeps every command since it started for replicas that reconnect, rather than a bounded backlog.",
+      "Retries are not deduplicated: a write that is sent twice is executed twice.",
+      "After a pause, a Redis node handles messages in order of arrival. Real Redis may accept all waiting writes before it notices that a replica has left.",
+    ],
+  },
 };
+
+export const entry = createProgramEntry({ program: redis, options: redisOptions, problems: redisProblems });
 
 function start(options: RedisOptions, ctx: Context): RedisState {
   const state = createRedisState(options, ctx);

@@ -151,7 +151,7 @@ export function onFlushed(log: DurableLog, sync: number, ctx: Context): void {
   flush(log, ctx);
 }
 
-/** Returns the first `length` entries for `Program.appliedLogs`. Logs with the same epoch at an index are equal up to it. */
+/** Returns the first `length` entries for `Program.store.appliedLogs`. Logs with the same epoch at an index are equal up to it. */
 export function appliedLog(log: DurableLog, length: number): AppliedLog {
   return { length, versionAt: (index) => epochAt(log, index + 1) };
 }

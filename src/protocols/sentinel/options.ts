@@ -52,5 +52,11 @@ export function sentinelProblems(
 }
 
 export function sentinelCalls({ monitor }: SentinelOptions): readonly SystemCall[] {
-  return [{ at: ["monitor"], system: monitor, programs: ["redis"] }];
+  return [
+    {
+      at: ["monitor"],
+      system: monitor,
+      accepts: ({ messages }) => ["Info", "Sync"].every((kind) => Object.hasOwn(messages, kind)),
+    },
+  ];
 }

@@ -1,8 +1,15 @@
-import type { Context, NodeDescription, NodeId, NodeNames, Program } from "../../runtime/index.ts";
+import {
+  createProgramEntry,
+  type Context,
+  type NodeDescription,
+  type NodeId,
+  type NodeNames,
+  type Program,
+} from "../../runtime/index.ts";
 import { describeMessage as describeManagement } from "../redis/redis.ts";
 import { manageFailover, onAskDown, onAskDownReply, onHello, onSubscribe } from "./failover.ts";
 import { SENTINEL_MESSAGES, type SentinelMessage } from "./messages.ts";
-import type { SentinelOptions } from "./options.ts";
+import { sentinelCalls, sentinelOptions, sentinelProblems, type SentinelOptions } from "./options.ts";
 import { createSentinelState, isPrimaryDown, type SentinelState, watchedNode } from "./state.ts";
 import { onConnectionLost, onPong, onReport, watchStore } from "./watch.ts";
 
@@ -20,32 +27,45 @@ export const sentinel: Program<SentinelState, SentinelMessage, SentinelOptions> 
   init: start,
   onRestart: (_durable, ctx, options) => start(options, ctx),
   onMessage,
-  onDisconnect: (state, peer) => onConnectionLost(state, peer),
   onTimer(state, _name, ctx) {
     watchStore(state, ctx);
     manageFailover(state, ctx);
     scheduleTick(ctx);
   },
-  countdowns(state, localUs) {
-    const { pendingSinceUs = -1, isDown = false } = watchedNode(state, state.primary) ?? {};
-    const elapsedUs = pendingSinceUs < 0 ? 0 : localUs - pendingSinceUs;
-    if (!isDown) return [{ name: "`downAfter` timeout", elapsedUs }];
-    return localUs < state.waitsUntilUs ? [{ name: "next failover attempt", elapsedUs }] : [];
+  network: { onDisconnect: (state, peer) => onConnectionLost(state, peer) },
+  config: {
+    untriggeredOptions: ({ observed: { hasPrimaryDown, hasFailover, hasMisconfiguredReplica } }) => ({
+      quorum: hasPrimaryDown !== true && "the primary was never considered down",
+      failoverTimeout: hasFailover !== true && hasMisconfiguredReplica !== true && "no failover attempted",
+    }),
   },
-  describe,
-  describeMessage,
-  notes: ["sdown", "alive", "odown", "voted", "aborted", "named", "leader-heard", "demoted"],
-  keyEvents: ["odown", "named", "demoted"],
-  untriggeredOptions: ({ observed: { hasPrimaryDown, hasFailover, hasMisconfiguredReplica } }) => ({
-    quorum: hasPrimaryDown !== true && "the primary was never considered down",
-    failoverTimeout: hasFailover !== true && hasMisconfiguredReplica !== true && "no failover attempted",
-  }),
-  assumptions: [
-    "A sentinel that restarts forgets its vote and which node was the primary.",
-    "Sentinels know each other and all nodes of the store from the start.",
-    "The replica with the most data is promoted; priorities and staleness are ignored.",
-  ],
+  recovery: {
+    countdowns(state, localUs) {
+      const { pendingSinceUs = -1, isDown = false } = watchedNode(state, state.primary) ?? {};
+      const elapsedUs = pendingSinceUs < 0 ? 0 : localUs - pendingSinceUs;
+      if (!isDown) return [{ name: "`downAfter` timeout", elapsedUs }];
+      return localUs < state.waitsUntilUs ? [{ name: "next failover attempt", elapsedUs }] : [];
+    },
+  },
+  display: {
+    describe,
+    describeMessage,
+    notes: ["sdown", "alive", "odown", "voted", "aborted", "named", "leader-heard", "demoted"],
+    keyEvents: ["odown", "named", "demoted"],
+    assumptions: [
+      "A sentinel that restarts forgets its vote and which node was the primary.",
+      "Sentinels know each other and all nodes of the store from the start.",
+      "The replica with the most data is promoted; priorities and staleness are ignored.",
+    ],
+  },
 };
+
+export const entry = createProgramEntry({
+  program: sentinel,
+  options: sentinelOptions,
+  problems: sentinelProblems,
+  calls: sentinelCalls,
+});
 
 function start(options: SentinelOptions, ctx: Context): SentinelState {
   scheduleTick(ctx);

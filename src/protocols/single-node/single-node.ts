@@ -12,6 +12,7 @@ import {
 } from "../../rpc/index.ts";
 import {
   CLIENT_MESSAGES,
+  createProgramEntry,
   NEVER_APPLIES,
   type ClientReply,
   type ClientRequest,
@@ -37,7 +38,7 @@ import {
 } from "../replicated-log/log.ts";
 import { readKey, requestErrorOf } from "../state-machines/key-value.ts";
 import { executeOnce, toResponse, type SessionStore } from "../state-machines/sessions.ts";
-import type { SingleNodeOptions } from "./options.ts";
+import { singleNodeCalls, singleNodeOptions, singleNodeProblems, type SingleNodeOptions } from "./options.ts";
 import {
   createPublisher,
   onPublished,
@@ -108,76 +109,100 @@ export const singleNode: Program<SingleNodeState, ClientRequest | ClientReply, S
     publisher.isOverdue ||= publisher.isCalling;
     publishNext(publisher, state.log, state.applied, ctx);
   },
-  onDisconnect(state, peer, _reason, ctx) {
-    for (const published of onDownstreamDisconnect(state.publisher?.downstream ?? [], peer, ctx))
-      onPublishResult(state, published, ctx);
-  },
-  onDisk(state, sync, ctx) {
-    onFlushed(state.log, sync, ctx);
-    applyDurable(state, ctx);
-  },
-  describe,
-  describeMessage: describeClientMessage,
-  contents: ({ self, server, machine }) => (self === server ? machine.store : undefined),
-  log: ({ self, server, log }) => (self === server ? commandsOf(log) : undefined),
-  committedCount: ({ applied }) => applied,
-  deduplicatesOnlyWrites: ({ idempotency }) => (idempotency === undefined ? undefined : "idempotency"),
-  pendingWrites: ({ publisher, log }) => (publisher === undefined ? [] : unpublished(publisher, log)),
-  undelivered: ({ publisher, log }) => ({
-    count: publisher === undefined ? 0 : unpublished(publisher, log).length,
-    sinceUs: publisher?.firstSentUs ?? Infinity,
-  }),
-  measures: {
-    unpublished: {
-      kind: "gauge",
-      description: "unpublished changes, unless their polling round is on time",
-      role: "backlog",
-    },
-    timely: { kind: "counter", description: "successful responses received in time", canChange: hasOutbox },
-    late: {
-      kind: "counter",
-      description: "successful responses received after the request was abandoned",
-      canChange: hasOutbox,
+  disk: {
+    onDisk(state, sync, ctx) {
+      onFlushed(state.log, sync, ctx);
+      applyDurable(state, ctx);
     },
   },
-  measure: ({ publisher, log }) => [
-    publisher !== undefined && (publisher.pollIntervalUs === undefined || publisher.isOverdue)
-      ? Math.max(0, log.durable - publisher.published)
-      : 0,
-    publisher?.downstream[0]!.caller.timely ?? 0,
-    publisher?.downstream[0]!.caller.late ?? 0,
-  ],
-  saveAccounting: ({ publisher }, durable) =>
-    publisher === undefined ? 0 : Math.max(0, createLog(durable).durable - publishedOnDisk(durable)),
-  measureDown: (unpublishedCount) => [unpublishedCount as number, 0, 0],
-  cooldowns: ({ replaying }, _, workUs) =>
-    replaying !== undefined && workUs < replaying.untilUs + replaying.durationUs
-      ? [{ name: "log replay", durationUs: replaying.durationUs }]
-      : [],
-  roleOf: (state) => ({ role: roleOf(state), term: 0 }),
-  readySince: (state, ctx) => (isReplaying(state, ctx) ? Infinity : (state.replaying?.ignoredUntilUs ?? 0)),
-  roles: ["primary", "spare"],
-  notes: ["role", "commit"],
-  assumptions: [
-    "The log is never compacted. Without `replayTime`, a restarted node replays it instantly.",
-    "Client sessions never expire.",
-    "Only the first replica stores data.",
-  ],
-  readsWallClock: ({ idempotency }) => idempotency !== undefined,
-  untriggeredOptions({ self, server, hasDeduplicated }) {
-    const isSpare = self !== server && "a spare stores no data";
-    const idempotency = hasDeduplicated !== true && "no duplicate dropped";
-    return { cdc: isSpare, idempotency, replayTime: isSpare, snapshotEvery: isSpare };
+  network: {
+    onDisconnect(state, peer, _reason, ctx) {
+      for (const published of onDownstreamDisconnect(state.publisher?.downstream ?? [], peer, ctx))
+        onPublishResult(state, published, ctx);
+    },
   },
-  ineffectiveOptions: (_, { restarts, hasWrites }) => {
-    const staysUp = !restarts && "the node never restarts";
-    return {
-      cdc: !hasWrites && `${NEVER_APPLIES}no writes arrive`,
-      replayTime: staysUp,
-      snapshotEvery: staysUp,
-    };
+  timing: { readsWallClock: ({ idempotency }) => idempotency !== undefined },
+  config: {
+    untriggeredOptions({ self, server, hasDeduplicated }) {
+      const isSpare = self !== server && "a spare stores no data";
+      const idempotency = hasDeduplicated !== true && "no duplicate dropped";
+      return { cdc: isSpare, idempotency, replayTime: isSpare, snapshotEvery: isSpare };
+    },
+    ineffectiveOptions: (_, { restarts, hasWrites }) => {
+      const staysUp = !restarts && "the node never restarts";
+      return {
+        cdc: !hasWrites && `${NEVER_APPLIES}no writes arrive`,
+        replayTime: staysUp,
+        snapshotEvery: staysUp,
+      };
+    },
+  },
+  store: {
+    contents: ({ self, server, machine }) => (self === server ? machine.store : undefined),
+    log: ({ self, server, log }) => (self === server ? commandsOf(log) : undefined),
+    committedCount: ({ applied }) => applied,
+  },
+  replication: { roleOf: (state) => ({ role: roleOf(state), term: 0 }), roles: ["primary", "spare"] },
+  server: {
+    deduplicatesOnlyWrites: ({ idempotency }) => (idempotency === undefined ? undefined : "idempotency"),
+    readySince: (state, ctx) => (isReplaying(state, ctx) ? Infinity : (state.replaying?.ignoredUntilUs ?? 0)),
+  },
+  forwarding: {
+    pendingWrites: ({ publisher, log }) => (publisher === undefined ? [] : unpublished(publisher, log)),
+    undelivered: ({ publisher, log }) => ({
+      count: publisher === undefined ? 0 : unpublished(publisher, log).length,
+      sinceUs: publisher?.firstSentUs ?? Infinity,
+    }),
+  },
+  metrics: {
+    measures: {
+      unpublished: {
+        kind: "gauge",
+        description: "unpublished changes, unless their polling round is on time",
+        role: "backlog",
+      },
+      timely: { kind: "counter", description: "successful responses received in time", canChange: hasOutbox },
+      late: {
+        kind: "counter",
+        description: "successful responses received after the request was abandoned",
+        canChange: hasOutbox,
+      },
+    },
+    measure: ({ publisher, log }) => [
+      publisher !== undefined && (publisher.pollIntervalUs === undefined || publisher.isOverdue)
+        ? Math.max(0, log.durable - publisher.published)
+        : 0,
+      publisher?.downstream[0]!.caller.timely ?? 0,
+      publisher?.downstream[0]!.caller.late ?? 0,
+    ],
+    saveAccounting: ({ publisher }, durable) =>
+      publisher === undefined ? 0 : Math.max(0, createLog(durable).durable - publishedOnDisk(durable)),
+    measureDown: (unpublishedCount) => [unpublishedCount as number, 0, 0],
+  },
+  recovery: {
+    cooldowns: ({ replaying }, _, workUs) =>
+      replaying !== undefined && workUs < replaying.untilUs + replaying.durationUs
+        ? [{ name: "log replay", durationUs: replaying.durationUs }]
+        : [],
+  },
+  display: {
+    describe,
+    describeMessage: describeClientMessage,
+    notes: ["role", "commit"],
+    assumptions: [
+      "The log is never compacted. Without `replayTime`, a restarted node replays it instantly.",
+      "Client sessions never expire.",
+      "Only the first replica stores data.",
+    ],
   },
 };
+
+export const entry = createProgramEntry({
+  program: singleNode,
+  options: singleNodeOptions,
+  problems: singleNodeProblems,
+  calls: singleNodeCalls,
+});
 
 function start(log: DurableLog, options: SingleNodeOptions, ctx: Context, disk?: Durable): SingleNodeState {
   const server = ctx.replicas[0]!;

@@ -1,4 +1,11 @@
-import type { Context, Durable, Invariant, NodeId, Program } from "../../runtime/index.ts";
+import {
+  createProgramEntry,
+  type Context,
+  type Durable,
+  type Invariant,
+  type NodeId,
+  type Program,
+} from "../../runtime/index.ts";
 import { newestValues } from "../multi-version/versions.ts";
 import { untriggeredBug } from "../bug.ts";
 import { onLockReply, onRequest, onWounded } from "./coordinate.ts";
@@ -8,7 +15,7 @@ import { preparedAfterPromise } from "./invariants/prepared-after-promise.ts";
 import { monotonicTimestamps } from "./invariants/monotonic-timestamps.ts";
 import { onSynced, type DeferredStep } from "./log.ts";
 import { MESSAGES, type AnyMessage } from "./messages.ts";
-import type { SpannerOptions } from "./options.ts";
+import { spannerOptions, type SpannerOptions } from "./options.ts";
 import { coordinatorOf, shardOf } from "./placement.ts";
 import { onReadReply } from "./read-only.ts";
 import { findParticipation, onLock, requestAbort } from "./shard-locks.ts";
@@ -92,7 +99,6 @@ function findCoordinated({ coordinated }: SpannerState, number: number): Coordin
  */
 export const spanner: Program<SpannerState, AnyMessage, SpannerOptions> = {
   name: "spanner",
-  sharedOptions: ["placement"],
   messages: MESSAGES,
   timers: TIMERS,
   init: start,
@@ -109,59 +115,73 @@ export const spanner: Program<SpannerState, AnyMessage, SpannerOptions> = {
     onTimer(state, name, ctx, number);
     drainInbox(state, ctx);
   },
-  onDisk(state, _token, ctx) {
-    for (const due of onSynced(state.log, ctx)) onDurable(state, due, ctx);
-    drainInbox(state, ctx);
+  disk: {
+    onDisk(state, _token, ctx) {
+      for (const due of onSynced(state.log, ctx)) onDurable(state, due, ctx);
+      drainInbox(state, ctx);
+    },
   },
-  describe,
-  describeMessage,
-  contents: ({ shard }) => newestValues(shard.versions),
-  ownsKey: (state, key) => shardOf(state, key) === state.self,
-  roleOf: () => ({ role: "shard", term: 0 }),
-  roles: ["shard"],
-  notes: ["role", "commit", "commit-wait", "abort", "blocked-read"],
-  keyEvents: ["abort", "blocked-read", "commit-wait"],
-  unsupportedOperations: ["cas"],
-  workloads: () => ["key-value", "write-then-read", "transactions"],
-  invariants: [monotonicTimestamps, onePreparedWriter, preparedAfterPromise] as readonly Invariant[],
-  assumptions: [
-    "Each shard is one node with one disk: there is no Paxos group behind it, so a crash makes its keys unavailable.",
-    "Clock uncertainty is constant; TrueTime's grows between synchronizations.",
-    "The shard of the first key that a transaction writes coordinates it, and prepares like the others; any other shard forwards the request to it.",
-    "A client sends its whole transaction at once, and the coordinator executes its steps sequentially.",
-    "A read-only transaction reads at TT.now().latest, even if it reads only one shard.",
-    "Versions older than 10 s are dropped, the log is never compacted, and client sessions never expire.",
-  ],
-  usesTimeOfDay: () => true,
-  untriggeredOptions: ({ observed }, neverFired) => ({
-    bug: untriggeredBug(observed),
-    timeout: neverFired("give-up", "lease"),
-    retransmitInterval: neverFired("inquiry"),
-  }),
-  ineffectiveOptions: (
-    { bug, commitWait },
-    { replicas, restarts, hasReads, hasWrites, hasNodeOptions, hasClockBehind },
-  ) => {
-    const isAlone = replicas === 1 && "the system has only one node";
-    const noWrites = !hasWrites && "no client writes";
-    return {
-      // Without commit wait, the uncertainty normally shifts all timestamps equally. There are two exceptions: a
-      // restarted shard derives its `promised` timestamp from it, and a new shard starts at timestamp 0, which is not
-      // shifted.
-      clockUncertainty:
-        noWrites ||
-        (!(commitWait || restarts || hasNodeOptions || hasClockBehind) &&
-          "with `commitWait: false` and no restarts, it shifts all timestamps equally"),
-      commitWait: noWrites,
-      placement: isAlone,
-      retransmitInterval: isAlone || noWrites,
-      bug:
-        noWrites ||
-        (bug === "forget-prepared" && !restarts && "no node restarts") ||
-        (bug === "read-past-prepared" && !hasReads && "no client reads"),
-    };
+  timing: { usesTimeOfDay: () => true },
+  config: {
+    sharedOptions: ["placement"],
+    untriggeredOptions: ({ observed }, neverFired) => ({
+      bug: untriggeredBug(observed),
+      timeout: neverFired("give-up", "lease"),
+      retransmitInterval: neverFired("inquiry"),
+    }),
+    ineffectiveOptions: (
+      { bug, commitWait },
+      { replicas, restarts, hasReads, hasWrites, hasNodeOptions, hasClockBehind },
+    ) => {
+      const isAlone = replicas === 1 && "the system has only one node";
+      const noWrites = !hasWrites && "no client writes";
+      return {
+        // Without commit wait, the uncertainty normally shifts all timestamps equally. There are two exceptions: a
+        // restarted shard derives its `promised` timestamp from it, and a new shard starts at timestamp 0, which is not
+        // shifted.
+        clockUncertainty:
+          noWrites ||
+          (!(commitWait || restarts || hasNodeOptions || hasClockBehind) &&
+            "with `commitWait: false` and no restarts, it shifts all timestamps equally"),
+        commitWait: noWrites,
+        placement: isAlone,
+        retransmitInterval: isAlone || noWrites,
+        bug:
+          noWrites ||
+          (bug === "forget-prepared" && !restarts && "no node restarts") ||
+          (bug === "read-past-prepared" && !hasReads && "no client reads"),
+      };
+    },
+  },
+  store: {
+    contents: ({ shard }) => newestValues(shard.versions),
+    ownsKey: (state, key) => shardOf(state, key) === state.self,
+  },
+  replication: { roleOf: () => ({ role: "shard", term: 0 }), roles: ["shard"] },
+  server: {
+    unsupportedOperations: ["cas"],
+    workloads: () => ["key-value", "write-then-read", "transactions"],
+  },
+  safety: {
+    invariants: [monotonicTimestamps, onePreparedWriter, preparedAfterPromise] as readonly Invariant[],
+  },
+  display: {
+    describe,
+    describeMessage,
+    notes: ["role", "commit", "commit-wait", "abort", "blocked-read"],
+    keyEvents: ["abort", "blocked-read", "commit-wait"],
+    assumptions: [
+      "Each shard is one node with one disk: there is no Paxos group behind it, so a crash makes its keys unavailable.",
+      "Clock uncertainty is constant; TrueTime's grows between synchronizations.",
+      "The shard of the first key that a transaction writes coordinates it, and prepares like the others; any other shard forwards the request to it.",
+      "A client sends its whole transaction at once, and the coordinator executes its steps sequentially.",
+      "A read-only transaction reads at TT.now().latest, even if it reads only one shard.",
+      "Versions older than 10 s are dropped, the log is never compacted, and client sessions never expire.",
+    ],
   },
 };
+
+export const entry = createProgramEntry({ program: spanner, options: spannerOptions });
 
 function drainInbox(state: SpannerState, ctx: Context): void {
   while (state.inbox.length > 0) onMessage(state, state.self, state.inbox.shift()!, ctx);

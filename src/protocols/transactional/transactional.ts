@@ -1,6 +1,7 @@
 import { PersistentMap, take, valuesOf } from "../../base/index.ts";
 import {
   CLIENT_MESSAGES,
+  createProgramEntry,
   formatTransactionSteps,
   type ClientReply,
   type ClientRequest,
@@ -19,7 +20,7 @@ import { describeClientMessage, stepsOf, unsupported } from "../multi-version/re
 import { LOG_FILE, onSyncCompleted, replay } from "./commit.ts";
 import { commitDurability } from "./invariants/durability.ts";
 import { firstCommitterWins } from "./invariants/first-committer-wins.ts";
-import type { TransactionalOptions } from "./options.ts";
+import { transactionalOptions, type TransactionalOptions } from "./options.ts";
 import type { OutcomeRecord, Transaction, TransactionalState } from "./state.ts";
 import { resume, scheduleStep, takeStep } from "./steps.ts";
 import { describeVersions, newestValues } from "../multi-version/versions.ts";
@@ -75,7 +76,6 @@ export const transactional: Program<TransactionalState, AnyMessage, Transactiona
   name: "transactional",
   messages: { ...CLIENT_MESSAGES, Forward: FORWARD },
   timers: ["step"],
-  workTimers: ["step"],
   init: (options, ctx) => start(options, [], ctx),
   onRestart: restart,
   onMessage(state, from, message, ctx) {
@@ -83,52 +83,63 @@ export const transactional: Program<TransactionalState, AnyMessage, Transactiona
     else if (message.kind === "Forward") onRequest(state, message.client, message.request, ctx);
   },
   onTimer: (state, _name, ctx, number) => takeStep(state, state.active.get(number)!, ctx),
-  onDisk: (state, _token, ctx) => resume(state, onSyncCompleted(state, ctx), ctx),
-  describe,
-  describeMessage: (message) => describeClientMessage(message.kind === "Forward" ? message.request : message),
-  contents: ({ isPrimary, versions }) => (isPrimary ? newestValues(versions) : undefined),
-  roleOf: ({ isPrimary }) => ({ role: isPrimary ? "primary" : "spare", term: 0 }),
-  roles: ["primary", "spare"],
-  notes: ["role", "commit", "abort"],
-  keyEvents: ["abort"],
-  unsupportedOperations: ["cas"],
-  workloads: () => ["key-value", "write-then-read", "transactions"],
-  invariants: [firstCommitterWins, commitDurability] as readonly Invariant[],
-  assumptions: [
-    "The first replica holds all data; nothing is replicated, and the others only forward requests to it.",
-    "A client sends its whole transaction at once; the node executes its steps sequentially.",
-    "Keys are locked individually: there are no predicate reads, so there are no phantoms.",
-    "The log of transaction outcomes is never compacted, and client sessions never expire.",
-  ],
-  readsWallClock: () => false,
-  untriggeredOptions: ({ hasOverlap, options, observed }) => {
-    const noOverlap = !hasOverlap && "no two transactions overlapped";
-    return {
-      isolation: noOverlap,
-      bug: options.bug === "no-read-locks" ? noOverlap : untriggeredBug(observed),
-    };
+  disk: { onDisk: (state, _token, ctx) => resume(state, onSyncCompleted(state, ctx), ctx) },
+  timing: { workTimers: ["step"], readsWallClock: () => false },
+  config: {
+    untriggeredOptions: ({ hasOverlap, options, observed }) => {
+      const noOverlap = !hasOverlap && "no two transactions overlapped";
+      return {
+        isolation: noOverlap,
+        bug: options.bug === "no-read-locks" ? noOverlap : untriggeredBug(observed),
+      };
+    },
+    ineffectiveOptions: ({ isolation, bug }, { hasReads, hasWrites }) => {
+      const noWrites = !hasWrites && "no client writes";
+      const noReads = !hasReads && "no client reads";
+      const level = {
+        "no-read-locks": "serializable",
+        "moving-snapshot": "snapshot-isolation",
+        "no-write-conflict-check": "snapshot-isolation",
+      }[bug as string];
+      return {
+        isolation:
+          noWrites ||
+          (isolation.startsWith("read-") &&
+            noReads &&
+            "no client reads, and writes are locked as with `serializable`"),
+        bug:
+          (level !== undefined && level !== isolation && `it applies only to \`isolation: ${level}\``) ||
+          (bug !== "ack-before-sync" && noWrites) ||
+          (bug === "no-read-locks" && noReads),
+      };
+    },
   },
-  ineffectiveOptions: ({ isolation, bug }, { hasReads, hasWrites }) => {
-    const noWrites = !hasWrites && "no client writes";
-    const noReads = !hasReads && "no client reads";
-    const level = {
-      "no-read-locks": "serializable",
-      "moving-snapshot": "snapshot-isolation",
-      "no-write-conflict-check": "snapshot-isolation",
-    }[bug as string];
-    return {
-      isolation:
-        noWrites ||
-        (isolation.startsWith("read-") &&
-          noReads &&
-          "no client reads, and writes are locked as with `serializable`"),
-      bug:
-        (level !== undefined && level !== isolation && `it applies only to \`isolation: ${level}\``) ||
-        (bug !== "ack-before-sync" && noWrites) ||
-        (bug === "no-read-locks" && noReads),
-    };
+  store: { contents: ({ isPrimary, versions }) => (isPrimary ? newestValues(versions) : undefined) },
+  replication: {
+    roleOf: ({ isPrimary }) => ({ role: isPrimary ? "primary" : "spare", term: 0 }),
+    roles: ["primary", "spare"],
+  },
+  server: {
+    unsupportedOperations: ["cas"],
+    workloads: () => ["key-value", "write-then-read", "transactions"],
+  },
+  safety: { invariants: [firstCommitterWins, commitDurability] as readonly Invariant[] },
+  display: {
+    describe,
+    describeMessage: (message) =>
+      describeClientMessage(message.kind === "Forward" ? message.request : message),
+    notes: ["role", "commit", "abort"],
+    keyEvents: ["abort"],
+    assumptions: [
+      "The first replica holds all data; nothing is replicated, and the others only forward requests to it.",
+      "A client sends its whole transaction at once; the node executes its steps sequentially.",
+      "Keys are locked individually: there are no predicate reads, so there are no phantoms.",
+      "The log of transaction outcomes is never compacted, and client sessions never expire.",
+    ],
   },
 };
+
+export const entry = createProgramEntry({ program: transactional, options: transactionalOptions });
 
 function restart(durable: Durable, ctx: Context, options: TransactionalOptions): TransactionalState {
   const log = durable.files[LOG_FILE];

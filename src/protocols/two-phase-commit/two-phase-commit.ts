@@ -1,5 +1,13 @@
-import type { Context, Durable, Invariant, Message, NodeId, Program } from "../../runtime/index.ts";
-import type { TwoPhaseOptions } from "./options.ts";
+import {
+  createProgramEntry,
+  type Context,
+  type Durable,
+  type Invariant,
+  type Message,
+  type NodeId,
+  type Program,
+} from "../../runtime/index.ts";
+import { twoPhaseOptions, type TwoPhaseOptions } from "./options.ts";
 
 /** Whether any resource manager has committed, and whether any has aborted. */
 interface Ghost {
@@ -38,10 +46,7 @@ export const twoPhase: Program<TwoPhaseState, TwoPhaseMessage, TwoPhaseOptions> 
     Commit: { family: "append" },
     Abort: { family: "other" },
   },
-  readsWallClock: () => false,
   timers: ["work", "wait-timeout", "decide", "timeout"],
-  workTimers: ["work", "decide"],
-  minReplicas: 2,
   init: start,
   onRestart: restart,
   onMessage(state, from, { kind }, ctx) {
@@ -55,39 +60,53 @@ export const twoPhase: Program<TwoPhaseState, TwoPhaseMessage, TwoPhaseOptions> 
     else if (name === "decide") commit(state, ctx);
     else abort(state, ctx);
   },
-  onDisk(state, _token, ctx) {
-    if (!state.isCoordinator) onDurable(state, ctx);
-    else if (state.phase === "prepared") announce(state, "committed", ctx);
+  disk: {
+    onDisk(state, _token, ctx) {
+      if (!state.isCoordinator) onDurable(state, ctx);
+      else if (state.phase === "prepared") announce(state, "committed", ctx);
+    },
   },
-  permute: (state, to) => ({ ...state, prepared: state.prepared.map(to).sort((a, b) => a - b) }),
-  roles: ["coordinator", "working", "prepared", "committed", "aborted"],
-  roleOf: ({ isCoordinator, phase }) => ({ role: isCoordinator ? "coordinator" : phase, term: 0 }),
-  notes: ["role", "decision"],
-  keyEvents: ["decision"],
-  describe: ({ isCoordinator, phase, prepared }, names) => ({
-    role: isCoordinator ? "coordinator" : phase,
-    rows: isCoordinator
-      ? [
-          ["decision", phase === "committed" || phase === "aborted" ? phase : "none yet"],
-          ["prepared", prepared.map(names).join(", ") || "none"],
-        ]
-      : [["phase", phase]],
-  }),
-  invariants: [consistency],
-  untriggeredOptions: ({ options }, neverFired) => ({
-    bug:
-      (options.bug === "unilateral-abort" &&
-        neverFired("wait-timeout") &&
-        "`participantTimeout` never expired") ||
-      (options.bug === "send-before-sync" && neverFired("decide") && "no decision to commit"),
-    participantTimeout: neverFired("wait-timeout"),
-    coordinatorTimeout: neverFired("timeout"),
-  }),
-  assumptions: [
-    "There is one transaction, and each resource manager starts its part on its own.",
-    "Lost messages are not retransmitted; a node that restarts resends its query or decision.",
-  ],
+  timing: { readsWallClock: () => false, workTimers: ["work", "decide"] },
+  config: {
+    untriggeredOptions: ({ options }, neverFired) => ({
+      bug:
+        (options.bug === "unilateral-abort" &&
+          neverFired("wait-timeout") &&
+          "`participantTimeout` never expired") ||
+        (options.bug === "send-before-sync" && neverFired("decide") && "no decision to commit"),
+      participantTimeout: neverFired("wait-timeout"),
+      coordinatorTimeout: neverFired("timeout"),
+    }),
+  },
+  replication: {
+    minReplicas: 2,
+    roles: ["coordinator", "working", "prepared", "committed", "aborted"],
+    roleOf: ({ isCoordinator, phase }) => ({ role: isCoordinator ? "coordinator" : phase, term: 0 }),
+  },
+  safety: { invariants: [consistency] },
+  modelChecking: {
+    permute: (state, to) => ({ ...state, prepared: state.prepared.map(to).sort((a, b) => a - b) }),
+  },
+  display: {
+    notes: ["role", "decision"],
+    keyEvents: ["decision"],
+    describe: ({ isCoordinator, phase, prepared }, names) => ({
+      role: isCoordinator ? "coordinator" : phase,
+      rows: isCoordinator
+        ? [
+            ["decision", phase === "committed" || phase === "aborted" ? phase : "none yet"],
+            ["prepared", prepared.map(names).join(", ") || "none"],
+          ]
+        : [["phase", phase]],
+    }),
+    assumptions: [
+      "There is one transaction, and each resource manager starts its part on its own.",
+      "Lost messages are not retransmitted; a node that restarts resends its query or decision.",
+    ],
+  },
 };
+
+export const entry = createProgramEntry({ program: twoPhase, options: twoPhaseOptions });
 
 function start(options: TwoPhaseOptions, ctx: Context): TwoPhaseState {
   const isCoordinator = ctx.self === coordinatorOf(ctx);

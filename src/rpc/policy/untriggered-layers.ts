@@ -63,7 +63,7 @@ export type Trigger = keyof typeof EVIDENCE | "retry" | "bulkhead";
 
 /**
  * Returns the settings of the policy at the dotted `path` that had no effect, in the format of
- * `Program.untriggeredOptions`.
+ * `Program.config.untriggeredOptions`.
  */
 export function untriggeredLayers(path: string, all: readonly PolicyState[]): Ineffective {
   const never = (key: keyof PolicyState["counts"]): boolean => all.every(({ counts }) => counts[key] === 0);

@@ -65,7 +65,7 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
     case "reseed":
       cluster.kernel.streams.reseed(fault.seed);
       for (const node of cluster.nodes)
-        if (node.status === "up") node.program.onReseed?.(node.state, cluster.contexts[node.id]!);
+        if (node.status === "up") node.program.timing?.onReseed?.(node.state, cluster.contexts[node.id]!);
       return { nodes: [] };
     case "clock-step":
       return onNodes(cluster, fault.nodes, (node) => {
@@ -91,7 +91,7 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
       });
     case "load": {
       const clients = resolveNodes(cluster, fault.nodes).filter(
-        ({ program }) => program.onLoad !== undefined,
+        ({ program }) => program.client?.onLoad !== undefined,
       );
       const impact = startOutage(cluster, fault.nodes, {
         id,
@@ -102,7 +102,8 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
       });
       if (clients.length === 0) return { ...impact, missed: "these clients have no `rate` to change" };
       const haveFinished = clients.every(
-        ({ program, state, status }) => status !== "down" && program.hasFinished?.(state, cluster.nowUs),
+        ({ program, state, status }) =>
+          status !== "down" && program.client?.hasFinished?.(state, cluster.nowUs),
       );
       return haveFinished
         ? { ...impact, missed: "these clients have reached their `maxOperations` or `until`" }
@@ -366,7 +367,7 @@ function acceptedSettings(
   settings: Readonly<Record<string, unknown>>,
 ): Record<string, unknown> {
   return Object.fromEntries(
-    Object.entries(settings).filter(([name]) => program.reconfigurable?.includes(name)),
+    Object.entries(settings).filter(([name]) => program.config?.reconfigurable?.includes(name)),
   );
 }
 

@@ -39,7 +39,8 @@ export type Outage =
  */
 export function addOutage(cluster: Cluster, node: Node, outage: Outage): boolean {
   if (outage.kind === "paused" && node.status === "down") return false;
-  if (outage.kind === "load" && (node.status === "down" || node.program.onLoad === undefined)) return false;
+  if (outage.kind === "load" && (node.status === "down" || node.program.client?.onLoad === undefined))
+    return false;
   if (outage.kind === "drift" && outage.ppm !== node.clock.driftPpm) node.unreadClockFaults.push(outage.id);
   const wasNormal = hasNormalSpeed(node, outage.kind);
   node.outages.push(outage);

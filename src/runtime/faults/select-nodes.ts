@@ -98,15 +98,15 @@ function resolveRole(members: readonly Node[], word: string): readonly Node[] {
 /** Returns the members other than the leader. Nodes of systems without roles, such as services, are not followers. */
 function followersOf(members: readonly Node[]): readonly Node[] {
   const leader = leaderOf(members);
-  return members.filter((node) => node.program.roleOf !== undefined && node !== leader);
+  return members.filter((node) => node.program.replication?.roleOf !== undefined && node !== leader);
 }
 
 function leaderOf(members: readonly Node[]): Node | undefined {
   let leader: Node | undefined;
   let highest = -1;
   for (const node of members) {
-    if (node.status !== "up" || node.program.roleOf === undefined) continue;
-    const { role, term } = node.program.roleOf(node.state);
+    if (node.status !== "up" || node.program.replication?.roleOf === undefined) continue;
+    const { role, term } = node.program.replication.roleOf(node.state);
     if (isLeadingRole(role) && term > highest) {
       leader = node;
       highest = term;

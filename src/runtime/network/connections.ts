@@ -31,15 +31,6 @@ export { closeAll, hearOfDisconnect } from "./disconnects.ts";
 /** Doublings of the retransmission timeout: from 200 ms to 102 s. Linux stops at 120 s (`TCP_RTO_MAX`). */
 const MAX_DOUBLINGS = 9;
 
-/**
- * Returns whether this module is loaded, which is always true here. In `connections.on-demand.ts`, which the web app's
- * engine uses, it is false until `loadConnections` is called.
- */
-export const hasConnections = (): boolean => true;
-
-/** Loads this module. Resolves to false if it was already loaded, which is always the case here. */
-export const loadConnections = (): Promise<boolean> => Promise.resolve(false);
-
 /** Returns the model assumptions that the web app lists for a run with connections. */
 export const connectionAssumptions = (): readonly string[] => [
   "Messages on a connection arrive in order, and a lost message is retransmitted after a timeout that doubles each time. Other messages may be reordered unless the link is FIFO.",

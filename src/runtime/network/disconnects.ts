@@ -104,5 +104,5 @@ export function hearOfDisconnect(
   const other = cluster.connections!.at(peer, node.id);
   if (reason === "silent" && other?.id === connectionIdOf(extra))
     notifyPeerOfClose(cluster, other, node.id, "closed", cluster.kernel.current);
-  node.program.onDisconnect?.(node.state, peer, reason, cluster.contexts[node.id]!);
+  node.program.network?.onDisconnect?.(node.state, peer, reason, cluster.contexts[node.id]!);
 }

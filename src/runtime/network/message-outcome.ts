@@ -15,7 +15,7 @@ export function recordMessageOutcome(
 ): void {
   cluster.kernel.record(eventKind, to, from, tag, cause, payload);
   cluster.arrivals[eventKind]!++;
-  if (eventKind !== EventKind.deliver && cluster.nodes[to]!.program.isAsync && isSuccess(payload))
+  if (eventKind !== EventKind.deliver && cluster.nodes[to]!.program.forwarding?.isAsync && isSuccess(payload))
     pushTo(cluster.recorder.droppedReplies, { from, to, id: payload.id });
 }
 
@@ -40,7 +40,9 @@ export function callsInDoubt(
     if (isDeliverable || (from === callee && to === caller && isSuccess(payload))) ids.add(id);
   }
   const { program, state } = cluster.nodes[callee]!;
-  for (const held of state === undefined ? [] : (program.pendingWrites?.(state, cluster.nowUs) ?? []))
+  for (const held of state === undefined
+    ? []
+    : (program.forwarding?.pendingWrites?.(state, cluster.nowUs) ?? []))
     if (held.session !== undefined && isOwn(held.session)) ids.add(held.id!);
   return ids;
 }

@@ -29,7 +29,7 @@ export function crash(cluster: Cluster, node: Node): void {
   updateWorkClock(cluster, node);
   if (loseUnsynced(node.disk, flushInterval(cluster, node))) markUsed(cluster, node, "lie");
   if (state !== undefined)
-    node.accounting = node.program.saveAccounting?.(state, readDurable(node.disk), node.context);
+    node.accounting = node.program.metrics?.saveAccounting?.(state, readDurable(node.disk), node.context);
   dropQueued(cluster, node);
   closeAll(cluster, node);
   cluster.recorder.note(node.id, "status", "down", 0);
@@ -90,7 +90,7 @@ export function restart(cluster: Cluster, node: Node): void {
   cluster.monitors.onRestart(node.id);
   const context = cluster.contexts[node.id]!;
   node.state = node.program.onRestart(readDurable(node.disk), context, node.spec.options, node.accounting);
-  if (node.changed !== undefined) node.program.onReconfigure!(node.state, node.changed, context);
+  if (node.changed !== undefined) node.program.config!.onReconfigure!(node.state, node.changed, context);
   settleUnapplied(cluster, node, "restart");
   cluster.checkInvariants(node);
 }
@@ -121,7 +121,7 @@ export function resume(cluster: Cluster, node: Node): void {
   requeue(cluster, node, node.backlog);
   node.backlog = [];
   updateWorkClock(cluster, node);
-  node.program.onResume?.(node.state, expired, node.context);
+  node.program.timing?.onResume?.(node.state, expired, node.context);
   const { deferred } = node;
   node.deferred = [];
   for (const command of deferred) execute(node, command);
@@ -138,8 +138,8 @@ export function execute(node: Node, command: Command): void {
   const { program, state, status, context } = node;
   if (status === "down") return;
   if (status === "paused") node.deferred = [...node.deferred, command];
-  else if (command.kind === "reconfigure") program.onReconfigure!(state, command.to, context);
-  else program.onLoad!(state, command.load, context);
+  else if (command.kind === "reconfigure") program.config!.onReconfigure!(state, command.to, context);
+  else program.client!.onLoad!(state, command.load, context);
 }
 
 /** Sends an admin command to a node. If it has no effect, returns the reason. */
@@ -152,8 +152,8 @@ export function sendAdminCommand(
   const { name, status, program } = node;
   markUsed(cluster, node, "paused");
   if (status !== "up") return `${name} is ${status}`;
-  if (program.commands?.includes(request) !== true) return `${name} does not support this command`;
-  const reason = program.onCommand!(node.state, request, target, cluster.contexts[node.id]!);
+  if (program.admin?.commands?.includes(request) !== true) return `${name} does not support this command`;
+  const reason = program.admin.onCommand(node.state, request, target, cluster.contexts[node.id]!);
   cluster.checkInvariants(node);
   return reason;
 }
@@ -161,7 +161,7 @@ export function sendAdminCommand(
 /** Makes a client issue an operation from outside its workload. Returns false if the client cannot do so now. */
 export function invoke(cluster: Cluster, node: Node, operation: Operation): boolean {
   markUsed(cluster, node, "paused");
-  if (node.status !== "up" || node.program.onOperation === undefined) return false;
-  node.program.onOperation(node.state, operation, cluster.contexts[node.id]!);
+  if (node.status !== "up" || node.program.client?.onOperation === undefined) return false;
+  node.program.client.onOperation(node.state, operation, cluster.contexts[node.id]!);
   return true;
 }

@@ -99,11 +99,11 @@ export interface NodeState {
   /** Faults that found the node down or paused, and that it has not applied since. */
   unapplied: readonly UnappliedFault[];
   /**
-   * Totals to add to the current process's counters, in the order of `Program.measures`: the values that earlier
+   * Totals to add to the current process's counters, in the order of `Program.metrics.measures`: the values that earlier
    * processes had when they crashed, plus the time that requests waited during past pauses. Gauges are 0.
    */
   pastTotals: readonly number[] | undefined;
-  /** The result of `Program.saveAccounting` at the last crash; immutable. */
+  /** The result of `Program.metrics.saveAccounting` at the last crash; immutable. */
   accounting: unknown;
   /**
    * The result of `untriggeredOptions` at the last crash. Options that are not in it have already had an effect, so
@@ -180,7 +180,7 @@ export class Node implements NodeState {
     this.stream = stream;
     this.diskStream = diskStream;
     this.timerSlots = new Int32Array(spec.program.timers.length).fill(-1);
-    const { timers, workTimers = [] } = spec.program;
+    const { timers, timing: { workTimers = [] } = {} } = spec.program;
     this.workTimerMask = workTimers.reduce((mask, name) => mask | (1 << timers.indexOf(name)), 0);
     this.clock = createClock(spec.clockOffsetUs, spec.driftPpm);
     this.context = new NodeContext(cluster, this, groups);
@@ -281,13 +281,13 @@ export function untriggeredOptions(
   const current =
     state === undefined
       ? undefined
-      : program.untriggeredOptions?.(state, neverFired, nowUs, clock.hasSteppedBack === true);
+      : program.config?.untriggeredOptions?.(state, neverFired, nowUs, clock.hasSteppedBack === true);
   if (!hadQueuedTimer && (current === undefined || untriggered === undefined)) return current ?? untriggered;
   return Object.fromEntries(
     Object.entries(current ?? untriggered ?? {}).filter(
       ([key, evidence]) =>
         (untriggered === undefined || untriggered[key] === evidence) &&
-        (!hadQueuedTimer || program.timerlessOptions?.includes(key) === true),
+        (!hadQueuedTimer || program.config?.timerlessOptions?.includes(key) === true),
     ),
   );
 }

@@ -26,7 +26,7 @@ export function setTimer(cluster: Cluster, node: Node, name: string, delayUs: nu
 function virtualDelayUs(node: Node, index: number, delayUs: number): number {
   if (((node.workTimerMask >> index) & 1) !== 0) return workDurationUs(node.workClock, delayUs);
   if (delayUs <= 0) return 0;
-  const drifts = node.clock.driftPpm !== 0 && node.program.ignoresWallClock !== true;
+  const drifts = node.clock.driftPpm !== 0 && node.program.timing?.ignoresWallClock !== true;
   // A positive delay takes at least 1 µs, however fast the clock is. Otherwise, a program that waits for its clock to
   // advance would wait forever.
   return Math.max(1, Math.round(drifts ? toVirtualUs(node.clock, delayUs) : delayUs));
@@ -75,7 +75,7 @@ export function disarm(cluster: Cluster, node: Node): void {
 
 /**
  * Updates the speed of the node's work clock after a pause, resume or slowdown, and reschedules its work timers
- * (`Program.workTimers`) for their remaining work.
+ * (`Program.timing.workTimers`) for their remaining work.
  */
 export function updateWorkClock(cluster: Cluster, node: Node): void {
   const before = node.workClock;
@@ -98,7 +98,7 @@ export function updateWorkClock(cluster: Cluster, node: Node): void {
 /** Removes a node's work timers from the event queue. A timer that has fired and waits for the CPU stays there. */
 function suspendTimers(cluster: Cluster, node: Node): SuspendedTimer[] {
   const { queue } = cluster.kernel;
-  return (node.program.workTimers ?? [])
+  return (node.program.timing?.workTimers ?? [])
     .flatMap((name) => armedSlots(node, name))
     .filter((slot) => queue.kind[slot] === EventKind.timer)
     .sort((a, b) => queue.time[a]! - queue.time[b]! || queue.sequence[a]! - queue.sequence[b]!)

@@ -2,7 +2,7 @@ import type { EventFields } from "../../kernel/index.ts";
 
 /**
  * Measures the progress of a node's work. It advances by one microsecond per microsecond on a healthy node, more slowly
- * under `slow-node`, and not at all during a `pause`. Timers listed in `Program.workTimers` run on this clock. Plain data.
+ * under `slow-node`, and not at all during a `pause`. Timers listed in `Program.timing.workTimers` run on this clock. Plain data.
  */
 export interface WorkClock {
   /** Virtual time of the last change of speed, µs. */

@@ -1,11 +1,76 @@
-/** The capabilities and requirements of a program, against which a scenario is validated. */
-export interface Capabilities<O = unknown> {
-  /** Every role that `roleOf` returns and that notes report. Default: none. */
-  readonly roles?: readonly string[];
-  /** Every kind of note that the program writes. A claim about any other kind is rejected. */
-  readonly notes?: readonly string[];
-  /** Every admin command that `onCommand` handles. Default: none. */
-  readonly commands?: readonly string[];
+/** The optional capabilities of a `Program` that affect how it runs and how a scenario that uses it is validated. */
+import type { Value } from "../../history/index.ts";
+import type { Distribution } from "../../kernel/index.ts";
+import type { Operation } from "../faults/fault.ts";
+import type { AppliedLog, NodeNames, Role } from "./program-view.ts";
+import type {
+  ClientRequest,
+  Context,
+  DisconnectReason,
+  Durable,
+  Invariant,
+  Load,
+  NodeId,
+  PendingUpdate,
+} from "./program.ts";
+
+/** Uses the node's disk. */
+export interface DiskCapability<S, O> {
+  /** Returns the initial content of the node's disk. Default: empty. */
+  formatDisk?(options: O, ctx: Context): Durable;
+  /** Called when everything written before `disk.sync(token)` is durable. */
+  onDisk?(state: S, token: number, ctx: Context): void;
+  /** False if it never syncs its disk with these options. Default: true if it has `onDisk`. */
+  usesDisk?(options: O): boolean;
+}
+
+/** Reacts to connections, or sets message sizes. */
+export interface NetworkCapability<S, M> {
+  /**
+   * Called when this node's connection to `peer` closes, if the network uses connections. Messages in flight on it are
+   * lost. The next message to that peer dials a new connection.
+   */
+  onDisconnect?(state: S, peer: NodeId, reason: DisconnectReason, ctx: Context): void;
+  /** Returns the size of a message on the wire, for links with a bandwidth. Default: 100. */
+  sizeBytes?(message: M): number;
+}
+
+/** Declares how it uses clocks, timers and random numbers. */
+export interface TimingCapability<S, O> {
+  /**
+   * The timers that represent service time. Each must be among the first 31 of `timers`. They run on
+   * `Context.workTime`, so `slow-node` stretches them and `pause` suspends them. Default: none.
+   */
+  readonly workTimers?: readonly string[];
+  /** The name prefix of the node's random stream, as in `timer:n3`. Default: `timer`. */
+  readonly stream?: string;
+  /** True if it never calls `localTime` and its timers run on the monotonic clock: clock offset, drift and steps do not affect it. */
+  readonly ignoresWallClock?: true;
+  /** False if it never calls `localTime` with these options, so that clock steps do not affect it. Default: true. */
+  readsWallClock?(options: O): boolean;
+  /** True if its behavior depends on the reading of its wall clock, not only on intervals. Default: false. */
+  usesTimeOfDay?(options: O): boolean;
+  /**
+   * Called when the node resumes from a pause during which the named timers expired. They fire next unless they are
+   * canceled.
+   */
+  onResume?(state: S, expiredTimers: readonly string[], ctx: Context): void;
+  /**
+   * Called when a `reseed` fault changes the seed of all random streams. The program should resample its pending
+   * memoryless (exponential) delays, or the old seed would keep determining events for a while.
+   */
+  onReseed?(state: S, ctx: Context): void;
+}
+
+/** Accepts commands from `admin` faults. */
+export interface AdminCapability<S> {
+  /** Every admin command that `onCommand` handles. */
+  readonly commands: readonly string[];
+  /**
+   * Executes an admin command from an `admin` fault. The command is one of `commands`. If it has no effect, returns the
+   * reason.
+   */
+  onCommand(state: S, request: string, about: NodeId | undefined, ctx: Context): string | undefined;
   /** The admin command that makes a node try to become the leader. The other nodes may reject the attempt. */
   readonly takeoverCommand?: string;
   /**
@@ -18,32 +83,96 @@ export interface Capabilities<O = unknown> {
    * none.
    */
   readonly commandTargets?: "one" | "many";
-  /** Whether progress requires a majority of the replicas. False by default. */
-  needsMajority?(options: O): boolean;
+}
+
+/** Supports `reconfigure` faults, and reports options that have no effect. */
+export interface ConfigCapability<S, O> {
+  /** The names of the settings that can be reconfigured while it runs (see `Program.config.onReconfigure`). */
+  readonly reconfigurable?: readonly string[];
   /**
-   * True if a majority commits every update, so that the store stays correct and available when a minority of replicas
-   * fails.
+   * Applies new settings from a `reconfigure` fault. They are among those that `reconfigurable` lists, and are validated like
+   * options.
    */
-  readonly usesConsensus?: true;
-  /**
-   * Whether something other than the program's `concurrency` may limit its throughput, so that idle workers do not
-   * imply spare capacity.
-   */
-  hasOtherBottleneck?(options: O): boolean;
-  /** Client operations to which it always responds with `unsupported`. Default: none. */
-  readonly unsupportedOperations?: readonly string[];
-  /**
-   * Returns the number of data partitions. Each key belongs to one, so some are idle if there are fewer keys than
-   * partitions. Default: 1.
-   */
-  partitions?(options: O): number;
+  onReconfigure?(state: S, to: Readonly<Record<string, unknown>>, ctx: Context): void;
   /**
    * Options that determine the message format or the data placement, which `nodeOptions` therefore cannot set. Default:
    * none.
    */
   readonly sharedOptions?: readonly string[];
-  /** The minimum number of replicas that the program needs to make progress. Default: 1. */
-  readonly minReplicas?: number;
+  /** Lists the options that would have no effect in a scenario. A warning is printed for those that the scenario sets. */
+  ineffectiveOptions?(options: O, usage: Usage): Ineffective;
+  /**
+   * Reports the options that have had no effect since the node started. Maps each option's dotted path to a reason,
+   * such as "no eviction", or to false if the option may have had an effect. A protocol stores the evidence in the
+   * `observed` field of its state, which model checking ignores.
+   *
+   * @param neverFired - For an option that only sets the duration of the given timers: returns a reason if none of them
+   *   has fired, and false otherwise.
+   */
+  untriggeredOptions?(
+    state: S,
+    neverFired: (...timers: string[]) => string | false,
+    nowUs: number,
+    hasClockSteppedBack: boolean,
+  ): Readonly<Record<string, string | false>>;
+  /**
+   * The keys of `untriggeredOptions` that do not depend on a timer expiring. Once a timer has waited for the CPU, only
+   * these are reported, because such a timer can affect the run without ever firing.
+   */
+  readonly timerlessOptions?: readonly string[];
+}
+
+/** Issues the operations of a workload. */
+export interface ClientCapability<S> {
+  /**
+   * Makes this client issue an operation from an `operation` fault. The operation is one that the client's workload
+   * supports.
+   */
+  onOperation?(state: S, operation: Operation, ctx: Context): void;
+  /**
+   * Changes this client's request rate, as a `load` fault specifies. If `load` is undefined, the client returns to its
+   * configured rate.
+   */
+  onLoad?(state: S, load: Load | undefined, ctx: Context): void;
+  /** True if this client's workload starts no further operations, whatever its rate. */
+  hasFinished?(state: S, nowUs: number): boolean;
+}
+
+/** Stores data, which the checkers and metrics read. */
+export interface StoreCapability<S, O> {
+  /**
+   * Returns this node's local value of each key, without consulting other nodes. It is used to check convergence and to
+   * count lost updates. Keys that were never written are omitted. Returns undefined for a node that is not meant to
+   * store data.
+   */
+  contents?(state: S): ReadonlyMap<string, Value> | undefined;
+  /**
+   * Returns this node's log: the client commands from which its state is or will be derived. It is used to count
+   * acknowledged updates that a later leader discarded. Returns undefined for a node without a log.
+   */
+  log?(state: S): readonly (ClientRequest | null)[] | undefined;
+  /**
+   * True if the program executes every command in its `log`. By default, a session table skips commands that are not
+   * newer than their session's latest command.
+   */
+  readonly ignoresSessions?: true;
+  /** The number of commands in `log` that this process knows to be committed: their result may be sent to clients. Default: all. */
+  committedCount?(state: S): number;
+  /**
+   * Returns false for a key that is stored by other nodes and not by this one. By default, every node stores every key.
+   */
+  ownsKey?(state: S, key: string): boolean;
+  /**
+   * For a store in which every replica applies every update: returns the updates that this replica has applied. There
+   * is one log for each source of ordering, such as the leader or each writing replica. Returns undefined if the node
+   * has no such log. Called at every sample.
+   */
+  appliedLogs?(state: S): readonly AppliedLog[] | undefined;
+  /**
+   * True if the program resolves conflicts by last write wins, and records the losing writes in `discard` notes.
+   * Default: false.
+   */
+  keepsLatestWrite?(options: O): boolean;
   /**
    * Returns how the program treats session tokens (see `ClientRequest`):
    *
@@ -52,59 +181,162 @@ export interface Capabilities<O = unknown> {
    * - `ignored`: tokens are ignored, and responses may be stale.
    */
   tokens?(options: O): "kept" | "needless" | "ignored";
+}
+
+/** Has roles such as leader and follower, or needs several replicas. */
+export interface ReplicationCapability<S, O> {
+  /** Every role that `roleOf` returns and that notes report. Default: none. */
+  readonly roles?: readonly string[];
+  /**
+   * Returns the node's role (such as `leader` or `follower`) and term. It must be cheap, because the `leader` selector
+   * and the timeline's lane colors use it.
+   */
+  roleOf?(state: S): Role;
+  /** The protocol's name for a term, such as `ballot` or `epoch`, for display. Default: `term`. */
+  readonly termLabel?: string;
+  /** Whether progress requires a majority of the replicas. False by default. */
+  needsMajority?(options: O): boolean;
+  /**
+   * True if a majority commits every update, so that the store stays correct and available when a minority of replicas
+   * fails.
+   */
+  readonly usesConsensus?: true;
+  /** The minimum number of replicas that the program needs to make progress. Default: 1. */
+  readonly minReplicas?: number;
+}
+
+/** Declares which requests it serves, and how. */
+export interface ServerCapability<S, O> {
+  /** Returns the workload kinds that it supports. Default: those that read and write keys. */
+  workloads?(options: O): readonly string[];
+  /** Client operations to which it always responds with `unsupported`. Default: none. */
+  readonly unsupportedOperations?: readonly string[];
   /**
    * Whether the program handles `Cancel` by stopping work that the caller has abandoned. If not, callers never send it
    * `Cancel`. Default: false.
    */
   readonly cancels?: boolean;
-  /** True if it never calls `localTime` and its timers run on the monotonic clock: clock offset, drift and steps do not affect it. */
-  readonly ignoresWallClock?: true;
-  /** The names of the settings that can be reconfigured while it runs (see `Program.onReconfigure`). */
-  readonly reconfigurable?: readonly string[];
+  /** The parts of a request's context that affect how it serves the request. Default: none. */
+  honors?(options: O): readonly ContextField[];
   /**
-   * Set if the program forwards its clients' reads and writes to the store that it calls. The clients' history is then
-   * checked against that store's consistency model.
+   * Returns the number of data partitions. Each key belongs to one, so some are idle if there are fewer keys than
+   * partitions. Default: 1.
    */
-  readonly isProxy?: true;
+  partitions?(options: O): number;
   /**
    * If an enabled option deduplicates writes but not compare-and-sets, returns its name. A warning is printed if a
    * compare-and-set can reach this program.
    */
   deduplicatesOnlyWrites?(options: O): string | undefined;
   /**
-   * True if the program resolves conflicts by last write wins, and records the losing writes in `discard` notes.
-   * Default: false.
+   * For a program that ignores requests while it starts up: returns the monotonic time since which it has accepted
+   * every request, or Infinity if it is not ready yet.
    */
-  keepsLatestWrite?(options: O): boolean;
-  /** False if it never syncs its disk with these options. Default: true if it has `onDisk`. */
-  usesDisk?(options: O): boolean;
-  /** False if it never calls `localTime` with these options, so that clock steps do not affect it. Default: true. */
-  readsWallClock?(options: O): boolean;
-  /** True if its behavior depends on the reading of its wall clock, not only on intervals. Default: false. */
-  usesTimeOfDay?(options: O): boolean;
-  /** The parts of a request's context that affect how it serves the request. Default: none. */
-  honors?(options: O): readonly ContextField[];
-  /** The parts of a request's context that it passes on to the systems that it calls. Default: none. */
-  readonly forwards?: readonly ContextField[];
-  /** Lists the options that would have no effect in a scenario. A warning is printed for those that the scenario sets. */
-  ineffectiveOptions?(options: O, usage: Usage): Ineffective;
+  readySince?(state: S, ctx: Context): number;
+  /**
+   * Whether something other than the program's `concurrency` may limit its throughput, so that idle workers do not
+   * imply spare capacity.
+   */
+  hasOtherBottleneck?(options: O): boolean;
+  /** Returns the operations that it rejects because of an option, and that option as a scenario writes it. */
+  disabledOperations?(
+    options: O,
+  ): { readonly operations: readonly string[]; readonly setting: string } | undefined;
+  /** Returns the work that precedes every response, which gives a lower bound on its latency. Default: none. */
+  requestPath?(options: O): RequestPath;
+  /** True if it answers the heartbeats with which a stream tracks its consumers. */
+  readonly answersHeartbeats?: true;
+}
+
+/** Passes requests on to other systems. */
+export interface ForwardingCapability<S, O> {
+  /**
+   * Set if the program forwards its clients' reads and writes to the store that it calls. The clients' history is then
+   * checked against that store's consistency model.
+   */
+  readonly isProxy?: true;
   /**
    * Set if the program responds before it calls another system, as a queue does. The call graph may then have a cycle
    * through it.
    */
   readonly isAsync?: true;
+  /** The parts of a request's context that it passes on to the systems that it calls. Default: none. */
+  readonly forwards?: readonly ContextField[];
+  /**
+   * Whether the program acknowledges writes before it passes them on, as a write-behind cache does. Its reads may still
+   * wait for a downstream call.
+   */
+  defersWrites?(options: O): boolean;
   /**
    * The number of consumer groups, each of which gets every message. The program's measures are sums over these groups.
    * Default: 1.
    */
   consumerGroups?(options: O): number;
   /**
-   * Whether the program acknowledges writes before it passes them on, as a write-behind cache does. Its reads may still
-   * wait for a downstream call.
+   * Returns the requests that this node holds and has yet to forward to another system: queued messages, unflushed writes, requests
+   * in service. Delivery checks treat them as pending, not lost. Default: none.
    */
-  defersWrites?(options: O): boolean;
-  /** Returns the workload kinds that it supports. Default: those that read and write keys. */
-  workloads?(options: O): readonly string[];
+  pendingWrites?(state: S, nowUs: number): readonly PendingUpdate[];
+  /**
+   * Counts the acknowledged messages or writes that the node has yet to deliver. `sinceUs` is the time at which the
+   * oldest became due, or Infinity if none is due. Called at the end of a run.
+   *
+   * @param missing - The IDs of the `atMostOnceDeliveries` that no consumer has.
+   */
+  undelivered?(
+    state: S,
+    nowUs: number,
+    missing?: ReadonlySet<number>,
+  ): { readonly count: number; readonly sinceUs: number };
+  /**
+   * Returns the deliveries that still await a response although the node no longer holds their message. Called at the
+   * end of a run.
+   */
+  atMostOnceDeliveries?(state: S): readonly { readonly node: number; readonly id: number }[];
+  /** For a cache: returns how long it serves an entry after fetching it, in microseconds. */
+  cacheTtlUs?(options: O): number | undefined;
+}
+
+/** Has invariants, which are checked after every event. */
+export interface SafetyCapability<S> {
+  /** Predicates over all nodes' states that must hold after every event. */
+  readonly invariants: readonly Invariant[];
+  /**
+   * Checks all `invariants`, each once and in order. This is an optional optimization, because a dynamic call costs
+   * more than most invariant checks. Returns undefined if all hold, and otherwise the result of each `check`.
+   */
+  checkAll?(
+    watches: readonly { readonly ghost: unknown }[],
+    state: S,
+    node: NodeId,
+    names: NodeNames,
+  ): readonly (string | undefined)[] | undefined;
+}
+
+/** Reduces the number of states that the model checker visits. */
+export interface ModelCheckingCapability<S> {
+  /**
+   * Normalizes the state in place to an equivalent one, by resetting counters that do not affect behavior, such as sync
+   * or round numbers. Without this, the model checker would never see a state twice.
+   */
+  canonical?(state: S): void;
+  /**
+   * Returns the state with its node IDs permuted by `to`, with lists of nodes still in order. This enables symmetry
+   * reduction: replicas that start identically are interchangeable, so the model checker visits fewer states. Implement
+   * it only if the program's messages and its invariants' ghost state contain no node IDs.
+   */
+  permute?(state: S, to: (id: NodeId) => NodeId): S;
+}
+
+/** What a server does before it responds. */
+export interface RequestPath {
+  readonly serviceTime?: Distribution | undefined;
+  /** The steps run in sequence, and the calls of one step in parallel. */
+  readonly steps: readonly (readonly {
+    readonly to: string;
+    readonly probability?: number | undefined;
+    readonly only?: "reads" | "writes" | undefined;
+  }[])[];
 }
 
 /** The metadata that a request carries in addition to its operation. */

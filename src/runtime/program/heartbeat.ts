@@ -23,9 +23,9 @@ export function isHeartbeat(message: Message): message is ClientRequest {
 }
 
 export function respondToHeartbeat(node: Node, from: NodeId, { session, id }: ClientRequest): void {
-  const readyUs = node.program.readySince?.(node.state, node.context) ?? 0;
+  const readyUs = node.program.server?.readySince?.(node.state, node.context) ?? 0;
   if (readyUs === Infinity) return;
-  const role = node.program.roleOf?.(node.state);
+  const role = node.program.replication?.roleOf?.(node.state);
   const reply: HeartbeatReply = {
     kind: "Response",
     session,

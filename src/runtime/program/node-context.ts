@@ -57,12 +57,12 @@ export class NodeContext implements Context {
 
   hasRoles(group: string): boolean {
     const [first] = this.resolve(group);
-    return first !== undefined && this.#cluster.nodes[first]!.program.roleOf !== undefined;
+    return first !== undefined && this.#cluster.nodes[first]!.program.replication?.roleOf !== undefined;
   }
 
   cancels(group: string): boolean {
     const [first] = this.resolve(group);
-    return first !== undefined && this.#cluster.nodes[first]!.program.cancels === true;
+    return first !== undefined && this.#cluster.nodes[first]!.program.server?.cancels === true;
   }
 
   isStoppedSpare(id: NodeId): boolean {
@@ -122,8 +122,8 @@ export class NodeContext implements Context {
   }
 
   annotate(kind: string, text: string, value = 0): void {
-    const { name, notes } = this.#node.program;
-    if (notes?.includes(kind) === false)
+    const { name, display } = this.#node.program;
+    if (display.notes?.includes(kind) === false)
       throw new BugError(`${name} writes a note "${kind}", which it does not declare`);
     this.#cluster.recorder.note(this.self, kind, text, value);
   }

@@ -1,7 +1,15 @@
 import type * as z from "zod";
 import type { Message, Program } from "./program.ts";
 
-/** A registry entry: a program and the parser for its scenario `options`. */
+/**
+ * Programs by name. An entry is either loaded or a function that imports the module that exports it. A registry is
+ * immutable: to add a program, create a new registry.
+ */
+export type ProgramRegistry = Readonly<Record<string, ProgramEntry | ProgramLoader>>;
+
+export type ProgramLoader = () => Promise<{ readonly entry: ProgramEntry }>;
+
+/** A program, together with what a scenario needs in order to configure it. */
 export interface ProgramEntry {
   readonly program: Program;
   /** The schema that parses scenario text into the program's options. */
@@ -16,6 +24,8 @@ export interface ProgramEntry {
    * then be a strict object.
    */
   readonly isFlat?: boolean;
+  /** Returns advice for a key that is not one of its options but that users of similar systems may try. */
+  readonly hintFor?: (key: string) => string | undefined;
 }
 
 /** An option that names another system. */
@@ -27,6 +37,8 @@ export interface SystemCall {
   readonly only?: "reads" | "writes" | undefined;
   /** The fraction of those requests that make the call. Default: 1. */
   readonly probability?: number | undefined;
+  /** Whether a call without a policy is retried after a default timeout. */
+  readonly retriesByDefault?: true;
   /** Whether a failed call is retried without limit. */
   readonly retriesForever?: boolean;
   /** The relative weight of each of the callee's nodes, by name, if they differ. Default for a node: 1. */
@@ -39,8 +51,8 @@ export interface SystemCall {
   readonly policyAt?: readonly (string | number)[];
   /** The `CallPolicy` at that path, with defaults applied. */
   readonly policy?: unknown;
-  /** The names of the programs that understand the caller's messages. Default: all programs that serve clients. */
-  readonly programs?: readonly string[];
+  /** Returns whether a program understands the caller's messages. Default: all programs that serve clients. */
+  readonly accepts?: (callee: Program) => boolean;
   /** Validates the options that refer to the callee's nodes, given their names. */
   readonly problems?: (nodes: readonly string[]) => readonly OptionProblem[];
   /**
@@ -66,17 +78,14 @@ export interface OptionProblem {
   readonly accepted: readonly string[];
 }
 
-/** Pairs a program with the schema of its options. The compiler checks that their types match. */
+/** Creates a registry entry. The compiler checks that the program, the schema and the functions agree on the type of the options. */
 export function createProgramEntry<S, M extends Message, O>(
-  program: Program<S, M, O>,
-  options: z.ZodType<O>,
-  problems: (options: O, replicas: readonly string[]) => readonly OptionProblem[] = () => [],
-  calls: (options: O) => readonly SystemCall[] = () => [],
+  entry: Omit<ProgramEntry, "program" | "options" | "problems" | "calls"> & {
+    readonly program: Program<S, M, O>;
+    readonly options: z.ZodType<O>;
+    readonly problems?: (options: O, replicas: readonly string[]) => readonly OptionProblem[];
+    readonly calls?: (options: O) => readonly SystemCall[];
+  },
 ): ProgramEntry {
-  return {
-    program: program,
-    options,
-    problems: problems as ProgramEntry["problems"],
-    calls: calls as ProgramEntry["calls"],
-  };
+  return { problems: () => [], calls: () => [], ...entry } as ProgramEntry;
 }

@@ -1,25 +1,35 @@
-import type { Message, NodeId } from "./program.ts";
+/** The capabilities of a `Program` that describe and measure its nodes. They never affect a run. */
+import type { Context, Durable, NodeId } from "./program.ts";
 
-/**
- * The presentation and measurement hooks of a program. The UI, exports and verdicts use them to describe its nodes.
- * They never affect a run.
- */
-export interface ProgramView<S = unknown, M extends Message = Message> {
+/** Describes its nodes and messages in the web app, exports and verdicts. */
+export interface DisplayCapability<S, M> {
+  /** How the web app draws a system that runs this program. Default: `store`. */
+  readonly kind?: DisplayKind;
   /** Describes the state for display, in summary and in the inspector. `nowUs` is `Context.monotonicTime`. */
   describe(state: S, names: NodeNames, nowUs: number): NodeDescription;
   /** Describes a message in a few words. `replicas` is the group of the node that runs this program. */
   describeMessage?(message: M, names: NodeNames, replicas: readonly NodeId[]): string;
   /** Describes one disk cell. By default, its fields are shown. */
   describeCell?(cell: string, value: unknown, names: NodeNames): string;
-  /** The measures that are sampled over time for charts and metrics, by name. Default: none. */
-  readonly measures?: Readonly<Record<string, Measure>>;
+  /** The kinds of notes that count as key events, in addition to role changes and commits. Default: none. */
+  readonly keyEvents?: readonly string[];
+  /** Every kind of note that the program writes. A claim about any other kind is rejected. */
+  readonly notes?: readonly string[];
+  /** The simplifications of this model, one sentence each. The web app lists them under Assumptions. */
+  readonly assumptions?: readonly string[];
+}
+
+/** Reports counters and gauges, from which charts and metrics are computed. */
+export interface MetricsCapability<S> {
+  /** The measures that are sampled over time for charts and metrics, by name. */
+  readonly measures: Readonly<Record<string, Measure>>;
   /**
    * Returns the current values of `measures`, in the same order. `nowUs` is `Context.monotonicTime`. The timers of a
    * paused node may be overdue.
    */
-  measure?(state: S, nowUs: number): readonly number[];
+  measure(state: S, nowUs: number): readonly number[];
   /**
-   * Returns the measures while the node is down, given the result of `Program.saveAccounting`.
+   * Returns the measures while the node is down, given the result of `Program.metrics.saveAccounting`.
    * - Gauges describe the work on the node's disk.
    * - Counters describe the work that was lost in the crash or has expired since. The restarted process must count this
    *   work too.
@@ -28,11 +38,18 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
    */
   measureDown?(accounting: unknown, nowUs: number): readonly number[];
   /**
-   * For a store in which every replica applies every update: returns the updates that this replica has applied. There
-   * is one log for each source of ordering, such as the leader or each writing replica. Returns undefined if the node
-   * has no such log. Called at every sample.
+   * Returns plain data that keeps the measures exact after a crash, such as which messages were already delivered.
+   * `measureDown` and the restarted process receive it. `durable` is the disk content after the crash, and `ctx` is
+   * read-only.
+   *
+   * A real process would have lost this data, so it must not influence behavior. The only exception is a write that the
+   * program's `assumptions` declare to be durable immediately.
    */
-  appliedLogs?(state: S): readonly AppliedLog[] | undefined;
+  saveAccounting?(state: S, durable: Durable, ctx: Context): unknown;
+}
+
+/** Exposes the state that determines whether a recovery verdict is final. */
+export interface RecoveryCapability<S, O> {
   /**
    * Returns the states in which the node restricts traffic at `nowUs`, such as an open circuit breaker. `workUs` is the
    * same instant in `Context.workTime`. A run that is short compared with such a state cannot show that a system stays
@@ -56,54 +73,20 @@ export interface ProgramView<S = unknown, M extends Message = Message> {
   /** Names a finite reserve that the node has partly spent, such as a retry budget. Until it runs out, it can hide a fault. */
   spentReserve?(state: S): string | undefined;
   /**
-   * Reports the options that have had no effect since the node started. Maps each option's dotted path to a reason,
-   * such as "no eviction", or to false if the option may have had an effect. A protocol stores the evidence in the
-   * `observed` field of its state, which model checking ignores.
-   *
-   * @param neverFired - For an option that only sets the duration of the given timers: returns a reason if none of them
-   *   has fired, and false otherwise.
-   */
-  untriggeredOptions?(
-    state: S,
-    neverFired: (...timers: string[]) => string | false,
-    nowUs: number,
-    hasClockSteppedBack: boolean,
-  ): Readonly<Record<string, string | false>>;
-  /**
-   * The keys of `untriggeredOptions` that do not depend on a timer expiring. Once a timer has waited for the CPU, only
-   * these are reported, because such a timer can affect the run without ever firing.
-   */
-  readonly timerlessOptions?: readonly string[];
-  /**
    * For each system that the node calls, how often the concurrency limit on those calls has been the bottleneck since
    * the node started. In the order of `ProgramEntry.calls`.
    */
   saturation?(state: S): readonly (Saturation | undefined)[];
-  /**
-   * Counts the acknowledged messages or writes that the node has yet to deliver. `sinceUs` is the time at which the
-   * oldest became due, or Infinity if none is due. Called at the end of a run.
-   *
-   * @param missing - The IDs of the `atMostOnceDeliveries` that no consumer has.
-   */
-  undelivered?(
-    state: S,
-    nowUs: number,
-    missing?: ReadonlySet<number>,
-  ): { readonly count: number; readonly sinceUs: number };
-  /**
-   * Returns the deliveries that still await a response although the node no longer holds their message. Called at the
-   * end of a run.
-   */
-  atMostOnceDeliveries?(state: S): readonly { readonly node: number; readonly id: number }[];
   /** The start times of the calls that hold some of the node's capacity while it waits for their responses, µs. */
   outstanding?(state: S): readonly number[];
-  /** The protocol's name for a term, such as `ballot` or `epoch`, for display. Default: `term`. */
-  readonly termLabel?: string;
-  /** The kinds of notes that count as key events, in addition to role changes and commits. Default: none. */
-  readonly keyEvents?: readonly string[];
-  /** The simplifications of this model, one sentence each. The web app lists them under Assumptions. */
-  readonly assumptions?: readonly string[];
+  /**
+   * Names the enabled mechanisms through which load reduces capacity or adds work, as phrases that the system's name
+   * completes, such as "ejection by". Retries and hedging of a call policy are not included.
+   */
+  feedback?(options: O): readonly string[];
 }
+
+export type DisplayKind = "service" | "load-balancer" | "cache" | "queue" | "stream" | "store";
 
 /**
  * A value that is sampled over time. Its `kind` is one of:
@@ -149,7 +132,7 @@ export interface Measure {
   readonly whilePaused?: "requests" | "time" | "arrivals" | "retries";
   /** Set for a time counter that does not grow while the node is paused, such as CPU time. */
   readonly stopsWhilePaused?: true;
-  /** Computes only this measure's entry of `Program.measure`, which makes a gauge cheaper to track at every event. */
+  /** Computes only this measure's entry of `Program.metrics.measure`, which makes a gauge cheaper to track at every event. */
   of?(state: unknown, nowUs: number): number;
   /** False if it is always 0 with these options of the node, so that the recovery analysis need not sample it. */
   readonly canChange?: (options: unknown) => boolean;

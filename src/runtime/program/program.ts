@@ -2,8 +2,21 @@ import type { AppendList } from "../../base/index.ts";
 import type { Value } from "../../history/index.ts";
 import type { Distribution } from "../../kernel/index.ts";
 import type { Operation, WrittenValue } from "../faults/fault.ts";
-import type { Capabilities } from "./capabilities.ts";
-import type { NodeNames, ProgramView, Role } from "./program-view.ts";
+import type {
+  AdminCapability,
+  ClientCapability,
+  ConfigCapability,
+  DiskCapability,
+  ForwardingCapability,
+  ModelCheckingCapability,
+  NetworkCapability,
+  ReplicationCapability,
+  SafetyCapability,
+  ServerCapability,
+  StoreCapability,
+  TimingCapability,
+} from "./capabilities.ts";
+import type { DisplayCapability, MetricsCapability, NodeNames, RecoveryCapability } from "./program-view.ts";
 import type { ClientEntry } from "../recording/recorder.ts";
 
 /**
@@ -27,15 +40,14 @@ export interface MessageStyle {
 }
 
 /**
- * The program that a node runs: a state machine over plain data. This interface declares what the engine needs.
- * `ProgramView` covers presentation, and `Capabilities` covers scenario validation.
+ * The program that a node runs: a state machine over plain data. Seven members define its behavior, and `display`
+ * describes it. All other members are optional capabilities.
  *
  * A handler must access only `state` and `ctx`, and it modifies the state in place. The state must contain only plain
  * data (see `clone`), so that checkpointing, forking, diffing, hashing and display need no program-specific code. A
  * message is immutable once sent, so the sender must not modify anything that it references.
  */
-export interface Program<S = unknown, M extends Message = Message, O = unknown>
-  extends ProgramView<S, M>, Capabilities<O> {
+export interface Program<S = unknown, M extends Message = Message, O = unknown> {
   readonly name: string;
   /**
    * Every kind of message that the program sends, with its display style. A program without `Response` does not serve
@@ -44,16 +56,6 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
   readonly messages: Readonly<Record<string, MessageStyle>>;
   /** The name of every timer that the program sets. */
   readonly timers: readonly string[];
-  /**
-   * The timers that represent service time. Each must be among the first 31 of `timers`. They run on
-   * `Context.workTime`, so `slow-node` stretches them and `pause` suspends them. Default: none.
-   */
-  readonly workTimers?: readonly string[];
-  /** The name prefix of the node's random stream, as in `timer:n3`. Default: `timer`. */
-  readonly stream?: string;
-
-  /** Returns the initial content of the node's disk. Default: empty. */
-  formatDisk?(options: O, ctx: Context): Durable;
   /** Returns the initial state. */
   init(options: O, ctx: Context): S;
   onMessage(state: S, from: NodeId, message: M, ctx: Context): void;
@@ -62,121 +64,27 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown>
    * timers with one name.
    */
   onTimer(state: S, name: string, ctx: Context, key: number): void;
-  /** Called when everything written before `disk.sync(token)` is durable. */
-  onDisk?(state: S, token: number, ctx: Context): void;
-  /**
-   * Called when this node's connection to `peer` closes, if the network uses connections. Messages in flight on it are
-   * lost. The next message to that peer dials a new connection.
-   */
-  onDisconnect?(state: S, peer: NodeId, reason: DisconnectReason, ctx: Context): void;
   /**
    * Returns the state after a restart. Anything that is not in `durable` is lost. `accounting` is the value that
    * `saveAccounting` returned at the crash.
    */
   onRestart(durable: Durable, ctx: Context, options: O, accounting?: unknown): S;
-  /**
-   * Returns plain data that keeps the measures exact after a crash, such as which messages were already delivered.
-   * `measureDown` and the restarted process receive it. `durable` is the disk content after the crash, and `ctx` is
-   * read-only.
-   *
-   * A real process would have lost this data, so it must not influence behavior. The only exception is a write that the
-   * program's `assumptions` declare to be durable immediately.
-   */
-  saveAccounting?(state: S, durable: Durable, ctx: Context): unknown;
-  /**
-   * Executes an admin command from an `admin` fault. The command is one of `commands`. If it has no effect, returns the
-   * reason.
-   */
-  onCommand?(state: S, request: string, about: NodeId | undefined, ctx: Context): string | undefined;
-  /**
-   * Makes this client issue an operation from an `operation` fault. The operation is one that the client's workload
-   * supports.
-   */
-  onOperation?(state: S, operation: Operation, ctx: Context): void;
-  /**
-   * Applies new settings from a `reconfigure` fault. They are among those that `reconfigurable` lists, and are validated like
-   * options.
-   */
-  onReconfigure?(state: S, to: Readonly<Record<string, unknown>>, ctx: Context): void;
-  /**
-   * Called when a `reseed` fault changes the seed of all random streams. The program should resample its pending
-   * memoryless (exponential) delays, or the old seed would keep determining events for a while.
-   */
-  onReseed?(state: S, ctx: Context): void;
-  /**
-   * Changes this client's request rate, as a `load` fault specifies. If `load` is undefined, the client returns to its
-   * configured rate.
-   */
-  onLoad?(state: S, load: Load | undefined, ctx: Context): void;
-  /**
-   * Called when the node resumes from a pause during which the named timers expired. They fire next unless they are
-   * canceled.
-   */
-  onResume?(state: S, expiredTimers: readonly string[], ctx: Context): void;
-  /** True if this client's workload starts no further operations, whatever its rate. */
-  hasFinished?(state: S, nowUs: number): boolean;
-  /**
-   * Returns this node's local value of each key, without consulting other nodes. It is used to check convergence and to
-   * count lost updates. Keys that were never written are omitted. Returns undefined for a node that is not meant to
-   * store data.
-   */
-  contents?(state: S): ReadonlyMap<string, Value> | undefined;
-  /**
-   * Returns this node's log: the client commands from which its state is or will be derived. It is used to count
-   * acknowledged updates that a later leader discarded. Returns undefined for a node without a log.
-   */
-  log?(state: S): readonly (ClientRequest | null)[] | undefined;
-  /**
-   * True if the program executes every command in its `log`. By default, a session table skips commands that are not
-   * newer than their session's latest command.
-   */
-  readonly ignoresSessions?: true;
-  /** The number of commands in `log` that this process knows to be committed: their result may be sent to clients. Default: all. */
-  committedCount?(state: S): number;
-  /**
-   * Returns the requests that this node holds and has yet to forward to another system: queued messages, unflushed writes, requests
-   * in service. Delivery checks treat them as pending, not lost. Default: none.
-   */
-  pendingWrites?(state: S, nowUs: number): readonly PendingUpdate[];
-  /**
-   * Returns false for a key that is stored by other nodes and not by this one. By default, every node stores every key.
-   */
-  ownsKey?(state: S, key: string): boolean;
-  /**
-   * Normalizes the state in place to an equivalent one, by resetting counters that do not affect behavior, such as sync
-   * or round numbers. Without this, the model checker would never see a state twice.
-   */
-  canonical?(state: S): void;
-  /**
-   * Returns the state with its node IDs permuted by `to`, with lists of nodes still in order. This enables symmetry
-   * reduction: replicas that start identically are interchangeable, so the model checker visits fewer states. Implement
-   * it only if the program's messages and its invariants' ghost state contain no node IDs.
-   */
-  permute?(state: S, to: (id: NodeId) => NodeId): S;
-  /**
-   * Returns the node's role (such as `leader` or `follower`) and term. It must be cheap, because the `leader` selector
-   * and the timeline's lane colors use it.
-   */
-  roleOf?(state: S): Role;
-  /**
-   * For a program that ignores requests while it starts up: returns the monotonic time since which it has accepted
-   * every request, or Infinity if it is not ready yet.
-   */
-  readySince?(state: S, ctx: Context): number;
-  /** Returns the size of a message on the wire, for links with a bandwidth. Default: 100. */
-  sizeBytes?(message: M): number;
-  /** Predicates over all nodes' states that must hold after every event. */
-  readonly invariants?: readonly Invariant[];
-  /**
-   * Checks all `invariants`, each once and in order. This is an optional optimization, because a dynamic call costs
-   * more than most invariant checks. Returns undefined if all hold, and otherwise the result of each `check`.
-   */
-  checkAll?(
-    watches: readonly { readonly ghost: unknown }[],
-    state: S,
-    node: NodeId,
-    names: NodeNames,
-  ): readonly (string | undefined)[] | undefined;
+
+  readonly display: DisplayCapability<S, M>;
+  readonly disk?: DiskCapability<S, O>;
+  readonly network?: NetworkCapability<S, M>;
+  readonly timing?: TimingCapability<S, O>;
+  readonly admin?: AdminCapability<S>;
+  readonly config?: ConfigCapability<S, O>;
+  readonly client?: ClientCapability<S>;
+  readonly store?: StoreCapability<S, O>;
+  readonly replication?: ReplicationCapability<S, O>;
+  readonly server?: ServerCapability<S, O>;
+  readonly forwarding?: ForwardingCapability<S, O>;
+  readonly safety?: SafetyCapability<S>;
+  readonly modelChecking?: ModelCheckingCapability<S>;
+  readonly metrics?: MetricsCapability<S>;
+  readonly recovery?: RecoveryCapability<S, O>;
 }
 
 /** A new request rate, in operations per microsecond, which is reached linearly over `rampUs`. */
@@ -285,7 +193,7 @@ export interface Context {
    * pauses and restarts. Do not compare readings of different nodes: real monotonic clocks have no common origin.
    */
   monotonicTime(): number;
-  /** The clock of `Program.workTimers`, in fractional µs. It slows down under `slow-node` and stops during a `pause`. */
+  /** The clock of `Program.timing.workTimers`, in fractional µs. It slows down under `slow-node` and stops during a `pause`. */
   workTime(): number;
   readonly disk: Disk;
   /** Annotates the current event for display, metrics and key events. Examples of `kind` are `role` and `commit`. */
@@ -390,7 +298,7 @@ export interface ClientRequest extends Message, ReceiverTime, Pick<Operation, "o
 
 /**
  * Notifies a server that the caller has abandoned an attempt. It is sent only to servers that declare
- * `Capabilities.cancels`.
+ * `Program.server.cancels`.
  */
 export interface Cancel extends Message {
   readonly kind: "Cancel";

@@ -14,11 +14,11 @@ export interface ReplicaProgress {
 
 const EMPTY_LOG: AppliedLog = { length: 0 };
 
-/** Returns the replicas of each store that reports `Program.appliedLogs`. */
+/** Returns the replicas of each store that reports `Program.store.appliedLogs`. */
 export function groupReplicas(nodes: readonly Node[]): NodeId[][] {
   const stores = new Map<string | undefined, NodeId[]>();
   for (const { id, program, spec } of nodes)
-    if (program.appliedLogs !== undefined) addToGroup(stores, spec.group, id);
+    if (program.store?.appliedLogs !== undefined) addToGroup(stores, spec.group, id);
   return Array.from(stores.values()).filter(({ length }) => length > 1);
 }
 
@@ -26,7 +26,7 @@ export function groupReplicas(nodes: readonly Node[]): NodeId[][] {
 export function measureProgress(nodes: readonly Node[], ids: readonly NodeId[]): ReplicaProgress[] {
   const replicas = ids.flatMap((node) => {
     const { program, state, status } = nodes[node]!;
-    const logs = state === undefined ? undefined : program.appliedLogs!(state);
+    const logs = state === undefined ? undefined : program.store!.appliedLogs!(state);
     return logs === undefined ? [] : { node, logs, isRunning: status === "up" };
   });
   const running = replicas.filter(({ isRunning }) => isRunning);

@@ -117,10 +117,14 @@ export class Samples {
     const columns: SampleColumn[] = [];
     const waitingColumns = new Map<NodeId, number>();
     this.#sampled = nodes.map(({ id: node, program, spec }) => {
-      if (program.measures === undefined) return NONE;
+      if (program.metrics?.measures === undefined) return NONE;
       const indexes: number[] = [];
-      Object.entries(program.measures).forEach(([name, { role, canChange }], index) => {
-        if (!isMeasured && !program.isAsync && (role === undefined || canChange?.(spec.options) === false))
+      Object.entries(program.metrics.measures).forEach(([name, { role, canChange }], index) => {
+        if (
+          !isMeasured &&
+          !program.forwarding?.isAsync &&
+          (role === undefined || canChange?.(spec.options) === false)
+        )
           return;
         indexes.push(index);
         if (name === "queue-length") waitingColumns.set(node, columns.length);
@@ -130,14 +134,14 @@ export class Samples {
     });
     const replicas = nodes.filter(({ isReplica }) => isMeasured && isReplica);
     this.#offered = replicas
-      .filter(({ program }) => program.measures?.["arrived"] !== undefined)
+      .filter(({ program }) => program.metrics?.measures?.["arrived"] !== undefined)
       .map(({ id }) => id);
     for (const node of this.#offered)
       columns.push({ node, name: "offered" }, { node, name: "offered retries" });
     this.#queued = replicas.map(({ id }) => ({ id, waiting: waitingColumns.get(id) }));
     for (const { id } of this.#queued) columns.push({ node: id, name: "queued" });
     this.#delayed = replicas
-      .filter(({ program }) => program.measures?.["waited"] === undefined)
+      .filter(({ program }) => program.metrics?.measures?.["waited"] === undefined)
       .map(({ id }) => id);
     for (const node of this.#delayed) columns.push({ node, name: "delayed" });
     this.columns = columns;
@@ -148,7 +152,7 @@ export class Samples {
     );
     this.levels = probes.length === 0 ? undefined : new GaugeTracker(probes, nodes.length);
     this.offGridColumns = columns.flatMap(({ node, name }, column) => {
-      const role = nodes[node]!.program.measures?.[name]?.role;
+      const role = nodes[node]!.program.metrics?.measures?.[name]?.role;
       return role === "backlog" || role === "in-flight" ? column : [];
     });
     this.#offGridReaders = this.offGridColumns.map((at) =>
@@ -297,14 +301,15 @@ function measureWaits(nodes: readonly Node[], network: Network, nowUs: number): 
 }
 
 /**
- * Returns a node's measures at `nowUs`, in the order of `Program.measures`. Counters cover all processes of the node,
+ * Returns a node's measures at `nowUs`, in the order of `Program.metrics.measures`. Counters cover all processes of the node,
  * so they never decrease. The gauges of a node that is down count only the work on its disk.
  */
 export function measureNode(node: Node, nowUs: number): readonly number[] {
   const { program, state, pastTotals, accounting } = node;
   if (state === undefined && accounting === undefined)
-    return pastTotals ?? Object.keys(program.measures ?? {}).map(() => 0);
-  const own = state === undefined ? program.measureDown!(accounting, nowUs) : measureProcess(node, nowUs);
+    return pastTotals ?? Object.keys(program.metrics?.measures ?? {}).map(() => 0);
+  const own =
+    state === undefined ? program.metrics!.measureDown!(accounting, nowUs) : measureProcess(node, nowUs);
   const measured = pastTotals === undefined ? own : own.map((value, index) => value + pastTotals[index]!);
   if (node.held === undefined) return measured;
   const added = {
@@ -314,28 +319,28 @@ export function measureNode(node: Node, nowUs: number): readonly number[] {
     retries: 0,
     none: 0,
   };
-  return Object.values(program.measures ?? {}).map(
+  return Object.values(program.metrics?.measures ?? {}).map(
     ({ whilePaused }, index) => measured[index]! + added[whilePaused ?? "none"],
   );
 }
 
 function measureProcess({ program, state, status, workClock }: Node, nowUs: number): readonly number[] {
-  const values = program.measure?.(state, nowUs) ?? [];
+  const values = program.metrics?.measure?.(state, nowUs) ?? [];
   if (status !== "paused" || !hasStoppingTotals(program)) return values;
-  const atPause = program.measure!(state, workClock.sinceUs);
-  return Object.values(program.measures!).map(
+  const atPause = program.metrics!.measure(state, workClock.sinceUs);
+  return Object.values(program.metrics!.measures).map(
     ({ stopsWhilePaused }, index) => (stopsWhilePaused ? atPause : values)[index]!,
   );
 }
 
-function hasStoppingTotals({ measures = {} }: Node["program"]): boolean {
-  return Object.values(measures).some(({ stopsWhilePaused }) => stopsWhilePaused);
+function hasStoppingTotals({ metrics }: Node["program"]): boolean {
+  return Object.values(metrics?.measures ?? {}).some(({ stopsWhilePaused }) => stopsWhilePaused);
 }
 
 /** Subtracts a pause that ends now from the counters with `stopsWhilePaused`. The node must still be paused. */
 export function discountPause(node: Node, nowUs: number): void {
   if (node.state === undefined || !hasStoppingTotals(node.program)) return;
-  const [stopped, running] = [measureProcess(node, nowUs), node.program.measure!(node.state, nowUs)];
+  const [stopped, running] = [measureProcess(node, nowUs), node.program.metrics!.measure(node.state, nowUs)];
   addToTotals(node, ({ stopsWhilePaused }, index) =>
     stopsWhilePaused ? stopped[index]! - running[index]! : 0,
   );
@@ -343,7 +348,7 @@ export function discountPause(node: Node, nowUs: number): void {
 
 /** Returns a function that reads one gauge of a node as a sample would, without computing its other measures. */
 function gaugeReader(node: Node, name: string): (nowUs: number) => number {
-  const { measures = {} } = node.program;
+  const measures = node.program.metrics?.measures ?? {};
   if (name === "queued") {
     const waiting =
       "queue-length" in measures ? gaugeReader(node, "queue-length") : () => node.held?.count ?? 0;
@@ -450,7 +455,7 @@ export function withoutRecounting(node: Node, nowUs: number, deliver: () => void
 }
 
 function addToTotals(node: Node, amountOf: (measure: Measure, index: number) => number): void {
-  node.pastTotals = Object.values(node.program.measures ?? {}).map(
+  node.pastTotals = Object.values(node.program.metrics?.measures ?? {}).map(
     (measure, index) => (node.pastTotals?.[index] ?? 0) + amountOf(measure, index),
   );
 }
@@ -469,7 +474,7 @@ function heldTimeUs({ held }: Node, nowUs: number): number {
 
 /** Saves the counters of a node that is about to lose its state. */
 export function saveTotals(node: Node, nowUs: number): void {
-  const { measures } = node.program;
+  const measures = node.program.metrics?.measures;
   if (measures === undefined) return;
   const values = measureNode(node, nowUs);
   node.pastTotals = Object.values(measures).map(({ kind }, index) =>
@@ -482,7 +487,7 @@ export function hasServices(nodes: readonly Node[]): boolean {
   return nodes.some(
     ({ isReplica, program }) =>
       isReplica &&
-      Object.values(program.measures ?? {}).some(
+      Object.values(program.metrics?.measures ?? {}).some(
         ({ role, canChange }) => role === undefined && canChange === undefined,
       ),
   );

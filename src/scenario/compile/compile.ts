@@ -101,7 +101,7 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
       others,
       earlierCallers,
       ...(isService(system) ? { areAlike: true } : {}),
-      ...(system.program.cancels === true ? { canCancel: true } : {}),
+      ...(system.program.server?.cancels === true ? { canCancel: true } : {}),
       ...(group.discovery === undefined || directory === undefined
         ? {}
         : { discovery: [...idsOf(directory).values()] }),
@@ -169,7 +169,7 @@ function workloadKey(
 
 /** Returns whether a system is a service, which stores no data and has no leader. */
 function isService({ program, settings }: System): boolean {
-  return programs[settings.program]!.isFlat === true && program.roleOf === undefined;
+  return programs[settings.program]!.isFlat === true && program.replication?.roleOf === undefined;
 }
 
 function clockOf({ clocks }: ClusterSettings, name: string): Pick<NodeSpec, "clockOffsetUs" | "driftPpm"> {

@@ -4,12 +4,11 @@ import { CONVERGENCE } from "../evaluate/checks.ts";
 import { referencesIn } from "../expressions/expression.ts";
 import { checksReferencedBy } from "../claims/referenced-checks.ts";
 import type { Call } from "../claims/functions.ts";
-import { partOfRequest, usesTally } from "../metrics/compute-metric.ts";
-import { requiresHistory, type MetricRequest } from "../metrics/metric-request.ts";
+import { partOfRequest, requiresHistory, type MetricRequest } from "../metrics/metric-request.ts";
 import { requestedMetrics } from "./requested-metrics.ts";
-import { findMetric } from "../metrics/registry.ts";
 import { groupNames } from "../metrics/request-log.ts";
 import type { Scenario } from "../scenario.ts";
+import { knownMetric } from "../metrics/metric-names.ts";
 
 /**
  * The kinds of notes that metrics, role queries and fault reports depend on. They are infrequent, so they are always
@@ -26,13 +25,13 @@ const HISTORY_FUNCTIONS: readonly string[] = ["outcome", "result"];
 export function countingOnly(scenario: Scenario, { nodes }: Pick<ClusterSpec, "nodes">): Recording {
   const calls = callsOf(scenario);
   const parts = requestedMetrics(scenario)
-    .filter(usesTally)
+    .filter(({ name }) => knownMetric(name)!.usesTally)
     .flatMap((request) =>
       request.name === "error-budget" ? [request, ...perGroup(request, nodes)] : [request],
     )
     .map((request) => partOfRequest(request, nodes));
   const counted = calls.flatMap(({ name, args }) => (name === "count" ? [args[0]!] : []));
-  const keyEventKinds = nodes.flatMap(({ program }) => program.keyEvents ?? []);
+  const keyEventKinds = nodes.flatMap(({ program }) => program.display.keyEvents ?? []);
   return {
     notes: new Set([...REQUIRED_NOTES, ...keyEventKinds, ...counted]),
     observer: new RunMetrics(parts, groupNames(nodes)),
@@ -49,7 +48,7 @@ export function needsHistory(scenario: Scenario): boolean {
     ![...scenario.checks, ...checksReferencedBy(scenario.claims)].every(isCounted) ||
     calls.some(({ name }) => HISTORY_FUNCTIONS.includes(name)) ||
     requestedMetrics(scenario).some(
-      (request) => requiresHistory(request) || findMetric(request.name)!.isEstimated === true,
+      (request) => requiresHistory(request) || knownMetric(request.name)!.isEstimated,
     )
   );
 }
@@ -57,18 +56,6 @@ export function needsHistory(scenario: Scenario): boolean {
 function callsOf({ claims }: Scenario): Call[] {
   return claims.flatMap(({ expression }) => referencesIn(expression));
 }
-
-/**
- * Returns whether the recording code has been loaded, which is always true in this implementation. A scenario with
- * `run.record: metrics` must not be parsed before that code is loaded.
- */
-export const hasRecording = (): boolean => true;
-
-/**
- * Loads the recording code and resolves to whether it had to be loaded. This implementation is always loaded, so it
- * resolves to false. The web app's engine uses `recording.on-demand.ts` instead.
- */
-export const loadRecording = (): Promise<boolean> => Promise.resolve(false);
 
 /**
  * Returns a copy of the metric request for each client group. Returns an empty list unless there are several groups.

@@ -16,15 +16,15 @@ const DEFAULT_NODES = 3;
 const DEFAULT_REPLICAS = 1;
 
 /**
- * The programs whose options are written next to `replicas`. They are listed here so that the editor does not depend on
- * the program registry.
+ * The names of the systems whose node count is `replicas` instead of `nodes`. The caller passes them, so that editing
+ * does not depend on the program registry.
  */
-const FLAT_PROGRAMS: readonly unknown[] = [undefined, "service", "load-balancer", "cache", "queue", "stream"];
+type ServiceNames = ReadonlySet<string>;
 
 /** Adds a replica with the next unused name. `system` selects the system and defaults to the first one. */
-export function addNode(text: string, file: string, system?: string): EditResult {
+export function addNode(text: string, file: string, services: ServiceNames, system?: string): EditResult {
   return editDocument(text, file, (yaml) => {
-    const all = systemsIn(yaml);
+    const all = systemsIn(yaml, services);
     const found = system === undefined ? all[0] : all.find(({ prefix }) => prefix === system);
     if (found === undefined) {
       const known = all.map(({ prefix }) => prefix);
@@ -39,9 +39,9 @@ export function addNode(text: string, file: string, system?: string): EditResult
  * Removes a replica. Removing the last numbered replica decrements the count. Removing any other turns the count into a
  * list of names.
  */
-export function removeNode(text: string, file: string, name: string): EditResult {
+export function removeNode(text: string, file: string, services: ServiceNames, name: string): EditResult {
   return editDocument(text, file, (yaml) => {
-    const all = systemsIn(yaml);
+    const all = systemsIn(yaml, services);
     const system = all.find(({ names }) => names.includes(name));
     if (system === undefined) {
       const known = all.flatMap(({ names }) => names);
@@ -101,14 +101,14 @@ interface SystemText {
   readonly isList: boolean;
 }
 
-function systemsIn({ data }: YamlText): SystemText[] {
-  const services = Object.keys(asRecord(valueAtPath(data, ["services"])));
+function systemsIn({ data }: YamlText, services: ServiceNames): SystemText[] {
+  const systems = Object.keys(asRecord(valueAtPath(data, ["services"])));
   const locations: readonly { readonly path: Path; readonly prefix: string }[] =
-    services.length === 0
+    systems.length === 0
       ? [{ path: ["cluster"], prefix: "n" }]
-      : services.map((name) => ({ path: ["services", name], prefix: name }));
+      : systems.map((name) => ({ path: ["services", name], prefix: name }));
   return locations.map(({ path, prefix }) => {
-    const isService = services.length > 0 && FLAT_PROGRAMS.includes(valueAtPath(data, [...path, "program"]));
+    const isService = systems.length > 0 && services.has(prefix);
     const nodesPath = [...path, isService ? "replicas" : "nodes"];
     const nodes = valueAtPath(data, nodesPath) ?? (isService ? DEFAULT_REPLICAS : DEFAULT_NODES);
     const count = Math.min(Number(nodes) || 0, 2_000);

@@ -48,8 +48,9 @@ export function isSelfCheck(check: string): boolean {
   const [name = "", invariant] = check.split("/");
   if (invariant === undefined || !Object.hasOwn(programs, name)) return false;
   return (
-    programs[name]!.program.invariants?.some((one) => one.name === invariant && one.isSelfCheck === true) ===
-    true
+    programs[name]!.program.safety?.invariants?.some(
+      (one) => one.name === invariant && one.isSelfCheck === true,
+    ) === true
   );
 }
 
@@ -125,7 +126,7 @@ export function expandChecks(
   }
   const aliases = new Map<string, readonly string[]>(
     running
-      .filter(({ invariants = [] }) => invariants.length > 0)
+      .filter((program) => invariantNames(program).length > 0)
       .map((program) => [`${program.name}/*`, invariantNames(program)] as const),
   );
   const entries = wanted.map((entry): Expectation =>
@@ -177,6 +178,6 @@ function expectationOf(entry: Exclude<CheckEntry, string>): Expectation {
   return { name: name!, verdict: entry[name!]! };
 }
 
-function invariantNames({ name: program, invariants = [] }: Program): string[] {
-  return invariants.map(({ name }) => `${program}/${name}`);
+function invariantNames({ name: program, safety }: Program): string[] {
+  return (safety?.invariants ?? []).map(({ name }) => `${program}/${name}`);
 }

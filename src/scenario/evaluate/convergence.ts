@@ -63,7 +63,8 @@ export function checkConvergence(
 function hasAsyncWriter({ nodes }: Cluster, among?: ReadonlySet<NodeId>): boolean {
   return nodes.some(
     (node) =>
-      node.program.pendingWrites !== undefined && (among?.has(node.id) === false || callsOf(node).length > 0),
+      node.program.forwarding?.pendingWrites !== undefined &&
+      (among?.has(node.id) === false || callsOf(node).length > 0),
   );
 }
 
@@ -97,7 +98,7 @@ function checkTooFewCopies(
 ): { verdict: Verdict; why: string } {
   const replicas = cluster.nodes.filter(({ id, isReplica }) => isReplica && among?.has(id) !== false);
   const unavailable = replicas.filter(({ status }) => status !== "up");
-  if (replicas.every(({ program }) => program.contents === undefined))
+  if (replicas.every(({ program }) => program.store?.contents === undefined))
     return {
       verdict: "unknown",
       why: `${replicas[0]?.program.name} does not expose the data of its replicas`,

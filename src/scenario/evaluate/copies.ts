@@ -28,11 +28,11 @@ export function copiesOf(cluster: Cluster, among?: ReadonlySet<NodeId>): Copy[] 
   return replicas
     .toSorted((one, other) => one.id - other.id)
     .flatMap(({ id, name, status, program, state }) => {
-      const contents = status === "up" && state !== undefined ? program.contents?.(state) : undefined;
+      const contents = status === "up" && state !== undefined ? program.store?.contents?.(state) : undefined;
       if (contents === undefined) return [];
       const prefix = nameOf("", among === undefined ? id : replicas[0]!.id);
       const keeps = (key: string): boolean =>
-        key.startsWith(prefix) && (program.ownsKey?.(state, key.slice(prefix.length)) ?? true);
+        key.startsWith(prefix) && (program.store?.ownsKey?.(state, key.slice(prefix.length)) ?? true);
       return [{ id, name, contents: withPrefix(contents, prefix), keeps }];
     });
 }

@@ -13,12 +13,12 @@ export function groupsWithDefaultChecks(
   const called = systems.filter((system) => callersOf(system, groups).length > 0);
   const behindQueues = new Set(
     called
-      .filter(({ program }) => program.isAsync === true)
+      .filter(({ program }) => program.forwarding?.isAsync === true)
       .flatMap((system) => systemsBehind(system, systems)),
   );
   return called
     .filter((system) => {
-      const shown = system.program.isProxy === true ? systemsBehind(system, systems) : [system];
+      const shown = system.program.forwarding?.isProxy === true ? systemsBehind(system, systems) : [system];
       const data = shown.filter(isStore);
       return data.length > 0 && !data.some((one) => behindQueues.has(one));
     })
@@ -44,5 +44,5 @@ export function systemsBehind(
 }
 
 export function isStore({ program }: System): boolean {
-  return program.contents !== undefined;
+  return program.store?.contents !== undefined;
 }

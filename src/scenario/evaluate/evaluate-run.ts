@@ -245,7 +245,7 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
     done &&
     counted === undefined &&
     (isCounting || hasDeliveryCheck) &&
-    cluster.nodes.some(({ program }) => program.pendingWrites !== undefined)
+    cluster.nodes.some(({ program }) => program.forwarding?.pendingWrites !== undefined)
       ? deliveriesOf(cluster, view.notes, view.operations)
       : [];
   const inFlight = requests.started - requests.succeeded - requests.failed;

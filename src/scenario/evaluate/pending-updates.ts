@@ -37,7 +37,7 @@ export function pendingUpdates(
     else busyLinks.add(`${from} ${to}`);
   for (const { id, spec, program, state } of cluster.nodes) {
     if (state === undefined) continue;
-    for (const update of program.pendingWrites?.(state, cluster.nowUs) ?? []) {
+    for (const update of program.forwarding?.pendingWrites?.(state, cluster.nowUs) ?? []) {
       const { to, sentTo } = update;
       // The update is gone if the receiver has restarted since it was sent, unless a response from the receiver's
       // previous process can still trigger a redelivery.
@@ -90,7 +90,7 @@ export function coalescedUpdates(
     notes.filter(
       ({ kind, node }) =>
         (kind === "discard" || kind === "buffered") &&
-        cluster.nodes[node]!.program.defersWrites !== undefined,
+        cluster.nodes[node]!.program.forwarding?.defersWrites !== undefined,
     ),
     ({ node }) => cluster.nodes[node]!.spec.group,
   );

@@ -129,7 +129,7 @@ function checkStoreLevels(
 ): Readonly<Record<string, CheckOutcome>> {
   if (names.length === 0) return {};
   const programs = Array.from(replicas, (id) => cluster.nodes[id]!.program);
-  if (programs.every(({ contents }) => contents === undefined))
+  if (programs.every(({ store }) => store?.contents === undefined))
     return Object.fromEntries(names.map((name) => [name, noDataOutcome(programs[0]!.name)]));
   if (checkEmptyHistory(operations) !== undefined)
     return Object.fromEntries(names.map((name) => [name, NO_RESPONSES]));

@@ -21,13 +21,13 @@ const MIN_WAIT_FRACTION = 0.1;
 export function findStalledDeliveries(cluster: Cluster): StalledDeliveries[] {
   const { untilUs } = cluster.spec;
   const minWaitUs = Math.max(MAX_TRANSIT_US, MIN_WAIT_FRACTION * untilUs);
-  const holders = cluster.nodes.filter(({ program }) => program.undelivered !== undefined);
+  const holders = cluster.nodes.filter(({ program }) => program.forwarding?.undelivered !== undefined);
   const hasCrashed = holders.some(({ status }) => status === "down");
   const { nodes } = hasCrashed ? cluster.withAllRestarted() : cluster;
   const byName = new Map<string, StalledDeliveries>();
   for (const { id, program, spec, status, name: nodeName } of holders) {
     const missing = findMissingDeliveries(cluster.nodes[id]!, cluster);
-    const { count, sinceUs } = program.undelivered!(nodes[id]!.state, untilUs, missing);
+    const { count, sinceUs } = program.forwarding!.undelivered!(nodes[id]!.state, untilUs, missing);
     if (count === 0) continue;
     // A stopped node delivers nothing, so its wait starts no later than the time at which it stopped.
     const stoppedUs =

@@ -36,7 +36,10 @@ export function receiptsFromLog(
   if (log === undefined || hasRival) return undefined;
   const committedLength = members
     .filter(({ state }) => state !== undefined)
-    .reduce((max, { program, state }) => Math.max(max, program.committedCount?.(state) ?? Infinity), 0);
+    .reduce(
+      (max, { program, state }) => Math.max(max, program.store?.committedCount?.(state) ?? Infinity),
+      0,
+    );
   return groupBy(
     executedEntries(log, members[0]!.program).map((entry) => ({
       ...entry,
@@ -62,7 +65,7 @@ export function receiptsFromTimestamps(members: readonly Node[], notes: readonly
  * started.
  */
 export function logOf({ program, state }: Node): Log | undefined {
-  return state === undefined ? program.log && [] : program.log?.(state);
+  return state === undefined ? program.store?.log && [] : program.store?.log?.(state);
 }
 
 /**
@@ -71,7 +74,7 @@ export function logOf({ program, state }: Node): Log | undefined {
  */
 export function executedEntries(
   log: Log,
-  { ignoresSessions }: Program,
+  { store: { ignoresSessions } = {} }: Program,
 ): (Pick<Receipt, "position" | "hasEffect"> & { readonly command: ClientRequest })[] {
   const machine = createSessionStore();
   return log.flatMap((command, position) => {
@@ -122,7 +125,8 @@ function findFinalLog(
       leader?.supersedesStopped !== true ||
       diverged.some(({ node }) => mayRestart(node, restarted))
     : alive.some(
-        ({ node: { program, state }, common }) => (program.committedCount?.(state) ?? Infinity) > common,
+        ({ node: { program, state }, common }) =>
+          (program.store?.committedCount?.(state) ?? Infinity) > common,
       );
   return { log, hasRival };
 }

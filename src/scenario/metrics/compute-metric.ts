@@ -1,9 +1,8 @@
 import { assert } from "../../base/index.ts";
-import type { NodeId } from "../../runtime/index.ts";
-import type { Coverage, TallyScope, Tally } from "../../metrics/index.ts";
+import type { Coverage, Tally } from "../../metrics/index.ts";
 import { partOf, type Bounds, type RunView } from "./metric.ts";
-import { rangeOf } from "./metric-names.ts";
-import type { MetricRequest } from "./metric-request.ts";
+import { knownMetric, rangeOf } from "./metric-names.ts";
+import { idsOf, partOfRequest, type MetricRequest } from "./metric-request.ts";
 import { findMetric } from "./registry.ts";
 
 /** Computes a metric in its own unit. Returns null if the run produces no value. */
@@ -44,15 +43,9 @@ export function computeBounds(
   return findMetric(request.name)!.bounds?.(value, viewOf(request, run), tallyOf(request, run));
 }
 
-/** Returns whether a run without a history must keep a separate set of counters (a `Tally`) for the metric request. */
-export function usesTally({ name }: MetricRequest): boolean {
-  const metric = findMetric(name)!;
-  return metric.fromCounts !== undefined || metric.coverage !== undefined;
-}
-
 /** Returns the tally for a request in a run without a history. */
 function tallyOf(request: MetricRequest, { counted, cluster }: RunView): Tally | undefined {
-  if (counted === undefined || !usesTally(request)) return undefined;
+  if (counted === undefined || !knownMetric(request.name)!.usesTally) return undefined;
   const tally = counted.tallyOf(partOfRequest(request, cluster.nodes));
   assert(tally !== undefined, "the scope of a metric must be requested before the run starts");
   return tally;
@@ -65,20 +58,6 @@ export function viewOf(request: MetricRequest, run: RunView): RunView {
   if ([of, fromUs, toUs, number].every((limit) => limit === undefined)) return view;
   const limit = of === undefined ? {} : { [findMetric(name)!.scope!]: idsOf(of, run.cluster.nodes) };
   return partOf(view, { fromUs, toUs, number, ...limit });
-}
-
-/** Returns the time span and clients that a request selects. */
-export function partOfRequest(
-  { of, fromUs = 0, toUs = Infinity }: MetricRequest,
-  nodes: NamedNodes,
-): TallyScope {
-  return of === undefined ? { fromUs, toUs } : { fromUs, toUs, clients: idsOf(of, nodes) };
-}
-
-type NamedNodes = readonly { readonly name: string }[];
-
-function idsOf(names: readonly string[], nodes: NamedNodes): ReadonlySet<NodeId> {
-  return new Set(Array.from(nodes.keys()).filter((id) => names.includes(nodes[id]!.name)));
 }
 
 /**

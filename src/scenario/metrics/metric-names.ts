@@ -14,10 +14,14 @@ interface KnownMetric {
   readonly readsRecovery: boolean;
   /** Whether the metric is the time until a gauge reaches a threshold given in the request. */
   readonly hasLevel: boolean;
+  /** Whether a run without a history must keep a tally for the metric. */
+  readonly usesTally: boolean;
+  /** Whether the value from a tally is an estimate. */
+  readonly isEstimated: boolean;
 }
 
 const byName = new Map<string, KnownMetric>(
-  KNOWN_METRICS.flatMap(([unit, hasWindow, scope, needs, names]) => {
+  KNOWN_METRICS.flatMap(([unit, hasWindow, scope, needs, tally, names]) => {
     const known = {
       unit,
       hasWindow,
@@ -26,6 +30,8 @@ const byName = new Map<string, KnownMetric>(
       isSampled: needs === "samples" || needs === "level",
       readsRecovery: needs === "recovery",
       hasLevel: needs === "level",
+      usesTally: tally !== undefined,
+      isEstimated: tally === "estimate",
     };
     return names.map((name) => [name, known] as const);
   }),

@@ -3,12 +3,13 @@ import { splitClauses, validateClauses, type Clause, type Word } from "../expres
 import { parseError } from "../expressions/parse-expression.ts";
 import type { CallToken } from "../expressions/tokens.ts";
 import { migrateMetricName } from "../migrate/v1-names.ts";
-import { findMeant } from "../parse/schema-diagnostics.ts";
 import type { TextDiagnostic } from "../parse/diagnostic.ts";
-import { stepAt } from "../../runtime/index.ts";
+import { stepAt, type NodeId } from "../../runtime/index.ts";
 import { FRACTION_METRICS } from "./known-metrics.ts";
 import { knownMetric, metricNames } from "./metric-names.ts";
 import type { Scope, Unit } from "./metric.ts";
+import { findMeant } from "../schema/aliases.ts";
+import { type TallyScope } from "../../metrics/index.ts";
 
 /** A metric for a set of nodes over a time span. Defaults to all nodes and the whole run. */
 export interface MetricRequest {
@@ -278,4 +279,18 @@ export function validateTimeSpan(fromUs = 0, toUs: number | undefined, untilUs: 
   return last > untilUs || fromUs >= untilUs
     ? `${formatDuration(last)} is after the end of the run at ${formatDuration(untilUs)}`
     : undefined;
+}
+
+/** Returns the time span and clients that a request selects. */
+export function partOfRequest(
+  { of, fromUs = 0, toUs = Infinity }: MetricRequest,
+  nodes: NamedNodes,
+): TallyScope {
+  return of === undefined ? { fromUs, toUs } : { fromUs, toUs, clients: idsOf(of, nodes) };
+}
+
+type NamedNodes = readonly { readonly name: string }[];
+
+export function idsOf(names: readonly string[], nodes: NamedNodes): ReadonlySet<NodeId> {
+  return new Set(Array.from(nodes.keys()).filter((id) => names.includes(nodes[id]!.name)));
 }

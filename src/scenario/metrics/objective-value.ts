@@ -255,7 +255,7 @@ export function findTransient(
   // If a backlog grows without affecting the metric (`unmeasured`), do not check queues and streams for stuck calls.
   // The backlog already explains their slow deliveries.
   const suspects = run.cluster.nodes.filter(
-    ({ program }) => unmeasured === undefined || program.isAsync !== true,
+    ({ program }) => unmeasured === undefined || program.forwarding?.isAsync !== true,
   );
   return (
     measured ??
@@ -443,7 +443,8 @@ function countMessages(system: string, timeUs: number, { cluster, untilUs }: Run
   );
   // Samples do not include writes that are waiting for the next flush of a write-behind cache or an outbox.
   const holdsWrites = ({ program, spec }: Node): boolean =>
-    !program.isAsync && (program.defersWrites?.(spec.options) ?? program.undelivered !== undefined);
+    !program.forwarding?.isAsync &&
+    (program.forwarding?.defersWrites?.(spec.options) ?? program.forwarding?.undelivered !== undefined);
   if (cluster.nodes.some((node) => feeding.has(node.spec.group) && holdsWrites(node)))
     counts.queued = Infinity;
   const producers = cluster.nodes.filter(({ isReplica, spec }) => !isReplica && feeding.has(spec.calls));
@@ -452,11 +453,11 @@ function countMessages(system: string, timeUs: number, { cluster, untilUs }: Run
       counts.queued += inFlightAt(series, [timeUs])[0]!;
   columns.forEach(({ node: id, name }, column) => {
     const node = cluster.nodes[id]!;
-    const { fate, role } = node.program.measures?.[name] ?? {};
+    const { fate, role } = node.program.metrics?.measures?.[name] ?? {};
     const valueOf = (): number =>
       isEnd ? measureAt(node, name, untilUs) : valueAt(taken, samples - 1)!.before[column]!;
     // A queue's backlog excludes messages whose `deliveryDelay` has not elapsed.
-    const isWaiting = node.program.isAsync ? name === "queue-length" : role === "backlog";
+    const isWaiting = node.program.forwarding?.isAsync ? name === "queue-length" : role === "backlog";
     if (feeding.has(node.spec.group) && (isWaiting || role === "in-flight")) counts.queued += valueOf();
     if ((node.spec.group ?? node.name) !== system || fate === "refused") return;
     if (role === "dropped") counts.total += valueOf();

@@ -274,11 +274,12 @@ function counterIncrease(view: RunView, measure: string, counted = view.replicas
 /** Returns whether any read in a whole run missed a cache. Does not require samples. */
 export function hasCacheMisses({ cluster, untilUs }: RunView): boolean {
   return cluster.nodes.some(
-    (node) => node.program.measures?.["misses"] !== undefined && measureAt(node, "misses", untilUs) > 0,
+    (node) =>
+      node.program.metrics?.measures?.["misses"] !== undefined && measureAt(node, "misses", untilUs) > 0,
   );
 }
 
 export function measureAt(node: Node, measure: string, timeUs: number): number {
   if (measure === "delayed") return node.delayed;
-  return measureNode(node, timeUs)[Object.keys(node.program.measures!).indexOf(measure)]!;
+  return measureNode(node, timeUs)[Object.keys(node.program.metrics!.measures).indexOf(measure)]!;
 }

@@ -11,7 +11,9 @@ export function skippedFaultReasons(cluster: Cluster): Map<number, string> {
   const loads = notes.flatMap(({ fault: note, value: id }) => {
     if (note?.fault.do !== "load") return [];
     const { perUs } = note.fault;
-    const clients = note.nodes.map((node) => cluster.nodes[node]!).filter(({ program }) => program.onLoad);
+    const clients = note.nodes
+      .map((node) => cluster.nodes[node]!)
+      .filter(({ program }) => program.client?.onLoad);
     // The same rate can be divided among clients in several ways, with different rounding errors.
     const isSame = clients.every((client) =>
       loadOf(client)?.rate?.every(([, own]) => Math.abs(own * clients.length - perUs) <= 1e-12 * perUs),

@@ -76,7 +76,8 @@ function countUnconfirmed(view: RunView): number {
   const { cluster, replicas, whole = view } = view;
   return cluster.nodes
     .filter(
-      ({ id, program }) => program.measures?.["unconfirmed"] !== undefined && replicas?.has(id) !== false,
+      ({ id, program }) =>
+        program.metrics?.measures?.["unconfirmed"] !== undefined && replicas?.has(id) !== false,
     )
     .reduce(
       (sum, node) =>
@@ -93,7 +94,7 @@ export function findMissingDeliveries(
   { id: sender, program, state }: Node,
   cluster: Cluster,
 ): ReadonlySet<number> {
-  const deliveries = state === undefined ? [] : (program.atMostOnceDeliveries?.(state) ?? []);
+  const deliveries = state === undefined ? [] : (program.forwarding?.atMostOnceDeliveries?.(state) ?? []);
   if (deliveries.length === 0) return new Set();
   const consumers = new Map(deliveries.map(({ id, node }) => [id, node]));
   const onFound = (node: number, { session, id }: Pick<PendingUpdate, "session" | "id">): void => {
@@ -109,7 +110,7 @@ export function findMissingDeliveries(
   for (const node of new Set(consumers.values())) {
     const consumer = cluster.nodes[node]!;
     if (consumer.state === undefined) continue;
-    for (const request of consumer.program.pendingWrites?.(consumer.state, cluster.nowUs) ?? [])
+    for (const request of consumer.program.forwarding?.pendingWrites?.(consumer.state, cluster.nowUs) ?? [])
       onFound(node, request);
   }
   return new Set(consumers.keys());

@@ -11,7 +11,7 @@ import { MAX_REPORTED_ERRORS, toInputErrors, type Diagnostic } from "./diagnosti
 import { expandRegions } from "../compile/regions.ts";
 import type { Param, Scenario } from "../scenario.ts";
 import type { SettingText } from "../settings/settings.ts";
-import { explainOldNames, migrateScenario } from "./yaml-parser.ts";
+import { explainOldNames, migrateScenario } from "../migrate/migrate.ts";
 import { readYaml, type ScenarioData, type YamlText } from "./yaml-text.ts";
 
 export interface ParseOptions {

@@ -5,29 +5,15 @@ import { findMeant } from "../schema/aliases.ts";
 import { programs } from "../programs.ts";
 import type { Diagnostic } from "./diagnostic.ts";
 import { valueAtPath, type Path } from "./source-location.ts";
-
-// Suggestions are needed only for an invalid scenario, so the web app loads them with this module.
-export { findMeant };
+import { DEFAULT_PROGRAM } from "../../services/index.ts";
 
 const RESIZE_HINT =
   'list spare nodes in "initiallyDown" and add them with "restart", or remove nodes with "crash"';
-
-const CACHE_WARMUP_HINT =
-  'a cache starts empty; to fill it first, start "rate" with a ramp, as in [[0s, 10/s], [30s, 500/s]], and put the faults after it';
 
 /** Alternatives to features of other tools that Lightcone offers neither as a setting nor as a fault. */
 const FEATURE_HINTS: ReadonlyMap<string, string> = new Map([
   ["autoscale", `there is no autoscaler, so ${RESIZE_HINT}`],
   ["errorRate", 'there is no such setting, but a "packet-loss" fault drops a fraction of the messages'],
-]);
-
-/** Hints for Kafka settings that are not top-level keys of a stream. */
-const STREAM_HINTS: ReadonlyMap<string, string> = new Map([
-  ["sessionTimeout", 'use "sessionTimeout" in one of the "consumerGroups"'],
-  [
-    "acks",
-    'a stream is not replicated; "durable" decides whether it acknowledges a message before it is on disk',
-  ],
 ]);
 
 /** Keys that users often write instead of `to`, each mapped to the kind of fault in which that mistake occurs. */
@@ -104,17 +90,16 @@ export function unknownKey(path: Path, data: unknown): Diagnostic {
   const fault = map.length === 2 && map[0] === "faults" ? GUESSES_FOR_TO.get(key) : undefined;
   if (fault !== undefined && valueAtPath(data, [...map, fault]) !== undefined)
     return { ...unknown, nearest: "to" };
-  if (STREAM_HINTS.has(key) && valueAtPath(data, [...map, "program"]) === "stream")
-    return { ...unknown, elsewhere: () => STREAM_HINTS.get(key) };
-  if (FEATURE_HINTS.has(key)) return { ...unknown, elsewhere: () => FEATURE_HINTS.get(key) };
-  if (/^(warm|pre-?(warm|load|fill))/i.test(key) && valueAtPath(data, [...map, "program"]) === "cache")
-    return { ...unknown, elsewhere: () => CACHE_WARMUP_HINT };
+  const program = valueAtPath(data, [...map, "program"]);
+  const hint =
+    (typeof program === "string" ? programs[program]?.hintFor?.(key) : undefined) ?? FEATURE_HINTS.get(key);
+  if (hint !== undefined) return { ...unknown, elsewhere: () => hint };
   const changed = reconfigureTargets("services", map, data)?.map(
-    (name) => valueAtPath(data, ["services", name, "program"]) ?? "service",
+    (name) => valueAtPath(data, ["services", name, "program"]) ?? DEFAULT_PROGRAM,
   );
   if (changed !== undefined) {
     const settings = accepted.filter((setting) =>
-      changed.every((name) => programs[name as string]?.program.reconfigurable?.includes(setting)),
+      changed.every((name) => programs[name as string]?.program.config?.reconfigurable?.includes(setting)),
     );
     if (key === "replicas" || key === "nodes")
       return {
@@ -442,9 +427,3 @@ function foundAt(data: unknown, path: Path): { found: string } | Record<string, 
   const text = JSON.stringify(value) ?? "nothing";
   return { found: text.length > 60 ? `${text.slice(0, 59)}…` : text };
 }
-
-/**
- * Resolves to false because this module is already loaded. The web app loads it lazily through
- * `schema-diagnostics.on-demand.ts`.
- */
-export const loadDocumentProblems = (): Promise<boolean> => Promise.resolve(false);

@@ -1,6 +1,6 @@
 import type { Document, LineCounter } from "yaml";
 import { decodeUtf8, err, ok, type InputError, type Result } from "../../base/index.ts";
-import { hasYamlParser, parseYaml } from "./yaml-parser.ts";
+import { parseYaml } from "./parse-yaml.ts";
 
 /** The source text of a scenario and its parsed data. */
 export interface ScenarioData {
@@ -36,7 +36,6 @@ export function readYaml(source: string | Uint8Array, file: string): Result<Yaml
   const decoded =
     typeof source === "string" ? withinLimit(source, source.length, file) : decodeScenarioFile(source, file);
   if (!decoded.ok) return decoded;
-  if (!hasYamlParser()) return inputError(file, "the parser is not loaded");
   return parseYaml(decoded.value, file);
 }
 

@@ -11,7 +11,7 @@ export function describeChecks(): readonly (readonly [name: string, says: string
     ({ name, definition }) => [name, `For transactions. ${definition}`] as const,
   );
   const invariants = Object.entries(programs).flatMap(([name, { program }]) =>
-    (program.invariants ?? []).map(
+    (program.safety?.invariants ?? []).map(
       (invariant) => [`${name}/${invariant.name}`, `${invariant.description} (${invariant.source})`] as const,
     ),
   );

@@ -45,9 +45,3 @@ export const schemasAt = (path: Path, data: unknown): readonly JsonSchema[] =>
   walk.schemasAt(documentJsonSchema(), path, data);
 export const keysAt = (path: Path, data: unknown): string[] => walk.keysAt(documentJsonSchema(), path, data);
 export const knownPaths = (data: unknown): string[] => walk.knownPaths(documentJsonSchema(), data);
-
-/**
- * Resolves to false because this module is already loaded. The web app loads it lazily through
- * `json-schema.on-demand.ts`.
- */
-export const loadJsonSchema = (): Promise<boolean> => Promise.resolve(false);

@@ -7,6 +7,8 @@ import { STATISTICS } from "../metrics/summary-statistics.ts";
 import { programs } from "../programs.ts";
 import { code, describeSection, table } from "./reference-tables.ts";
 import { MAX_SCENARIO_BYTES } from "../parse/yaml-text.ts";
+import { type Program } from "../../runtime/index.ts";
+import { supportedWorkloads } from "../validate/systems.ts";
 
 const EXAMPLE = `lightcone: 2
 title: Leader partition
@@ -46,24 +48,6 @@ const DISTRIBUTIONS: readonly (readonly [string, string])[] = [
   ["`mix(90% 1ms, 10% exponential(5ms))`", "weighted mixture"],
   ["`1ms + exponential(1ms)`", "sum of independent samples"],
 ];
-
-const REGISTER = "`key-value`: read, write";
-const REGISTER_WITH_CAS = `${REGISTER}, cas`;
-
-const SUPPORTED_WORKLOADS: Readonly<Record<string, string>> = {
-  abd: REGISTER,
-  causal: REGISTER,
-  chain: REGISTER_WITH_CAS,
-  "multi-leader": "depends on `crdt`: `key-value` (read, write), `counter`, `set` or `text`",
-  "multi-paxos": REGISTER_WITH_CAS,
-  "primary-backup": REGISTER_WITH_CAS,
-  quorum: REGISTER,
-  raft: REGISTER_WITH_CAS,
-  service: `${REGISTER_WITH_CAS}; it stores no data, and a read returns the result of its last call, if any`,
-  "single-node": REGISTER_WITH_CAS,
-  spanner: `\`transactions\`; ${REGISTER}`,
-  transactional: `\`transactions\`; ${REGISTER}`,
-};
 
 const TOKENS = {
   kept: "honored",
@@ -127,18 +111,29 @@ const SECTION_CROSS_REFERENCES: Readonly<Record<string, string>> = {
     "system that the clients call, `discovery` is a system that directs them to a node, and `count` (default: 1) is the number of clients, named people1 to peopleN for the group `people`, or a list of their names.",
 };
 
+function formatWorkloads(program: Program, options: unknown): string {
+  const operations = ["read", "write", "cas"].filter(
+    (name) => program.server?.unsupportedOperations?.includes(name) !== true,
+  );
+  const kinds = supportedWorkloads(program, options);
+  return kinds
+    .map((kind) => (kind === "key-value" ? `${code(kind)} (${operations.join(", ")})` : code(kind)))
+    .join(", ");
+}
+
 /** Renders the workloads that each program supports, in registry order. */
 function clientsPart(): string[] {
   const rows = Object.entries(programs)
     .filter(([, { program }]) => Object.hasOwn(program.messages, "Response"))
     .map(([name, { program, options }]) => {
-      const tokens = program.tokens?.(options.parse({})) ?? "needless";
-      return [code(name), SUPPORTED_WORKLOADS[name] ?? "", TOKENS[tokens]];
+      const defaults = options.safeParse({}).data ?? {};
+      const tokens = program.store?.tokens?.(defaults) ?? "needless";
+      return [code(name), formatWorkloads(program, defaults), TOKENS[tokens]];
     });
   return [
     "## Supported workloads",
     "",
-    "The table assumes default options. A store responds to any other operation with `fail`. Sending session tokens to a store that ignores them and can return stale data",
+    "The table assumes default options; the `crdt` option of `multi-leader` selects `counter`, `set` or `text` instead. A store responds to any other operation with `fail`. Sending session tokens to a store that ignores them and can return stale data",
     "is an error at `workload.session`.",
     "",
     ...table(["program", "workload", "session token"], rows),
@@ -248,7 +243,10 @@ function claimsPart(): string[] {
     ([
       name,
       {
-        program: { roles = [], notes = [] },
+        program: {
+          replication: { roles = [] } = {},
+          display: { notes = [] },
+        },
       },
     ]) => [code(name), roles.map(code).join(", "), notes.map(code).join(", ")],
   );

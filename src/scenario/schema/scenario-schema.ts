@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { MAX_SEED_LENGTH, validateSeed } from "../../base/index.ts";
+import { assert, MAX_SEED_LENGTH, validateSeed } from "../../base/index.ts";
 import {
   bandwidth,
   bytes,
@@ -15,6 +15,7 @@ import { NAME, name, workloads } from "../../workloads/index.ts";
 import { modelCheckSchemaFor } from "./model-check-schema.ts";
 import { drift, faultEntryFor, nemesisSchema } from "./fault-schema.ts";
 import { programs } from "../programs.ts";
+import { DEFAULT_PROGRAM } from "../../services/index.ts";
 
 /** The maximum number of nodes. Link state is stored for every pair of nodes, so more nodes would exhaust memory. */
 const MAX_NODES = 2_000;
@@ -177,7 +178,7 @@ const commonCluster = {
 
 type ClusterForms = [ReturnType<typeof clusterForm>];
 
-/** The registries that a scenario can refer to. In the web app, they contain only the loaded entries. */
+/** The registries that a scenario can refer to. */
 interface Registries {
   readonly programs: typeof programs;
   readonly workloads: typeof workloads;
@@ -198,7 +199,7 @@ function serviceForm([program, { options }]: [string, Registries["programs"][str
   const literal = z.literal(program);
   return z
     .strictObject({
-      program: program === "service" ? literal.optional() : literal,
+      program: program === DEFAULT_PROGRAM ? literal.optional() : literal,
       replicas: countOrNames
         .prefault(1)
         .describe(
@@ -490,13 +491,12 @@ function formatFor(known: Registries) {
 
 let cachedFormat: ReturnType<typeof formatFor> | undefined;
 
-/**
- * Returns the scenario format for the currently loaded programs and workloads. The result is cached until more are
- * loaded.
- */
+/** Returns the scenario format for the loaded programs. The result is cached until they change. */
 export function scenarioFormat(): ReturnType<typeof formatFor> {
-  if (cachedFormat?.programs !== programs || cachedFormat.workloads !== workloads)
+  if (cachedFormat?.programs !== programs) {
+    assert(Object.keys(programs).length > 0, "call loadPrograms() before parsing a scenario");
     cachedFormat = formatFor({ programs, workloads, faultEntry: faultEntryFor(workloads) });
+  }
   return cachedFormat;
 }
 

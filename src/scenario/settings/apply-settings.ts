@@ -60,12 +60,6 @@ function hasOwnErrors(data: unknown, settings: readonly Setting[]): boolean {
   );
 }
 
-/**
- * Does nothing, because this module is already loaded. The web app loads it lazily through
- * `apply-settings.on-demand.ts`.
- */
-export const loadApplySettings = (): Promise<void> => Promise.resolve();
-
 /** Parses the edited scenario again, because setting values can add aliases and nesting. */
 function reparse(yaml: YamlText, settings: readonly Setting[]): Result<YamlText, readonly InputError[]> {
   const spliced = withValues(yaml.text, settings);

@@ -1,5 +1,5 @@
+import { parseDocument } from "yaml";
 import { isPlainScalar } from "../edit/flow-text.ts";
-import { parseDocument } from "../parse/yaml-parser.ts";
 
 /**
  * Parses text as a YAML value. Returns the text unchanged if it is a plain string, such as `1ms..5ms`, or cannot be

@@ -1,8 +1,8 @@
 import { nearestName, isRecord, type InputError } from "../../base/index.ts";
 import { keysAt, knownPaths, schemasAt } from "../schema/json-schema.ts";
-import { findMeant } from "../parse/schema-diagnostics.ts";
 import { formatPath, hasPath, parsePath, valueAtPath, type Path } from "../parse/source-location.ts";
 import type { ScenarioData } from "../parse/yaml-text.ts";
+import { findMeant } from "../schema/aliases.ts";
 
 /** A `path=value` argument: a parameter name or scenario path, and the value as YAML. */
 export type SettingText = readonly [path: string, value: string];

@@ -72,7 +72,7 @@ export function cyclesOf(systems: readonly System[]): DeclaredCycle[] {
       cycles.push({ path: [...optionsAt, "pauses"], description, periodUs, mayActEarly });
     }
     if (ttl < Infinity) {
-      const items = program.name === "queue" ? "messages" : "entries";
+      const items = program.forwarding?.isAsync === true ? "messages" : "entries";
       const description = `${items} of "${name}" expire after ${formatDuration(ttl)}`;
       cycles.push({ path: [...optionsAt, "ttl"], description, periodUs: ttl, mayActEarly: true });
     }

@@ -1,19 +1,7 @@
 import { connectedVia, systemsInUse } from "./call-graph.ts";
 import type { Scenario } from "../scenario.ts";
 import type { ClientGroup, System } from "./systems.ts";
-import { isSystem, settingsOf, Topology, type Edge } from "../warnings/topology.ts";
-
-/** The component options through which load can reduce capacity or add work. */
-interface FeedbackOptions {
-  readonly contention?: unknown;
-  readonly passiveHealthCheck?: unknown;
-  readonly healthCheck?: unknown;
-  readonly retries?: { readonly most?: number };
-  readonly maxDeliveries?: number;
-  readonly maxStalledCount?: number;
-  /** The preset, which the other options override. */
-  readonly preset?: FeedbackOptions;
-}
+import { Topology, type Edge } from "../warnings/topology.ts";
 
 /**
  * Describes the mechanisms through which a burst of load can reduce capacity or add load. With any of them, a system
@@ -41,39 +29,13 @@ export function findFeedback(scenario: Scenario, active: readonly ClientGroup[])
 }
 
 function describeFeedback(systems: readonly System[], edges: readonly Edge[]): string[] {
-  const ofSystems = systems.flatMap(({ name = "cluster", program, settings }) => {
-    const options = settings.options as FeedbackOptions;
-    const { contention, passiveHealthCheck, healthCheck, retries, preset } = options;
-    const isBalancer = program.name === "load-balancer";
-    return [
-      contention !== undefined && `contention in "${name}"`,
-      isBalancer &&
-        (passiveHealthCheck ?? healthCheck ?? preset?.passiveHealthCheck ?? preset?.healthCheck) !==
-          undefined &&
-        `ejection by "${name}"`,
-      isBalancer && (retries?.most ?? preset?.retries?.most ?? 0) > 0 && `retries by "${name}"`,
-      program.name === "queue" && canRedeliver({ ...preset, ...options }) && `redelivery by "${name}"`,
-    ];
-  });
-  const ofCalls = edges.flatMap(({ from, policy }) => {
-    // Without a policy, a call is retried after a default timeout.
-    const retriesByDefault = isSystem(from)
-      ? ["service", "cache"].includes(from.program.name)
-      : settingsOf(from).retry;
+  const ofSystems = systems.flatMap(({ name = "cluster", program, settings }) =>
+    (program.recovery?.feedback?.(settings.options) ?? []).map((mechanism) => `${mechanism} "${name}"`),
+  );
+  const ofCalls = edges.flatMap(({ from, policy, retriesByDefault }) => {
     const retries = policy === undefined ? retriesByDefault : (policy.retry?.maxAttempts ?? 1) > 1;
     const caller = `"${from.name ?? "workload"}"`;
     return [retries && `retries by ${caller}`, policy?.hedging !== undefined && `hedging by ${caller}`];
   });
   return Array.from(new Set([...ofSystems, ...ofCalls].filter((text) => typeof text === "string")));
-}
-
-/**
- * Returns whether a queue can deliver a message more than once. `maxStalledCount` sets a separate limit for
- * redeliveries after a lease expires.
- */
-function canRedeliver({
-  maxDeliveries = Infinity,
-  maxStalledCount = maxDeliveries,
-}: FeedbackOptions): boolean {
-  return maxDeliveries > 1 || maxStalledCount > 1;
 }

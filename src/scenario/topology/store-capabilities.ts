@@ -13,7 +13,7 @@ export function storeCapabilities({ document, replicaOptions }: Scenario): Store
   const [{ program } = { program: undefined }, ...others] = systemsOf(document);
   if (program === undefined || others.length > 0) return { takesTokens: false, hasRoles: false };
   return {
-    takesTokens: replicaOptions.every((options) => program.tokens?.(options as never) === "kept"),
-    hasRoles: program.roleOf !== undefined,
+    takesTokens: replicaOptions.every((options) => program.store?.tokens?.(options as never) === "kept"),
+    hasRoles: program.replication?.roleOf !== undefined,
   };
 }

@@ -45,7 +45,7 @@ export function hasNoStore(cluster: Nodes): boolean {
 }
 
 export function storesData(members: readonly Node[]): boolean {
-  return members[0]?.program.contents !== undefined;
+  return members[0]?.program.store?.contents !== undefined;
 }
 
 /** The replicas of each run by system, so that a query about one system does not scan all nodes. */

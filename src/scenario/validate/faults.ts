@@ -137,7 +137,7 @@ function checkAnyNode(
 /** Returns the selectors for a named system, such as `store` and `store.leader`. */
 function selectorsOf({ name, program }: System): string[] {
   if (name === undefined) return [];
-  const roles = program.roleOf === undefined ? [] : ["leader", "follower", "followers"];
+  const roles = program.replication?.roleOf === undefined ? [] : ["leader", "follower", "followers"];
   return [name, ...[...roles, "random"].map((word) => `${name}.${word}`)];
 }
 

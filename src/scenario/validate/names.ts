@@ -18,7 +18,6 @@ import { diagnosticInText, type Diagnostic } from "../parse/diagnostic.ts";
 import { nodesOf, type Nodes, type Sections } from "../parse/parsed-sections.ts";
 import { regionMembers } from "../compile/regions.ts";
 import type { RequestedMetric } from "../scenario.ts";
-import { hasRecording } from "../compile/recording.ts";
 import { isKnownPath, nearestPath } from "../settings/settings.ts";
 import { callersOf, idLookup, type ClientGroup, type System } from "../topology/systems.ts";
 import { workloadOf } from "../compile/workload.ts";
@@ -101,8 +100,8 @@ const CLUSTER_NOTES = ["fault", "fault-end", "status"];
 /** Returns the note kinds and roles that the programs define. */
 function notesAndRolesOf(running: readonly Program[]): Pick<KnownNames, "notes" | "roles"> {
   return {
-    notes: [...running.flatMap(({ notes = [] }) => notes), ...CLUSTER_NOTES],
-    roles: running.flatMap(({ roles = [] }) => roles),
+    notes: [...running.flatMap(({ display }) => display.notes ?? []), ...CLUSTER_NOTES],
+    roles: running.flatMap(({ replication }) => replication?.roles ?? []),
   };
 }
 
@@ -183,8 +182,6 @@ function checkMetrics(
 ): { metrics: RequestedMetric[]; problems: Diagnostic[] } {
   const parsed: RequestedMetric[] = [];
   const problems: Diagnostic[] = [];
-  if (run?.record === "metrics" && !hasRecording())
-    problems.push({ path: ["run", "record"], problem: "the module for `run.record: metrics` is not loaded" });
   metrics.forEach((text, index) => {
     const metric = parseMetric(text, names);
     if (metric.ok) parsed.push({ text, ...metric.value });
@@ -219,7 +216,7 @@ function validateModelCheck({ modelCheck }: Sections, { systems }: Nodes): Diagn
       return condition.ok ? [] : [diagnosticInText(["modelCheck", key, index], condition.error)];
     }),
   );
-  if (modelCheck.symmetry && !systems.some(({ program }) => program.permute !== undefined)) {
+  if (modelCheck.symmetry && !systems.some(({ program }) => program.modelChecking?.permute !== undefined)) {
     const problem = "symmetry requires a program with interchangeable nodes";
     problems.push({ path: ["modelCheck", "symmetry"], problem, accepted: ["false"] });
   }
@@ -243,7 +240,7 @@ function checkGroup(
   { program }: System,
   replicaOptions: readonly unknown[],
 ): Diagnostic[] {
-  if (!replicaOptions.some((options) => program.tokens?.(options) === "ignored")) return [];
+  if (!replicaOptions.some((options) => program.store?.tokens?.(options) === "ignored")) return [];
   const tokenAware = Object.keys(programs).filter((name) => honorsTokens(name));
   const problem = `the program "${program.name}" does not support sessions: with these options, it ignores tokens and may return stale data`;
   const accepted = ["none", ...tokenAware.map((name) => `program: ${name}`)];
@@ -253,7 +250,7 @@ function checkGroup(
 function honorsTokens(name: string): boolean {
   const { program, options } = programs[name]!;
   const defaults = options.safeParse({});
-  return defaults.success && program.tokens?.(defaults.data) === "kept";
+  return defaults.success && program.store?.tokens?.(defaults.data) === "kept";
 }
 
 /** The session settings of a workload, with per-client overrides. */

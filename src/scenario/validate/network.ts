@@ -1,5 +1,5 @@
 import { pushAll } from "../../base/index.ts";
-import { CLIENT_MESSAGES, hasConnections, SELECTOR_KEYWORDS } from "../../runtime/index.ts";
+import { CLIENT_MESSAGES, SELECTOR_KEYWORDS } from "../../runtime/index.ts";
 import type { Path } from "../parse/source-location.ts";
 import { unknownItems, unknownKeys, type Diagnostic } from "../parse/diagnostic.ts";
 import type { Nodes, Sections } from "../parse/parsed-sections.ts";
@@ -15,8 +15,6 @@ export function checkNetwork({ network }: Sections, known: Nodes): Diagnostic[] 
   const named = [...systems, ...groups].flatMap(({ name }) => name ?? []);
   const regions = Object.keys(network.regions);
   const problems: Diagnostic[] = checkMessageKinds(network, systems);
-  if (!hasConnections() && usesConnections(network))
-    problems.push({ path: ["network"], problem: "the module for `connections` is not loaded" });
   for (const region of regions) {
     if ([...nodes, ...named, ...LINK_KEYWORDS, ...SELECTOR_KEYWORDS].includes(region)) {
       problems.push({
@@ -62,10 +60,4 @@ function checkMessageKinds(
       check(latencyByMessage, ["network", "links", index]),
     ),
   ];
-}
-
-function usesConnections({ connections, clients, links }: NonNullable<Sections["network"]>): boolean {
-  return [{ connections }, clients, ...links].some(
-    (one) => one !== undefined && "connections" in one && one.connections !== undefined,
-  );
 }

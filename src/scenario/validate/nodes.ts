@@ -62,7 +62,7 @@ function checkOptionsOf(
     const own = Object.hasOwn(nodeOptions, name) ? nodeOptions[name] : undefined;
     if (own === undefined) return options;
     const path = [...location, "nodeOptions", name];
-    for (const key of entry.program.sharedOptions ?? [])
+    for (const key of entry.program.config?.sharedOptions ?? [])
       if (Object.hasOwn(own, key))
         problems.push({
           path: [...path, key],

@@ -28,7 +28,8 @@ export function checkProgram({ faults = [], nemesis }: Sections, nodes: Nodes): 
   ];
 }
 
-function checkReplicas({ program: { name, minReplicas = 1 }, replicas, nodesAt }: System): Diagnostic[] {
+function checkReplicas({ program: { name, replication }, replicas, nodesAt }: System): Diagnostic[] {
+  const minReplicas = replication?.minReplicas ?? 1;
   if (replicas.length >= minReplicas) return [];
   const problem = `the program "${name}" needs at least ${minReplicas} nodes`;
   const accepted = [`${minReplicas} or more`];
@@ -56,7 +57,7 @@ function checkCommand(
   const targetPrograms = admin
     .flatMap((word) => systemsSelectedBy(word, nodes))
     .map(({ program }) => program);
-  const known = [...new Set(targetPrograms.flatMap(({ commands = [] }) => commands))];
+  const known = [...new Set(targetPrograms.flatMap((program) => program.admin?.commands ?? []))];
   if (known.length === 0)
     return [
       { path, problem: `the program "${targetPrograms[0]!.name}" has no admin commands`, found: request },
@@ -74,7 +75,7 @@ function checkRoleSelectors(fault: FaultEntry, index: number, nodes: Nodes): Dia
 
 /** Checks that exactly one system has roles. With several, the selector must name the system. */
 function checkRole(word: string, found: string, path: Diagnostic["path"], { systems }: Nodes): Diagnostic[] {
-  const systemsWithRoles = systems.filter(({ program }) => program.roleOf !== undefined);
+  const systemsWithRoles = systems.filter(({ program }) => program.replication?.roleOf !== undefined);
   if (systemsWithRoles.length === 1) return [];
   if (systemsWithRoles.length === 0) {
     const names = [...new Set(systems.map(({ program }) => `"${program.name}"`))];

@@ -15,9 +15,9 @@ export const STATE_CONDITION_EXAMPLES = [
 
 export function parseStateCondition(
   text: string,
-  systems: readonly { readonly program: Pick<Program, "roles"> }[],
+  systems: readonly { readonly program: Pick<Program, "replication"> }[],
 ): Result<StateCondition, TextDiagnostic> {
-  const roles = Array.from(new Set(systems.flatMap(({ program }) => program.roles ?? [])));
+  const roles = Array.from(new Set(systems.flatMap(({ program }) => program.replication?.roles ?? [])));
   const condition = parseExpression(text, {
     noun: "property",
     result: "boolean",

@@ -26,12 +26,6 @@ export function checkSystems({ services }: Sections, nodes: Nodes, yaml: Scenari
   return [...calls, ...checkPolicies(nodes, yaml)];
 }
 
-/**
- * Resolves to false because these checks are already loaded. The web app loads them lazily through
- * `systems.on-demand.ts`.
- */
-export const loadSystemChecks = (): Promise<boolean> => Promise.resolve(false);
-
 function conflictingSections(found: string, otherSection: string, instead?: string): Diagnostic {
   const problem =
     instead === undefined
@@ -64,12 +58,12 @@ function checkCalls({ systems, groups, areClientsKnown }: Nodes): Diagnostic[] {
   const problems = [
     ...groups.flatMap((group) => checkCall(group, systems, names)),
     ...calls.flatMap((call) => checkProgramsCall(call, systems)),
-    ...findCycle(calls.filter(({ caller }) => programs[caller]!.program.isAsync !== true)),
+    ...findCycle(calls.filter(({ caller }) => programs[caller]!.program.forwarding?.isAsync !== true)),
   ];
   if (!areClientsKnown || problems.length > 0) return problems;
   problems.push(...systems.flatMap((system) => checkKinds(system, callersOf(system, groups))));
   if (problems.length === 0)
-    for (const store of systems.filter(({ program }) => program.contents !== undefined))
+    for (const store of systems.filter(({ program }) => program.store?.contents !== undefined))
       problems.push(...checkKinds(store, groupsReaching(store, groups, calls)));
   const used = new Set([...groups.map((group) => group.calls), ...calls.flatMap(({ by, to }) => [by, to])]);
   const idle = systems.filter(({ name, program }) => !used.has(name) && programServesClients(program));
@@ -118,13 +112,11 @@ function findCycle(calls: readonly CallEdge[]): Diagnostic[] {
 
 /** Checks that a program calls a system whose program supports its requests. */
 function checkProgramsCall(
-  { to, path, caller, programs: compatiblePrograms, problems, optionsAt }: CallEdge,
+  { to, path, caller, accepts, problems, optionsAt }: CallEdge,
   systems: readonly System[],
 ): Diagnostic[] {
-  const isCompatible = ({ program }: System): boolean =>
-    compatiblePrograms === undefined
-      ? programServesClients(program)
-      : compatiblePrograms.includes(program.name);
+  const isCompatible = ({ program }: { readonly program: Program }): boolean =>
+    (accepts ?? programServesClients)(program);
   const known = systems.filter(isCompatible).flatMap(({ name }) => name ?? []);
   const found = systems.find(({ name }) => name === to);
   if (found !== undefined && known.includes(to))
@@ -134,9 +126,8 @@ function checkProgramsCall(
     found === undefined
       ? `unknown system "${to}"`
       : `the program "${caller}" cannot call "${to}", whose program is "${found.program.name}"`;
-  return [
-    { path, problem, found: to, accepted: known.length > 0 ? known : withPrograms(compatiblePrograms ?? []) },
-  ];
+  const compatible = Object.keys(programs).filter((name) => accepts?.(programs[name]!.program));
+  return [{ path, problem, found: to, accepted: known.length > 0 ? known : withPrograms(compatible) }];
 }
 
 function withPrograms(names: readonly string[]): string[] {
@@ -157,7 +148,7 @@ function checkCall(
     !systems.some((one) => one.name === discovery && providesDiscovery(one.program))
   )
     return [invalidDiscovery(discovery, [...path, "discovery"], systems)];
-  const supportedKinds = program.workloads?.(settings.options) ?? KEY_VALUE;
+  const supportedKinds = supportedWorkloads(program, settings.options);
   if (!programServesClients(program) || supportedKinds.includes(kind)) return [];
   const problem = `the program "${program.name}" of "${calls}" does not support the workload "${kind}"`;
   return [{ path: [...path, "kind"], problem, found: kind, accepted: supportedKinds, names: supportedKinds }];
@@ -213,16 +204,17 @@ function checkKinds({ name }: System, callers: readonly ClientGroup[]): Diagnost
   }));
 }
 
-/** Workload kinds whose operations are reads and writes. */
-const KEY_VALUE = ["key-value", "write-then-read"];
+/** Returns the kinds of workload that a program supports with these options. */
+export function supportedWorkloads({ server }: Program, options: unknown): readonly string[] {
+  return server?.workloads?.(options) ?? ["key-value", "write-then-read"];
+}
 
 interface CallEdge {
   readonly by: string | undefined;
   /** The name of the calling program. */
   readonly caller: string;
   readonly to: string;
-  /** Programs that support the caller's requests. Default: all that serve clients. */
-  readonly programs: readonly string[] | undefined;
+  readonly accepts: SystemCall["accepts"];
   readonly problems: SystemCall["problems"];
   readonly path: Path;
   readonly optionsAt: Path;
@@ -232,11 +224,11 @@ interface CallEdge {
 function callsOf({ name, optionsAt, settings }: System): CallEdge[] {
   const { program, options } = settings;
   const calls = programs[program]!.calls(options);
-  return calls.map(({ at, system, programs: compatiblePrograms, problems }) => ({
+  return calls.map(({ at, system, accepts, problems }) => ({
     by: name,
     caller: program,
     to: system,
-    programs: compatiblePrograms,
+    accepts,
     problems,
     path: [...optionsAt, ...at],
     optionsAt,

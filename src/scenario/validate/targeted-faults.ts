@@ -84,7 +84,7 @@ function checkReconfigure(
     const known =
       groups.length > 0
         ? ["policy"]
-        : systemsSelectedBy(word, nodes).flatMap(({ program }) => program.reconfigurable ?? []);
+        : systemsSelectedBy(word, nodes).flatMap(({ program }) => program.config?.reconfigurable ?? []);
     if (known.length === 0)
       return [
         {
@@ -113,10 +113,10 @@ function checkCommandTargets(
 ): Diagnostic[] {
   const program = admin
     .flatMap((word) => systemsSelectedBy(word, nodes))
-    .find((system) => system.program.commands?.includes(command) === true)?.program;
-  if (target === undefined || program === undefined || program.commandTargets === "many") return [];
+    .find((system) => system.program.admin?.commands?.includes(command) === true)?.program;
+  if (target === undefined || program === undefined || program.admin?.commandTargets === "many") return [];
   const errorPath = [...path, "target"];
-  if (program.commandTargets === undefined)
+  if (program.admin?.commandTargets === undefined)
     return [{ path: errorPath, atKey: true, problem: `the command "${command}" takes no "target"` }];
   const isGroup = (word: string): boolean =>
     /^all$|(^|\.)followers$/.test(word) ||

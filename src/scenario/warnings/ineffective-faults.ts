@@ -75,7 +75,8 @@ function whyInapplicable(fault: FaultEntry, topology: Topology): string | false 
 
 function whyNoClock(owner: Owner): string | false {
   return (
-    (!isSystem(owner) || owner.program.ignoresWallClock === true) && "these nodes use only a monotonic clock"
+    (!isSystem(owner) || owner.program.timing?.ignoresWallClock === true) &&
+    "these nodes use only a monotonic clock"
   );
 }
 
@@ -84,15 +85,17 @@ function whyNoClock(owner: Owner): string | false {
  * but not its steps, so a step matters only to a program that reads the clock.
  */
 function whyNoStep(owner: Owner, topology: Topology): string | false {
-  if (!isSystem(owner) || owner.program.ignoresWallClock === true) return whyNoClock(owner);
+  if (!isSystem(owner) || owner.program.timing?.ignoresWallClock === true) return whyNoClock(owner);
   const { program } = owner;
-  const isUnread = topology.optionsOf(owner).every((options) => program.readsWallClock?.(options) === false);
+  const isUnread = topology
+    .optionsOf(owner)
+    .every((options) => program.timing?.readsWallClock?.(options) === false);
   return isUnread && `as configured, the program "${program.name}" does not read its wall clock`;
 }
 
 function whyNoWork(owner: Owner, topology: Topology): string | false {
   const system = isSystem(owner) ? owner : topology.systemNamed(owner.calls);
-  const hasWork = isSystem(owner) && owner.program.workTimers !== undefined;
+  const hasWork = isSystem(owner) && owner.program.timing?.workTimers !== undefined;
   const addsCost = topology.faults.some((fault) => "slow-node" in fault && fault.add > 0);
   return (
     !hasWork &&

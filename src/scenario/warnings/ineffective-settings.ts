@@ -130,7 +130,9 @@ function systemFindings(
         : name === "utilization" && option === "concurrency",
     );
   const commonTo = (all: readonly unknown[]): Ineffective => {
-    const [first = {}, ...others] = all.map((options) => program.ineffectiveOptions?.(options, usage) ?? {});
+    const [first = {}, ...others] = all.map(
+      (options) => program.config?.ineffectiveOptions?.(options, usage) ?? {},
+    );
     const common = Object.entries(first).filter(
       ([option]) =>
         others.every((other) => typeof other[option] === "string") &&
@@ -147,10 +149,10 @@ function systemFindings(
     usage.restarts ||
     topology.faults.some((fault) => "crash" in fault && topology.ownersOf(fault.crash).includes(system));
   const noDisk = topology.whyNoDisk(system);
-  const usesTime = variants.some((options) => program.usesTimeOfDay?.(options));
+  const usesTime = variants.some((options) => program.timing?.usesTimeOfDay?.(options));
   const clocks = Object.keys(valueAtPath(topology.scenario.written, [...path, "clocks"]) ?? {}).map(
     (name): [string, string | false] =>
-      topology.ownersOf([name]).includes(system) && program.ignoresWallClock !== true
+      topology.ownersOf([name]).includes(system) && program.timing?.ignoresWallClock !== true
         ? [`clocks.${name}.offset`, !usesTime && `the program "${program.name}" measures only intervals`]
         : [`clocks.${name}`, "these nodes use only a monotonic clock"],
   );
@@ -285,7 +287,7 @@ function createChangeCheck(
   const isMaxInFlightFixed = all.every((change) => change.maxInFlight === undefined);
   const isQueueSizeFixed = all.every((change) => change.queueSize === undefined);
   const check = (change: Change): Ineffective =>
-    program.ineffectiveOptions?.(
+    program.config?.ineffectiveOptions?.(
       {
         ...initial,
         ...(!isMaxInFlightFixed && { maxInFlight: undefined }),
@@ -377,7 +379,7 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
 function mergedTenantWarnings(system: System, flows: readonly Flow[]): string[] {
   const merged = mergedTenants(flows);
   const { program, settings } = system;
-  if (merged === false || program.honors?.(settings.options).includes("tenant") !== true) return [];
+  if (merged === false || program.server?.honors?.(settings.options).includes("tenant") !== true) return [];
   return [`"${system.name}" distinguishes tenants, but ${merged}.`];
 }
 
@@ -386,7 +388,7 @@ function deduplicationWarnings(system: System, flows: readonly Flow[], topology:
   const { name = "cluster", program } = system;
   const [option] = topology
     .optionsOf(system)
-    .flatMap((options) => program.deduplicatesOnlyWrites?.(options) ?? []);
+    .flatMap((options) => program.server?.deduplicatesOnlyWrites?.(options) ?? []);
   const hasCas = flows
     .filter(({ kind }) => kind === "writes")
     .some(({ group }) => Array.from(topology.operationsOf(group)).some((f) => f === "cas" || f === "update"));
@@ -520,7 +522,7 @@ function whyNoTokens(first: System, topology: Topology): string | false {
 export function tokenReceiver(first: System, topology: Topology): System {
   const reached = new Set([first]);
   for (const system of reached) {
-    if (system.program.forwards?.includes("cancellation") !== true) return system;
+    if (system.program.forwarding?.forwards?.includes("cancellation") !== true) return system;
     for (const { from, to } of topology.edges) if (from === system) reached.add(to);
   }
   return first;
@@ -711,7 +713,7 @@ function contextFindings(
   const inheritsDeadline =
     policy.propagateDeadline &&
     isSystem(from) &&
-    from.program.forwards?.includes("deadline") === true &&
+    from.program.forwarding?.forwards?.includes("deadline") === true &&
     incoming.some(({ carries }) => carries.has("deadline"));
   const ignored = whyIgnored(to, "cancellation", topology);
   const mayAbandon = hasTimeout(policy) || inheritsDeadline || policy.hedging !== undefined;

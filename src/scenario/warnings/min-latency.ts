@@ -1,18 +1,9 @@
-import { minSampleUs, type Distribution } from "../../kernel/index.ts";
+import { minSampleUs } from "../../kernel/index.ts";
 import type { System } from "../topology/systems.ts";
 import type { RequestKind, Topology } from "./topology.ts";
+import { type RequestPath } from "../../runtime/index.ts";
 
-/** The service and load balancer options that contribute to latency. */
-interface LatencyOptions {
-  readonly serviceTime?: Distribution;
-  readonly calls?: string | readonly (readonly Call[])[];
-}
-
-interface Call {
-  readonly to: string;
-  readonly probability?: number;
-  readonly only?: RequestKind;
-}
+type Call = RequestPath["steps"][number][number];
 
 /**
  * Returns a function that gives a lower bound on the latency of a successful request to a system, in microseconds. The
@@ -35,18 +26,17 @@ export function minLatencies(topology: Topology): (system: System, kind: Request
     kind: RequestKind,
     calleeBoundUs: (callee: System) => number,
   ): number => {
-    if (system.program.name !== "service" && system.program.name !== "load-balancer") return roundTripUs;
+    const { requestPath } = system.program.server ?? {};
+    if (requestPath === undefined) return roundTripUs;
     const callBoundUs = ({ to, probability = 1, only = kind }: Call): number =>
       probability < 1 || only !== kind ? 0 : calleeBoundUs(topology.systemNamed(to));
-    const replicaBoundUs = ({ serviceTime, calls = [] }: LatencyOptions): number => {
-      const steps = typeof calls === "string" ? [[{ to: calls }]] : calls;
+    const replicaBoundUs = (options: unknown): number => {
+      const { serviceTime, steps } = requestPath(options);
       const workUs =
         serviceTime === undefined || topology.isChanged(system, "serviceTime") ? 0 : minSampleUs(serviceTime);
       return steps.reduce((sum, step) => sum + Math.max(...step.map(callBoundUs)), workUs);
     };
-    return (
-      roundTripUs + Math.min(...(topology.optionsOf(system) as readonly LatencyOptions[]).map(replicaBoundUs))
-    );
+    return roundTripUs + Math.min(...topology.optionsOf(system).map(replicaBoundUs));
   };
   return (root, kind) => {
     const bounds = known[kind];

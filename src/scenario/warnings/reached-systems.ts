@@ -1,19 +1,6 @@
 import { programs } from "../programs.ts";
 import type { System } from "../topology/systems.ts";
 
-/** The options of programs that forward a request before they respond. */
-interface ForwardingOptions {
-  readonly calls: string | readonly (readonly CallTo[])[];
-  /** The write policy of a cache. */
-  readonly writePolicy?: string;
-}
-
-interface CallTo {
-  readonly to: string;
-  readonly probability?: number;
-  readonly only?: "reads" | "writes";
-}
-
 /**
  * Returns the systems that a request for operation `f` reaches before it gets a response: the system that is called,
  * and those that it depends on. Leaves out calls with a `probability` below 1. Assumes that every read misses the
@@ -31,15 +18,13 @@ export function reachedSystems(
   return reached;
 }
 
-function forwardsTo({ program, settings }: System, isRead: boolean): readonly string[] {
-  if (!["service", "load-balancer", "cache"].includes(program.name)) return [];
-  const { calls, writePolicy } = settings.options as ForwardingOptions;
-  if (typeof calls === "string") return writePolicy === "write-behind" && !isRead ? [] : [calls];
+function forwardsTo({ program: { forwarding }, settings }: System, isRead: boolean): readonly string[] {
+  if (forwarding?.forwards === undefined || forwarding.isAsync === true) return [];
+  if (!isRead && forwarding.defersWrites?.(settings.options) === true) return [];
   const kind = isRead ? "reads" : "writes";
-  return calls
-    .flat()
+  return programs[settings.program]!.calls(settings.options)
     .filter(({ probability = 1, only = kind }) => probability === 1 && only === kind)
-    .map(({ to }) => to);
+    .map(({ system }) => system);
 }
 
 /**
@@ -63,9 +48,9 @@ export function unsupportedBy({ program, settings }: System): {
   operations: readonly string[];
   setting?: string;
 } {
-  const isWriteBehind =
-    program.name === "cache" && (settings.options as ForwardingOptions).writePolicy === "write-behind";
-  return isWriteBehind
-    ? { operations: ["cas"], setting: "writePolicy: write-behind" }
-    : { operations: program.unsupportedOperations ?? [] };
+  return (
+    program.server?.disabledOperations?.(settings.options) ?? {
+      operations: program.server?.unsupportedOperations ?? [],
+    }
+  );
 }

@@ -35,7 +35,11 @@ export function traceFlows(topology: Topology): ReadonlyMap<System, readonly Flo
       send(outgoing.get(group)![0]!, { group, kind, via: undefined }, ["tenant", "priority"]);
   for (const [via, { group, kind, carries }] of pending)
     for (const edge of outgoing.get(via) ?? [])
-      send(edge, { group, kind, via }, via.program.forwards?.filter((field) => carries.has(field)) ?? []);
+      send(
+        edge,
+        { group, kind, via },
+        via.program.forwarding?.forwards?.filter((field) => carries.has(field)) ?? [],
+      );
   return new Map(Array.from(flows, ([system, own]) => [system, Array.from(own.values())]));
 }
 
@@ -47,7 +51,8 @@ function contextOn(
 ): readonly ContextField[] {
   if (topology.isChanged(from, "policy")) return [...inherited, "deadline", "cancellation"];
   // A proxy forwards the context unchanged. Other callers send a deadline only if their policy propagates it.
-  if (isSystem(from) && from.program.forwards?.includes("cancellation") === true) return inherited;
+  if (isSystem(from) && from.program.forwarding?.forwards?.includes("cancellation") === true)
+    return inherited;
   const hasDeadline =
     policy !== undefined &&
     (hasTimeout(policy) || (policy.propagateDeadline && inherited.includes("deadline")));
@@ -69,7 +74,8 @@ export function whyIgnored(first: System, field: ContextField, topology: Topolog
   let barrier: System | undefined;
   for (const system of reached) {
     const { program } = system;
-    if (topology.optionsOf(system).some((options) => program.honors?.(options).includes(field))) return false;
+    if (topology.optionsOf(system).some((options) => program.server?.honors?.(options).includes(field)))
+      return false;
     // Tenant and priority count as used if a fault or parameter can select a queue discipline or rate limit that reads
     // them.
     const isSelectable =
@@ -77,7 +83,8 @@ export function whyIgnored(first: System, field: ContextField, topology: Topolog
       topology.hasParameter(system, "queueDiscipline", "rateLimit");
     if (isSelectable && (field === "tenant" || field === "priority")) return false;
     const callees = topology.edges.filter(({ from }) => from === system).map(({ to }) => to);
-    if (program.forwards?.includes(field) === true) for (const callee of callees) reached.add(callee);
+    if (program.forwarding?.forwards?.includes(field) === true)
+      for (const callee of callees) reached.add(callee);
     else if (callees.length > 0) barrier ??= system;
   }
   const ignored = `no system that receives it ${NEEDS[field]}`;

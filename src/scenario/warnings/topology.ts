@@ -18,6 +18,8 @@ export interface Edge {
   readonly policy: CallPolicy | undefined;
   readonly policyAt: Path;
   readonly concurrency?: SystemCall["concurrency"];
+  /** Whether the call is retried if it has no policy. */
+  readonly retriesByDefault: boolean | undefined;
 }
 
 /** The settings common to most workload kinds. Durations are in microseconds. */
@@ -97,15 +99,17 @@ export class Topology {
         to: this.systemNamed(from.calls),
         policy: settingsOf(from).policy,
         policyAt: [...from.path, "policy"],
+        retriesByDefault: settingsOf(from).retry,
       })),
       ...this.systems.flatMap((from) =>
         this.optionsOf(from)
           .flatMap((options) => programs[from.settings.program]!.calls(options))
-          .map(({ system, only, policy, policyAt = [], concurrency }) => ({
+          .map(({ system, only, policy, policyAt = [], concurrency, retriesByDefault }) => ({
             from,
             to: this.systemNamed(system),
             only,
             concurrency,
+            retriesByDefault,
             policy: policy as CallPolicy | undefined,
             policyAt: [...from.optionsAt, ...policyAt],
           })),
@@ -138,8 +142,8 @@ export class Topology {
   /** Explains why no replica of a system uses a disk. Returns false if one does. */
   whyNoDisk(system: System): string | false {
     const { program } = system;
-    if (program.onDisk === undefined) return `the program "${program.name}" does not use a disk`;
-    const isOff = this.optionsOf(system).every((options) => program.usesDisk?.(options) === false);
+    if (program.disk?.onDisk === undefined) return `the program "${program.name}" does not use a disk`;
+    const isOff = this.optionsOf(system).every((options) => program.disk?.usesDisk?.(options) === false);
     return isOff && `with these options, the program "${program.name}" does not use a disk`;
   }
 

@@ -105,7 +105,10 @@ export function untriggeredSettings(
 /** Returns the concurrency limits that were a bottleneck, each with the system whose calls it limits. */
 function saturatedLimits(topology: Topology, { nodes }: Cluster): (readonly [callee: System, limit: Path])[] {
   const saturations = new Map(
-    nodes.map(({ name, program, state }) => [name, state === undefined ? [] : program.saturation?.(state)]),
+    nodes.map(({ name, program, state }) => [
+      name,
+      state === undefined ? [] : program.recovery?.saturation?.(state),
+    ]),
   );
   return [...topology.groups, ...topology.systems].flatMap((from) => {
     // If the options differ between nodes or over time, the limit may come from a different setting than the one
@@ -159,7 +162,7 @@ function callersOfExpiredDeadlines(
     byNode.get(name) !== undefined && typeof byNode.get(name)!["inheritedDeadline"] !== "string";
   const acting = topology.systems.filter(
     ({ program, settings, replicas }) =>
-      program.honors?.(settings.options).includes("deadline") === true && replicas.some(hasActed),
+      program.server?.honors?.(settings.options).includes("deadline") === true && replicas.some(hasActed),
   );
   const incoming = new Map<Owner, Owner[]>(topology.systems.map((system) => [system, []]));
   for (const { from, to } of topology.edges) incoming.get(to)!.push(from);
@@ -184,7 +187,7 @@ function whyTokensUnused(callee: System, topology: Topology): string | false {
   const { program } = store;
   const isNeedless = topology
     .optionsOf(store)
-    .every((options) => (program.tokens?.(options) ?? "needless") === "needless");
+    .every((options) => (program.store?.tokens?.(options) ?? "needless") === "needless");
   return !isService(store) && isNeedless && `${program.name} does not use tokens`;
 }
 

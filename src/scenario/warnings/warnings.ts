@@ -100,16 +100,18 @@ function programCallWarnings(
 }
 
 /** Warns about a load balancer in front of a store in which only one node accepts writes. */
-function balancedStore({ name, program, settings }: System, topology: Topology): string[] {
-  if (program.name !== "load-balancer") return [];
-  const { calls } = settings.options as { readonly calls: string };
+function balancedStore({ name, settings }: System, topology: Topology): string[] {
+  const calls = programs[settings.program]!.calls(settings.options).find(
+    ({ membership }) => membership !== undefined,
+  )?.system;
+  if (calls === undefined) return [];
   const store = topology.systemNamed(calls);
-  if (store.replicas.length === 1 || store.program.roleOf === undefined) return [];
-  if (store.program.roles?.join() === "primary,spare")
+  if (store.replicas.length === 1 || store.program.replication?.roleOf === undefined) return [];
+  if (store.program.replication.roles?.join() === "primary,spare")
     return [
       `The nodes of "${calls}" are not shards: with the program "${store.program.name}", ${store.replicas[0]} holds all data and the others are spares, so every request from "${name}" ends up there.`,
     ];
-  const role = store.program.roles?.join() === "shard" ? "holds a key" : "is the leader";
+  const role = store.program.replication.roles?.join() === "shard" ? "holds a key" : "is the leader";
   return [
     `The balancer "${name}" does not remember which node of "${calls}" ${role}, so requests that it sends to other nodes take a detour or fail.`,
   ];
@@ -126,7 +128,7 @@ function listedSpares(system: System, topology: Topology): string[] {
   const warning = (caller: string | undefined, effect: string, advice: string): string =>
     `\`${formatPath([...system.path, "initiallyDown"])}\`: "${caller ?? "workload"}" ${effect} the replicas of "${system.name ?? "cluster"}" that are not running. ${advice}`;
   return topology.edges.flatMap(({ from, to }) => {
-    if (to !== system || (isSystem(from) && from.program.isAsync === true)) return [];
+    if (to !== system || (isSystem(from) && from.program.forwarding?.isAsync === true)) return [];
     const isStatic = "has a static member list, so it can send requests to";
     const useBalancer = "To avoid this, call them through a balancer with `healthCheck`.";
     if (!isSystem(from)) {
@@ -171,7 +173,7 @@ function poisonMessageWarnings(group: ClientGroup, topology: Topology): string[]
   if (![...topology.operationsOf(group)].some((f) => f === "cas" || f === "update")) return [];
   const reachedFrom = (system: System): System[] => eventuallyReached(system, "cas", topology.systems);
   const canFail = (system: System): boolean =>
-    system.program.contents !== undefined && !unsupportedBy(system).operations.includes("cas");
+    system.program.store?.contents !== undefined && !unsupportedBy(system).operations.includes("cas");
   return reachedFrom(topology.systemNamed(group.calls)).flatMap((system) => {
     const { program, options } = system.settings;
     const isBlockable = programs[program]!.calls(options).some(
@@ -190,8 +192,10 @@ function shortTtls(
   topology: Topology,
   minLatency: MinLatency,
 ): string[] {
-  const { ttl = Infinity, calls = "" } = options as { readonly ttl?: number; readonly calls?: string };
-  const fetchUs = program.name === "cache" ? minLatency(topology.systemNamed(calls), "reads") : 0;
+  const ttl = program.forwarding?.cacheTtlUs?.(options);
+  if (ttl === undefined) return [];
+  const calls = programs[program.name]!.calls(options)[0]!.system;
+  const fetchUs = minLatency(topology.systemNamed(calls), "reads");
   if (ttl >= fetchUs) return [];
   return [
     `\`${path.join(".")}.ttl\`: the entries of "${name}" expire after ${formatDuration(ttl)}, which is less than the time to fetch one from "${calls}" (at least ${formatDuration(fetchUs)}).`,
@@ -202,7 +206,7 @@ function shortTtls(
 function idlePartitions(group: ClientGroup, topology: Topology): string[] {
   const system = topology.systemNamed(group.calls);
   if (topology.edges.some(({ from, to }) => to === system && from !== group)) return [];
-  const partitions = system.program.partitions?.(system.settings.options) ?? 1;
+  const partitions = system.program.server?.partitions?.(system.settings.options) ?? 1;
   const { keys = partitions, rate, thinkTime, script = [] } = settingsOf(group);
   // Scripted and injected operations can name other keys.
   if (script.length > 0 || topology.faults.some((fault) => "operation" in fault)) return [];
@@ -227,7 +231,7 @@ function synchronizedClients(group: ClientGroup, topology: Topology, minLatency:
   const reached = new Set([callee]);
   for (const system of reached)
     for (const { from, to } of topology.edges)
-      if (from === system && system.program.isAsync !== true) reached.add(to);
+      if (from === system && system.program.forwarding?.isAsync !== true) reached.add(to);
   const exceeded = Array.from(reached)
     .flatMap((system) => burstLimits(system, topology))
     .find(({ requests }) => requests < count);
@@ -253,11 +257,14 @@ function burstLimits(system: System, topology: Topology): { path: Path; requests
   const burstOf = (rate: CallPolicy["rateLimit"]) =>
     rate?.algorithm === "token-bucket" ? rate.burst : rate?.calls;
   const limits: (readonly [Path, unknown])[] = [
-    [[...system.optionsAt, "maxInFlight"], system.program.isAsync === true ? undefined : maxInFlight],
+    [
+      [...system.optionsAt, "maxInFlight"],
+      system.program.forwarding?.isAsync === true ? undefined : maxInFlight,
+    ],
     [[...system.optionsAt, "queueSize"], queueSize === undefined ? undefined : concurrency + queueSize],
     [[...system.optionsAt, "rateLimit"], burstOf(rateLimit)],
     ...topology.edges
-      .filter(({ from }) => from === system && system.program.isAsync !== true)
+      .filter(({ from }) => from === system && system.program.forwarding?.isAsync !== true)
       .flatMap(({ policy, policyAt }): (readonly [Path, unknown])[] => [
         [
           [...policyAt, "bulkhead"],

@@ -1,21 +1,22 @@
 import { toPercent } from "../../base/index.ts";
 import {
-  RPC_TIMERS,
   callsInProgress,
   cooldownsOf,
   countdownsOf,
-  guarded,
-  onDownstreamResponse,
   onDownstreamDisconnect,
+  onDownstreamResponse,
   onDownstreamTimer,
   outstandingOf,
   reactionsOf,
+  RPC_TIMERS,
   saturationOf,
   spentReserveOf,
+  untriggeredLayers,
   type DownstreamResult,
 } from "../../rpc/index.ts";
 import {
   CLIENT_MESSAGES,
+  createProgramEntry,
   isProbe,
   type ClientReply,
   type ClientRequest,
@@ -27,7 +28,13 @@ import { respond } from "../respond.ts";
 import { slabInsert, slabRemove } from "../slab.ts";
 import { purge } from "./entries.ts";
 import { cacheMeasures, countCrashLosses, measureCache, measureDownCache } from "./measures.ts";
-import { ineffectiveCacheOptions, type CacheOptions } from "./options.ts";
+import {
+  cacheCalls,
+  cacheOptions,
+  cacheProblems,
+  ineffectiveCacheOptions,
+  type CacheOptions,
+} from "./options.ts";
 import { onFetched, onRead } from "./reads.ts";
 import {
   callerOf,
@@ -49,11 +56,8 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
   name: "cache",
   messages: CLIENT_MESSAGES,
   timers: ["work", "write-behind", ...RPC_TIMERS],
-  workTimers: ["work"],
-  ignoresWallClock: true,
   init: createCache,
   onRestart: (_durable, ctx, options, saved) => createCache(options, ctx, saved as CrashLosses | undefined),
-  saveAccounting: countCrashLosses,
   onMessage(state, from, message, ctx) {
     if (message.kind === "Response") {
       onCallResult(state, onDownstreamResponse(state.downstream, from, message, ctx), ctx);
@@ -74,80 +78,117 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
     else if (name !== "work") onCallResult(state, onDownstreamTimer(state.downstream, name, key, ctx), ctx);
     else onRequest(state, (slabRemove(state.tasks, key) as Extract<Task, { kind: "request" }>).asker, ctx);
   },
-  onDisconnect(state, peer, _reason, ctx) {
-    for (const ended of onDownstreamDisconnect(state.downstream, peer, ctx)) onCallResult(state, ended, ctx);
+  network: {
+    onDisconnect(state, peer, _reason, ctx) {
+      for (const ended of onDownstreamDisconnect(state.downstream, peer, ctx))
+        onCallResult(state, ended, ctx);
+    },
   },
-  commands: ["purge"],
-  onCommand(state) {
-    if (state.entries.size === 0) return "the cache is empty";
-    purge(state);
-    return undefined;
+  timing: { workTimers: ["work"], ignoresWallClock: true },
+  admin: {
+    commands: ["purge"],
+    onCommand(state) {
+      if (state.entries.size === 0) return "the cache is empty";
+      purge(state);
+      return undefined;
+    },
   },
-  reconfigurable: ["serviceTime"],
-  onReconfigure(state, to) {
-    state.options = { ...state.options, ...to };
+  config: {
+    reconfigurable: ["serviceTime"],
+    onReconfigure(state, to) {
+      state.options = { ...state.options, ...to };
+    },
+    untriggeredOptions({
+      expired,
+      refreshed,
+      evicted,
+      stale,
+      joined,
+      voided,
+      hasLeaseConflict,
+      hasRenewedHit,
+      hasLateAbsentHit,
+      downstream,
+    }) {
+      const { layers } = downstream[0]!.caller;
+      const noExpiry = (option: "ttl" | "negativeTtl"): string | false =>
+        expired[option] + refreshed[option] === 0 && "expired no entry that was read again";
+      return {
+        ttl: noExpiry("ttl"),
+        negativeTtl: !hasLateAbsentHit && noExpiry("negativeTtl"),
+        ttlJitter: noExpiry("ttl") && noExpiry("negativeTtl"),
+        refreshAhead: refreshed.ttl + refreshed.negativeTtl === 0 && "no entry refreshed",
+        slidingTtl: !hasRenewedHit && "no hit on an entry older than its TTL",
+        capacity: evicted === 0 && "no eviction",
+        eviction: evicted === 0 && "no eviction",
+        staleWhileRevalidate: stale === 0 && "no stale response",
+        singleFlight: joined === 0 && "no read joined a fetch",
+        leases: joined + voided === 0 && !hasLeaseConflict && "no fetch shared and no value discarded",
+        ...(layers && untriggeredLayers("policy", [layers])),
+      };
+    },
+    ineffectiveOptions: ineffectiveCacheOptions,
   },
-  isProxy: true,
-  notes: ["buffered", "discard"],
-  pendingWrites: ({ unwritten, tasks, downstream }) => [
-    ...callsInProgress(downstream),
-    ...Array.from(unwritten, ([key, { value, operationId }]) => ({ f: "write", key, value, operationId })),
-    ...tasks.at.flatMap((task) => (task !== undefined && "asker" in task ? task.asker.request : [])),
-  ],
-  undelivered: ({ unwritten, overdue }) => ({
-    count: unwritten.size,
-    sinceUs: overdue.values().next().value ?? Infinity,
-  }),
-  describe,
-  cooldowns: ({ downstream }, nowUs) => downstream.flatMap(({ caller }) => cooldownsOf(caller, nowUs)),
-  storedData: ({ refreshedUs, options: { ttl = Infinity, staleWhileRevalidate } }) =>
-    refreshedUs === undefined ? undefined : { refreshedUs, lifetimeUs: ttl + staleWhileRevalidate },
-  defersWrites: ({ writePolicy }) => writePolicy === "write-behind",
-  isAdaptive: () => true,
-  reactions: ({ downstream }) => downstream.flatMap(({ caller }) => reactionsOf(caller)),
-  countdowns: ({ downstream }) => downstream.flatMap(({ caller }) => countdownsOf(caller)),
-  spentReserve: ({ downstream }) => downstream.map(({ caller }) => spentReserveOf(caller)).find(Boolean),
-  outstanding: ({ downstream }) => downstream.flatMap(({ caller }) => outstandingOf(caller)),
-  measures: cacheMeasures,
-  measure: measureCache,
-  measureDown: (saved) => measureDownCache(saved as CrashLosses),
-  assumptions: [
-    "A cache is empty after a restart, and its unflushed writes are lost.",
-    "An application and its cache are one node: a cache access takes only `serviceTime`.",
-  ],
-  forwards: ["tenant", "priority"],
-  saturation: ({ downstream }) => [saturationOf(downstream[0]!.caller)],
-  untriggeredOptions({
-    expired,
-    refreshed,
-    evicted,
-    stale,
-    joined,
-    voided,
-    hasLeaseConflict,
-    hasRenewedHit,
-    hasLateAbsentHit,
-    downstream,
-  }) {
-    const { layers } = downstream[0]!.caller;
-    const noExpiry = (option: "ttl" | "negativeTtl"): string | false =>
-      expired[option] + refreshed[option] === 0 && "expired no entry that was read again";
-    return {
-      ttl: noExpiry("ttl"),
-      negativeTtl: !hasLateAbsentHit && noExpiry("negativeTtl"),
-      ttlJitter: noExpiry("ttl") && noExpiry("negativeTtl"),
-      refreshAhead: refreshed.ttl + refreshed.negativeTtl === 0 && "no entry refreshed",
-      slidingTtl: !hasRenewedHit && "no hit on an entry older than its TTL",
-      capacity: evicted === 0 && "no eviction",
-      eviction: evicted === 0 && "no eviction",
-      staleWhileRevalidate: stale === 0 && "no stale response",
-      singleFlight: joined === 0 && "no read joined a fetch",
-      leases: joined + voided === 0 && !hasLeaseConflict && "no fetch shared and no value discarded",
-      ...(layers && guarded.untriggered("policy", [layers])),
-    };
+  forwarding: {
+    cacheTtlUs: ({ ttl }) => ttl,
+    isProxy: true,
+    pendingWrites: ({ unwritten, tasks, downstream }) => [
+      ...callsInProgress(downstream),
+      ...Array.from(unwritten, ([key, { value, operationId }]) => ({ f: "write", key, value, operationId })),
+      ...tasks.at.flatMap((task) => (task !== undefined && "asker" in task ? task.asker.request : [])),
+    ],
+    undelivered: ({ unwritten, overdue }) => ({
+      count: unwritten.size,
+      sinceUs: overdue.values().next().value ?? Infinity,
+    }),
+    defersWrites: ({ writePolicy }) => writePolicy === "write-behind",
+    forwards: ["tenant", "priority"],
   },
-  ineffectiveOptions: ineffectiveCacheOptions,
+  metrics: {
+    saveAccounting: countCrashLosses,
+    measures: cacheMeasures,
+    measure: measureCache,
+    measureDown: (saved) => measureDownCache(saved as CrashLosses),
+  },
+  recovery: {
+    cooldowns: ({ downstream }, nowUs) => downstream.flatMap(({ caller }) => cooldownsOf(caller, nowUs)),
+    storedData: ({ refreshedUs, options: { ttl = Infinity, staleWhileRevalidate } }) =>
+      refreshedUs === undefined ? undefined : { refreshedUs, lifetimeUs: ttl + staleWhileRevalidate },
+    isAdaptive: () => true,
+    reactions: ({ downstream }) => downstream.flatMap(({ caller }) => reactionsOf(caller)),
+    countdowns: ({ downstream }) => downstream.flatMap(({ caller }) => countdownsOf(caller)),
+    spentReserve: ({ downstream }) => downstream.map(({ caller }) => spentReserveOf(caller)).find(Boolean),
+    outstanding: ({ downstream }) => downstream.flatMap(({ caller }) => outstandingOf(caller)),
+    saturation: ({ downstream }) => [saturationOf(downstream[0]!.caller)],
+  },
+  server: {
+    disabledOperations: ({ writePolicy }) =>
+      writePolicy === "write-behind"
+        ? { operations: ["cas"], setting: "writePolicy: write-behind" }
+        : undefined,
+  },
+  display: {
+    kind: "cache",
+    notes: ["buffered", "discard"],
+    describe,
+    assumptions: [
+      "A cache is empty after a restart, and its unflushed writes are lost.",
+      "An application and its cache are one node: a cache access takes only `serviceTime`.",
+    ],
+  },
 };
+
+const WARM_UP_HINT =
+  'a cache starts empty; to fill it first, start "rate" with a ramp, as in [[0s, 10/s], [30s, 500/s]], and put the faults after it';
+
+export const entry = createProgramEntry({
+  program: cache,
+  options: cacheOptions,
+  problems: cacheProblems,
+  calls: cacheCalls,
+  isFlat: true,
+  hintFor: (key) => (/^(warm|pre-?(warm|load|fill))/i.test(key) ? WARM_UP_HINT : undefined),
+});
 
 function onRequest(
   state: CacheState,

@@ -103,7 +103,7 @@ export const cacheOptions = z.strictObject({
 }) satisfies z.ZodType<CacheOptions>;
 
 export function cacheCalls({ calls, policy }: CacheOptions): readonly SystemCall[] {
-  return [{ at: ["calls"], system: calls, policy, policyAt: ["policy"] }];
+  return [{ at: ["calls"], system: calls, retriesByDefault: true, policy, policyAt: ["policy"] }];
 }
 
 /** Validates combinations of options. */

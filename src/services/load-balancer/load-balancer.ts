@@ -1,6 +1,7 @@
 import { limitCooldowns, limitReactions } from "../../rpc/index.ts";
 import {
   CLIENT_MESSAGES,
+  createProgramEntry,
   isLoad,
   type Cancel,
   type ClientReply,
@@ -22,7 +23,14 @@ import {
   onWorkDone,
   sendHealthCheck,
 } from "./requests.ts";
-import { ineffectiveBalancerOptions, type BalancerConfig } from "./schema.ts";
+import {
+  balancerCalls,
+  balancerOptions,
+  balancerProblems,
+  ineffectiveBalancerOptions,
+  resolveBalancerOptions,
+  type BalancerConfig,
+} from "./schema.ts";
 import type { Server } from "./servers.ts";
 import { createBalancer, EVIDENCE, type BalancerState } from "./state.ts";
 
@@ -31,8 +39,6 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
   name: "load-balancer",
   messages: { ...CLIENT_MESSAGES, Cancel: { family: "client" } },
   timers: ["work", "timeout", "check", "return"],
-  workTimers: ["work"],
-  ignoresWallClock: true,
   init: (options, ctx) => createBalancer(options, ctx),
   onRestart: (_durable, ctx, options) => createBalancer(options, ctx),
   onMessage(state, from, message, ctx) {
@@ -48,102 +54,138 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     else runHealthChecks(state, ctx, sendHealthCheck);
     if (state.waiting > 0) admit(state, ctx);
   },
-  onDisconnect(state, peer, reason, ctx) {
-    onDisconnect(state, peer, reason, ctx);
-    if (state.waiting > 0) admit(state, ctx);
-  },
-  commands: ["drain", "ready"],
-  undoCommands: { drain: "ready" },
-  commandTargets: "many",
-  onCommand(state, request, about, ctx) {
-    const reason = drain(state, about, request === "drain", ctx);
-    if (state.waiting > 0) admit(state, ctx);
-    return reason;
-  },
-  cancels: true,
-  reconfigurable: ["rateLimit", "serviceTime"],
-  onReconfigure(state, to) {
-    state.options = { ...state.options, ...to };
-    if ("rateLimit" in to) state.limiter.clear();
-  },
-  describe,
-  notes: ["health"],
-  keyEvents: ["health"],
-  pendingWrites: ({ pending }) => pending.flatMap((one) => one?.request ?? []),
-  outstanding: ({ pending, options }) =>
-    options.connections === undefined
-      ? []
-      : pending.flatMap((one) => (one?.client === undefined ? [] : one.arrivedUs)),
-  isAdaptive: ({ options }) =>
-    (options.passiveHealthCheck ?? options.healthCheck ?? options.rateLimit) !== undefined,
-  cooldowns: ({ limiter, options }, nowUs) => limitCooldowns(limiter.values(), options.rateLimit, nowUs),
-  reactions: ({ limiter, options }) => limitReactions(limiter.values(), options.rateLimit),
-  countdowns: (state, _, nowUs) => healthCountdowns(state, nowUs),
-  measures: {
-    arrived: { ...counter("requests that arrived"), whilePaused: "arrivals" },
-    repeated: { ...counter("arrivals that were retries"), whilePaused: "retries" },
-    throttled: counter("requests over the rate limit"),
-    retried: counter("retries on the same or another backend"),
-    failed: counter("requests that no backend served"),
-    answered: counter("requests that received a response"),
-    timely: counter("successful responses received in time"),
-    late: counter("successful responses received after the request was abandoned"),
-    ejections: counter("backends ejected by an active or a passive health check"),
-    "queue-length": {
-      kind: "gauge",
-      description: "requests waiting for a backend connection",
-      role: "backlog",
-      whilePaused: "requests",
-      of: ({ waitingLoad }: BalancerState) => waitingLoad,
-    },
-    "in flight": {
-      kind: "gauge",
-      description: "requests in flight at nodes, or waiting to be retried at the same node",
-    },
-    healthy: { kind: "gauge", description: "backends in rotation" },
-    "burst in use": {
-      kind: "gauge",
-      description: "requests admitted in excess of the sustained rate limit",
-      role: "burst",
+  network: {
+    onDisconnect(state, peer, reason, ctx) {
+      onDisconnect(state, peer, reason, ctx);
+      if (state.waiting > 0) admit(state, ctx);
     },
   },
-  measure: (state, nowUs) => [
-    state.arrived,
-    state.repeated,
-    state.throttled,
-    state.retried,
-    state.failed,
-    state.answered,
-    state.timely,
-    state.late,
-    state.ejections,
-    state.waitingLoad,
-    state.pending.filter((one) => one !== undefined && one.server >= 0 && isLoad(one.request)).length,
-    state.servers.alive.length,
-    burstInUse(state.limiter, state.options.rateLimit, nowUs),
-  ],
-  assumptions: [
-    "A load balancer accepts any number of requests, unless it has a rate limit.",
-    "A load balancer follows a store's redirect to its leader.",
-  ],
-  hasOtherBottleneck: ({ rateLimit }) => rateLimit !== undefined,
-  saturation: ({ saturation }) => [saturation],
-  honors: ({ shuffleShardSize, rateLimit }) =>
-    shuffleShardSize !== undefined || rateLimit?.per === "tenant" ? ["tenant"] : [],
-  forwards: ["tenant", "priority", "deadline", "cancellation"],
-  untriggeredOptions: ({ options, throttled, hadFailure, triggered }) => ({
-    // A preset can have an effect only through `withReplacement`, or through how it handles failures and waits for a
-    // connection. In everything else, presets match the defaults.
-    preset:
-      !hadFailure &&
-      !triggered.connections &&
-      !(options.algorithm === "power-of-two-choices" && options.withReplacement) &&
-      "no attempt failed",
-    rateLimit: throttled === 0 && "no request throttled",
-    ...Object.fromEntries(Object.entries(EVIDENCE).map(([key, text]) => [key, !(key in triggered) && text])),
-  }),
-  ineffectiveOptions: ineffectiveBalancerOptions,
+  timing: { workTimers: ["work"], ignoresWallClock: true },
+  admin: {
+    commands: ["drain", "ready"],
+    undoCommands: { drain: "ready" },
+    commandTargets: "many",
+    onCommand(state, request, about, ctx) {
+      const reason = drain(state, about, request === "drain", ctx);
+      if (state.waiting > 0) admit(state, ctx);
+      return reason;
+    },
+  },
+  config: {
+    reconfigurable: ["rateLimit", "serviceTime"],
+    onReconfigure(state, to) {
+      state.options = { ...state.options, ...to };
+      if ("rateLimit" in to) state.limiter.clear();
+    },
+    untriggeredOptions: ({ options, throttled, hadFailure, triggered }) => ({
+      // A preset can have an effect only through `withReplacement`, or through how it handles failures and waits for a
+      // connection. In everything else, presets match the defaults.
+      preset:
+        !hadFailure &&
+        !triggered.connections &&
+        !(options.algorithm === "power-of-two-choices" && options.withReplacement) &&
+        "no attempt failed",
+      rateLimit: throttled === 0 && "no request throttled",
+      ...Object.fromEntries(
+        Object.entries(EVIDENCE).map(([key, text]) => [key, !(key in triggered) && text]),
+      ),
+    }),
+    ineffectiveOptions: ineffectiveBalancerOptions,
+  },
+  server: {
+    requestPath: ({ serviceTime, calls }) => ({ serviceTime, steps: [[{ to: calls }]] }),
+    cancels: true,
+    hasOtherBottleneck: ({ rateLimit }) => rateLimit !== undefined,
+    honors: ({ shuffleShardSize, rateLimit }) =>
+      shuffleShardSize !== undefined || rateLimit?.per === "tenant" ? ["tenant"] : [],
+  },
+  forwarding: {
+    pendingWrites: ({ pending }) => pending.flatMap((one) => one?.request ?? []),
+    forwards: ["tenant", "priority", "deadline", "cancellation"],
+  },
+  metrics: {
+    measures: {
+      arrived: { ...counter("requests that arrived"), whilePaused: "arrivals" },
+      repeated: { ...counter("arrivals that were retries"), whilePaused: "retries" },
+      throttled: counter("requests over the rate limit"),
+      retried: counter("retries on the same or another backend"),
+      failed: counter("requests that no backend served"),
+      answered: counter("requests that received a response"),
+      timely: counter("successful responses received in time"),
+      late: counter("successful responses received after the request was abandoned"),
+      ejections: counter("backends ejected by an active or a passive health check"),
+      "queue-length": {
+        kind: "gauge",
+        description: "requests waiting for a backend connection",
+        role: "backlog",
+        whilePaused: "requests",
+        of: ({ waitingLoad }: BalancerState) => waitingLoad,
+      },
+      "in flight": {
+        kind: "gauge",
+        description: "requests in flight at nodes, or waiting to be retried at the same node",
+      },
+      healthy: { kind: "gauge", description: "backends in rotation" },
+      "burst in use": {
+        kind: "gauge",
+        description: "requests admitted in excess of the sustained rate limit",
+        role: "burst",
+      },
+    },
+    measure: (state, nowUs) => [
+      state.arrived,
+      state.repeated,
+      state.throttled,
+      state.retried,
+      state.failed,
+      state.answered,
+      state.timely,
+      state.late,
+      state.ejections,
+      state.waitingLoad,
+      state.pending.filter((one) => one !== undefined && one.server >= 0 && isLoad(one.request)).length,
+      state.servers.alive.length,
+      burstInUse(state.limiter, state.options.rateLimit, nowUs),
+    ],
+  },
+  recovery: {
+    feedback(config) {
+      const { healthCheck, passiveHealthCheck, retries } = resolveBalancerOptions(config);
+      return [
+        ...((healthCheck ?? passiveHealthCheck) === undefined ? [] : ["ejection by"]),
+        ...(retries.most > 0 ? ["retries by"] : []),
+      ];
+    },
+    outstanding: ({ pending, options }) =>
+      options.connections === undefined
+        ? []
+        : pending.flatMap((one) => (one?.client === undefined ? [] : one.arrivedUs)),
+    isAdaptive: ({ options }) =>
+      (options.passiveHealthCheck ?? options.healthCheck ?? options.rateLimit) !== undefined,
+    cooldowns: ({ limiter, options }, nowUs) => limitCooldowns(limiter.values(), options.rateLimit, nowUs),
+    reactions: ({ limiter, options }) => limitReactions(limiter.values(), options.rateLimit),
+    countdowns: (state, _, nowUs) => healthCountdowns(state, nowUs),
+    saturation: ({ saturation }) => [saturation],
+  },
+  display: {
+    kind: "load-balancer",
+    describe,
+    notes: ["health"],
+    keyEvents: ["health"],
+    assumptions: [
+      "A load balancer accepts any number of requests, unless it has a rate limit.",
+      "A load balancer follows a store's redirect to its leader.",
+    ],
+  },
 };
+
+export const entry = createProgramEntry({
+  program: balancer,
+  options: balancerOptions,
+  problems: balancerProblems,
+  calls: balancerCalls,
+  isFlat: true,
+});
 
 function counter(description: string): Measure {
   return { kind: "counter", description };

@@ -1,6 +1,7 @@
 import { fifoLength } from "../../base/index.ts";
 import {
   CLIENT_MESSAGES,
+  createProgramEntry,
   takeSynced,
   toCanonicalJson,
   type ClientReply,
@@ -34,7 +35,7 @@ import {
 import { onStoreHeartbeat } from "./failover.ts";
 import { measureQueue, queueMeasures } from "./measures.ts";
 import { drop, onDue, restore } from "./messages.ts";
-import { queueOptions, type QueueConfig } from "./options.ts";
+import { queueCalls, queueOptions, queueProblems, type QueueConfig } from "./options.ts";
 import { createQueueState, type QueueState } from "./state.ts";
 
 /**
@@ -45,7 +46,6 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
   name: "queue",
   messages: CLIENT_MESSAGES,
   timers: ["lease", "due", "check", "flush", "backoff", "probe", "ttl", "heartbeat"],
-  ignoresWallClock: true,
   init(options, ctx) {
     const state = createQueueState(options, ctx);
     sendInitialHeartbeats(state, ctx);
@@ -63,7 +63,6 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
     deliver(state, ctx);
     return state;
   },
-  saveAccounting,
   onMessage(state, from, message, ctx) {
     if (message.kind === "Request") onSend(state, { client: from, request: message }, ctx);
     else if (!isHeartbeatReply(message)) onDeliveryResponse(state, message, ctx);
@@ -82,101 +81,135 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
     else onVisibilityTimeout(state, key, ctx);
     dispatch(state, ctx);
   },
-  onDisk(state, token, ctx) {
-    if (token === FLUSH_TOKEN) return;
-    for (const sender of takeSynced(state, ctx, () => 1)) sendAck(sender, ctx);
+  disk: {
+    onDisk(state, token, ctx) {
+      if (token === FLUSH_TOKEN) return;
+      for (const sender of takeSynced(state, ctx, () => 1)) sendAck(sender, ctx);
+    },
+    usesDisk: ({ durable = true }) => durable,
   },
-  onDisconnect(state, peer, _reason, ctx) {
-    onConsumerDisconnect(state, peer, ctx);
-    dispatch(state, ctx);
+  network: {
+    onDisconnect(state, peer, _reason, ctx) {
+      onConsumerDisconnect(state, peer, ctx);
+      dispatch(state, ctx);
+    },
   },
-  unsupportedOperations: ["read"],
-  commands: ["redrive"],
-  onCommand(state, _request, _about, ctx) {
-    if (state.dead.length === 0) return "the dead-letter queue is empty";
-    redrive(state, ctx);
-    deliver(state, ctx);
-    return undefined;
+  timing: { ignoresWallClock: true },
+  admin: {
+    commands: ["redrive"],
+    onCommand(state, _request, _about, ctx) {
+      if (state.dead.length === 0) return "the dead-letter queue is empty";
+      redrive(state, ctx);
+      deliver(state, ctx);
+      return undefined;
+    },
   },
-  isAsync: true,
-  pendingWrites: pendingOperations,
-  atMostOnceDeliveries: (state) => atMostOnceDeliveries(state).map(({ node, id }) => ({ node, id })),
-  undelivered(state, _nowUs, missing) {
-    const dueUs = [
-      ...state.messages.at.flatMap((one) =>
-        one === undefined || one.where === "done" ? [] : one.storedUs + state.options.deliveryDelay,
-      ),
-      ...atMostOnceDeliveries(state).flatMap(({ id, sentUs }) => (missing?.has(id) ? [] : sentUs)),
-    ];
-    return { count: dueUs.length, sinceUs: dueUs.reduce((minUs, us) => Math.min(minUs, us), Infinity) };
+  config: {
+    untriggeredOptions({ triggered, counts: { refused, deduplicated } }, neverFired) {
+      const noOverflow =
+        refused === 0 && triggered.backpressure !== true && triggered.overflow !== true && "no overflow";
+      const noRedelivery = triggered.redelivery !== true && "no unexpired message requeued";
+      // The requeue position can also matter in an overflow, which may drop a message based on its position.
+      const noChoice = triggered.order !== true && triggered.overflow !== true;
+      const noRejected = noChoice || triggered["requeue.rejected"] !== true;
+      const noExpired = noChoice || triggered["requeue.expired"] !== true;
+      const sameOrder = "same delivery order as the default, `original`";
+      return {
+        ttl: triggered.ttl !== true && "no message expired",
+        maxLength: noOverflow,
+        overflow: noOverflow,
+        deduplicationWindow: deduplicated === 0 && "no duplicate dropped",
+        visibilityTimeout: neverFired("lease") && "never expired",
+        redeliveryDelay: noRedelivery,
+        requeue: noRedelivery || (noRejected && noExpired && sameOrder),
+        "requeue.rejected": noRejected && sameOrder,
+        "requeue.expired": noExpired && sameOrder,
+        prefetch: triggered.prefetch !== true && "no message was ready while another was in flight",
+        maxDeliveries: triggered.deliveries !== true && "no message reached the limit",
+        maxStalledCount: triggered.expiries !== true && "no message reached the limit",
+        lateAck: triggered.late !== true && "no late success for a pending message",
+        orderByKey: triggered.perKey !== true && "no message waited for its key",
+      };
+    },
+    ineffectiveOptions: ({ order }, { hasWrites, priorityProblem }) =>
+      hasWrites
+        ? { order: order === "priority" && priorityProblem }
+        : Object.fromEntries(
+            Object.keys(queueOptions.shape).map((option) => [
+              option,
+              option !== "consumer" && "no writes arrive",
+            ]),
+          ),
   },
-  describe,
-  notes: ["consumer", "dead-letter"],
-  keyEvents: ["consumer", "dead-letter"],
-  // A suspended consumer receives no messages, so its overdue deliveries hold no usable capacity.
-  outstanding: ({ deliveries, consumers }) =>
-    deliveries.at.flatMap((one) =>
-      one === undefined || (one.isOverdue && consumers[one.consumer]!.isSuspended) ? [] : one.sentUs,
-    ),
-  isAdaptive: () => true,
-  saturation: ({ saturation }) => [saturation],
-  cooldowns: (state) => [
-    ...overdueCooldowns(state),
-    ...(state.delayed > 0
-      ? [{ name: "delivery delay", durationUs: state.options.deliveryDelay, isLatent: true } as const]
-      : []),
-  ],
-  measures: queueMeasures,
-  measure: measureQueue,
-  measureDown: measureDownQueue,
-  assumptions: [
-    "A queue pushes messages to its consumers; they do not poll.",
-    "A crashed consumer is detected when a visibility timeout expires, or immediately with `network.connections`.",
-    "A restarted consumer receives messages again within about a second; those that it held wait for their visibility timeout.",
-    "A restart of the queue resets the failure counts of its messages.",
-    "The replicas of a queue share nothing: limits, order and deduplication apply to each one separately.",
-    "An acknowledgment reaches the queue's disk within a second; if the queue crashes before that, the message is redelivered.",
-    "With `delivery: at-most-once`, the removal of a message is durable as soon as it is sent, and takes no time.",
-  ],
-  usesDisk: ({ durable = true }) => durable,
-  honors: ({ order }) => (order === "priority" ? ["priority"] : []),
-  forwards: ["tenant", "priority"],
-  untriggeredOptions({ triggered, counts: { refused, deduplicated } }, neverFired) {
-    const noOverflow =
-      refused === 0 && triggered.backpressure !== true && triggered.overflow !== true && "no overflow";
-    const noRedelivery = triggered.redelivery !== true && "no unexpired message requeued";
-    // The requeue position can also matter in an overflow, which may drop a message based on its position.
-    const noChoice = triggered.order !== true && triggered.overflow !== true;
-    const noRejected = noChoice || triggered["requeue.rejected"] !== true;
-    const noExpired = noChoice || triggered["requeue.expired"] !== true;
-    const sameOrder = "same delivery order as the default, `original`";
-    return {
-      ttl: triggered.ttl !== true && "no message expired",
-      maxLength: noOverflow,
-      overflow: noOverflow,
-      deduplicationWindow: deduplicated === 0 && "no duplicate dropped",
-      visibilityTimeout: neverFired("lease") && "never expired",
-      redeliveryDelay: noRedelivery,
-      requeue: noRedelivery || (noRejected && noExpired && sameOrder),
-      "requeue.rejected": noRejected && sameOrder,
-      "requeue.expired": noExpired && sameOrder,
-      prefetch: triggered.prefetch !== true && "no message was ready while another was in flight",
-      maxDeliveries: triggered.deliveries !== true && "no message reached the limit",
-      maxStalledCount: triggered.expiries !== true && "no message reached the limit",
-      lateAck: triggered.late !== true && "no late success for a pending message",
-      orderByKey: triggered.perKey !== true && "no message waited for its key",
-    };
+  server: {
+    unsupportedOperations: ["read"],
+    honors: ({ order }) => (order === "priority" ? ["priority"] : []),
   },
-  ineffectiveOptions: ({ order }, { hasWrites, priorityProblem }) =>
-    hasWrites
-      ? { order: order === "priority" && priorityProblem }
-      : Object.fromEntries(
-          Object.keys(queueOptions.shape).map((option) => [
-            option,
-            option !== "consumer" && "no writes arrive",
-          ]),
+  forwarding: {
+    isAsync: true,
+    pendingWrites: pendingOperations,
+    atMostOnceDeliveries: (state) => atMostOnceDeliveries(state).map(({ node, id }) => ({ node, id })),
+    undelivered(state, _nowUs, missing) {
+      const dueUs = [
+        ...state.messages.at.flatMap((one) =>
+          one === undefined || one.where === "done" ? [] : one.storedUs + state.options.deliveryDelay,
         ),
+        ...atMostOnceDeliveries(state).flatMap(({ id, sentUs }) => (missing?.has(id) ? [] : sentUs)),
+      ];
+      return { count: dueUs.length, sinceUs: dueUs.reduce((minUs, us) => Math.min(minUs, us), Infinity) };
+    },
+    forwards: ["tenant", "priority"],
+  },
+  metrics: {
+    saveAccounting,
+    measures: queueMeasures,
+    measure: measureQueue,
+    measureDown: measureDownQueue,
+  },
+  recovery: {
+    feedback({ preset, ...own }) {
+      // `maxStalledCount` is a separate limit for redeliveries after a visibility timeout.
+      const { maxDeliveries = Infinity, maxStalledCount = maxDeliveries } = { ...preset, ...own };
+      return maxDeliveries > 1 || maxStalledCount > 1 ? ["redelivery by"] : [];
+    },
+    // A suspended consumer receives no messages, so its overdue deliveries hold no usable capacity.
+    outstanding: ({ deliveries, consumers }) =>
+      deliveries.at.flatMap((one) =>
+        one === undefined || (one.isOverdue && consumers[one.consumer]!.isSuspended) ? [] : one.sentUs,
+      ),
+    isAdaptive: () => true,
+    saturation: ({ saturation }) => [saturation],
+    cooldowns: (state) => [
+      ...overdueCooldowns(state),
+      ...(state.delayed > 0
+        ? [{ name: "delivery delay", durationUs: state.options.deliveryDelay, isLatent: true } as const]
+        : []),
+    ],
+  },
+  display: {
+    kind: "queue",
+    describe,
+    notes: ["consumer", "dead-letter"],
+    keyEvents: ["consumer", "dead-letter"],
+    assumptions: [
+      "A queue pushes messages to its consumers; they do not poll.",
+      "A crashed consumer is detected when a visibility timeout expires, or immediately with `network.connections`.",
+      "A restarted consumer receives messages again within about a second; those that it held wait for their visibility timeout.",
+      "A restart of the queue resets the failure counts of its messages.",
+      "The replicas of a queue share nothing: limits, order and deduplication apply to each one separately.",
+      "An acknowledgment reaches the queue's disk within a second; if the queue crashes before that, the message is redelivered.",
+      "With `delivery: at-most-once`, the removal of a message is durable as soon as it is sent, and takes no time.",
+    ],
+  },
 };
+
+export const entry = createProgramEntry({
+  program: queue,
+  options: queueOptions,
+  problems: queueProblems,
+  calls: queueCalls,
+  isFlat: true,
+});
 
 /**
  * The token that identifies a disk sync of consumer acknowledgments, as opposed to the syncs that producers wait for.

@@ -175,6 +175,7 @@ export function serviceCalls({ calls, policy: common }: ServiceOptions): readonl
     system: to,
     only,
     probability,
+    retriesByDefault: true,
     policy: policy ?? common,
     policyAt: policy === undefined ? ["policy"] : ["calls", ...at.slice(0, -1), "policy"],
   }));

@@ -2,7 +2,6 @@ import {
   callsInProgress,
   cooldownsOf,
   countdownsOf,
-  guarded,
   isAdaptiveCaller,
   limitCooldowns,
   limitReactions,
@@ -14,9 +13,11 @@ import {
   RPC_TIMERS,
   saturationOf,
   spentReserveOf,
+  untriggeredLayers,
 } from "../../rpc/index.ts";
 import {
   CLIENT_MESSAGES,
+  createProgramEntry,
   type Cancel,
   type ClientReply,
   type ClientRequest,
@@ -29,7 +30,14 @@ import {
 } from "../../runtime/index.ts";
 import { remainingWaitUs, type Job } from "./jobs.ts";
 import { measureService, serviceMeasures } from "./measures.ts";
-import { ineffectiveServiceOptions, serviceHonors, type ServiceOptions } from "./options.ts";
+import {
+  ineffectiveServiceOptions,
+  serviceCalls,
+  serviceHonors,
+  serviceOptions,
+  serviceProblems,
+  type ServiceOptions,
+} from "./options.ts";
 import { needsProcessorSharing, takeCompleted } from "./processor-sharing.ts";
 import { fillFreeSlots, onCallEnded, onCancel, onQueueTimeout, onRequest, onWorkDone } from "./requests.ts";
 import { createService, type ServiceState } from "./state.ts";
@@ -110,15 +118,12 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
   name: "service",
   messages: { ...CLIENT_MESSAGES, Cancel: { family: "client" } },
   timers: ["work", "progress", "pause", "wait-timeout", ...RPC_TIMERS],
-  workTimers: ["work", "progress", "pause"],
-  ignoresWallClock: true,
   init: (options, ctx) => createService(options, ctx),
   onRestart(_durable, ctx, options) {
     const state = createService(options, ctx);
     startProcess(state, ctx.workTime(), ctx);
     return state;
   },
-
   onMessage(state, from, message, ctx) {
     if (message.kind === "Request") {
       onRequest(state, from, message, ctx);
@@ -131,7 +136,6 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
     const result = onDownstreamResponse(state.downstream, from, message, ctx);
     if (result !== undefined) onCallEnded(state, result, ctx);
   },
-
   onTimer(state, name, ctx, key) {
     if (name === "work") onWorkDone(state, key, ctx);
     else if (name === "wait-timeout") onQueueTimeout(state, key, ctx);
@@ -142,57 +146,81 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
       if (result !== undefined) onCallEnded(state, result, ctx);
     }
   },
-
-  onDisconnect(state, peer, _reason, ctx) {
-    for (const result of onDownstreamDisconnect(state.downstream, peer, ctx)) onCallEnded(state, result, ctx);
+  network: {
+    onDisconnect(state, peer, _reason, ctx) {
+      for (const result of onDownstreamDisconnect(state.downstream, peer, ctx))
+        onCallEnded(state, result, ctx);
+    },
   },
-
-  pendingWrites: pendingCalls,
-  notes: ["skipped-call"],
-  cancels: true,
-  reconfigurable: RECONFIGURABLE_OPTIONS,
-  onReconfigure: reconfigureService,
-  onReseed: resampleServiceTimes,
-  describe: describeService,
-  cooldowns: ({ downstream, limiter, options, startedUs, coldStartUs }, nowUs, workUs) => [
-    ...(workUs < startedUs ? [{ name: "cold start", durationUs: coldStartUs }] : []),
-    ...downstream.flatMap(({ caller }) => cooldownsOf(caller, nowUs)),
-    ...limitCooldowns(limiter.values(), options.rateLimit, nowUs),
-    ...(options.warmUp !== undefined && workUs < startedUs + options.warmUp.duration
-      ? [{ name: "warm-up", durationUs: options.warmUp.duration }]
-      : []),
-  ],
-  // `cores` and `contention` count as adaptive, because the number of requests that share cores can grow while their
-  // remaining work shrinks.
-  isAdaptive: ({ options, adaptiveLimit, downstream }) =>
-    (adaptiveLimit ?? options.rateLimit ?? options.cores ?? options.contention) !== undefined ||
-    downstream.some(({ caller }) => isAdaptiveCaller(caller)),
-  reactions: ({ coldStarts, downstream, limiter, options }) => [
-    { name: "a cold start", count: coldStarts },
-    ...downstream.flatMap(({ caller }) => reactionsOf(caller)),
-    ...limitReactions(limiter.values(), options.rateLimit),
-  ],
-  countdowns: ({ downstream }) => downstream.flatMap(({ caller }) => countdownsOf(caller)),
-  spentReserve: ({ downstream }) => downstream.map(({ caller }) => spentReserveOf(caller)).find(Boolean),
-  outstanding: ({ downstream }) => downstream.flatMap(({ caller }) => outstandingOf(caller)),
-  hasOtherBottleneck: ({ concurrency, cores, contention, maxInFlight, rateLimit }) =>
-    (cores ?? contention ?? rateLimit) !== undefined ||
-    (typeof maxInFlight === "number" && maxInFlight < concurrency),
-  saturation: ({ callerOf, downstream }) => callerOf.map((index) => saturationOf(downstream[index]!.caller)),
-  measures: serviceMeasures,
-  measure: measureService,
-  invariants: [littlesLaw],
-  assumptions: [
-    "A service's requests are lost when it crashes.",
-    "Accepting a request and sending its response take no time.",
-    "A service keeps processing a request that its caller has abandoned. It executes a duplicate request again, unless a stream sent it.",
-  ],
-  honors: serviceHonors,
-  forwards: ["tenant", "priority", "deadline"],
-  untriggeredOptions,
-  timerlessOptions: ["queueDiscipline", "loadShedding.target", "loadShedding.adaptiveLifo"],
-  ineffectiveOptions: ineffectiveServiceOptions,
+  timing: {
+    workTimers: ["work", "progress", "pause"],
+    ignoresWallClock: true,
+    onReseed: resampleServiceTimes,
+  },
+  config: {
+    reconfigurable: RECONFIGURABLE_OPTIONS,
+    onReconfigure: reconfigureService,
+    untriggeredOptions,
+    timerlessOptions: ["queueDiscipline", "loadShedding.target", "loadShedding.adaptiveLifo"],
+    ineffectiveOptions: ineffectiveServiceOptions,
+  },
+  server: {
+    answersHeartbeats: true,
+    requestPath: ({ serviceTime, calls }) => ({ serviceTime, steps: calls }),
+    cancels: true,
+    hasOtherBottleneck: ({ concurrency, cores, contention, maxInFlight, rateLimit }) =>
+      (cores ?? contention ?? rateLimit) !== undefined ||
+      (typeof maxInFlight === "number" && maxInFlight < concurrency),
+    honors: serviceHonors,
+  },
+  forwarding: { pendingWrites: pendingCalls, forwards: ["tenant", "priority", "deadline"] },
+  metrics: { measures: serviceMeasures, measure: measureService },
+  recovery: {
+    feedback: ({ contention }) => (contention === undefined ? [] : ["contention in"]),
+    cooldowns: ({ downstream, limiter, options, startedUs, coldStartUs }, nowUs, workUs) => [
+      ...(workUs < startedUs ? [{ name: "cold start", durationUs: coldStartUs }] : []),
+      ...downstream.flatMap(({ caller }) => cooldownsOf(caller, nowUs)),
+      ...limitCooldowns(limiter.values(), options.rateLimit, nowUs),
+      ...(options.warmUp !== undefined && workUs < startedUs + options.warmUp.duration
+        ? [{ name: "warm-up", durationUs: options.warmUp.duration }]
+        : []),
+    ],
+    // `cores` and `contention` count as adaptive, because the number of requests that share cores can grow while their
+    // remaining work shrinks.
+    isAdaptive: ({ options, adaptiveLimit, downstream }) =>
+      (adaptiveLimit ?? options.rateLimit ?? options.cores ?? options.contention) !== undefined ||
+      downstream.some(({ caller }) => isAdaptiveCaller(caller)),
+    reactions: ({ coldStarts, downstream, limiter, options }) => [
+      { name: "a cold start", count: coldStarts },
+      ...downstream.flatMap(({ caller }) => reactionsOf(caller)),
+      ...limitReactions(limiter.values(), options.rateLimit),
+    ],
+    countdowns: ({ downstream }) => downstream.flatMap(({ caller }) => countdownsOf(caller)),
+    spentReserve: ({ downstream }) => downstream.map(({ caller }) => spentReserveOf(caller)).find(Boolean),
+    outstanding: ({ downstream }) => downstream.flatMap(({ caller }) => outstandingOf(caller)),
+    saturation: ({ callerOf, downstream }) =>
+      callerOf.map((index) => saturationOf(downstream[index]!.caller)),
+  },
+  safety: { invariants: [littlesLaw] },
+  display: {
+    kind: "service",
+    notes: ["skipped-call"],
+    describe: describeService,
+    assumptions: [
+      "A service's requests are lost when it crashes.",
+      "Accepting a request and sending its response take no time.",
+      "A service keeps processing a request that its caller has abandoned. It executes a duplicate request again, unless a stream sent it.",
+    ],
+  },
 };
+
+export const entry = createProgramEntry({
+  program: service,
+  options: serviceOptions,
+  problems: serviceProblems,
+  calls: serviceCalls,
+  isFlat: true,
+});
 
 function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => string | false): Ineffective {
   const { options, adaptiveLimit, checks, hadWork, downstream, callerOf } = state;
@@ -206,7 +234,7 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
     const layers = callerOf.flatMap(
       (caller, index) => (paths[index] === path && downstream[caller]!.caller.layers) || [],
     );
-    return layers.length === 0 ? [] : Object.entries(guarded.untriggered(path, layers));
+    return layers.length === 0 ? [] : Object.entries(untriggeredLayers(path, layers));
   });
   const noWork = !hadWork && "no request had any service time";
   return {

@@ -106,7 +106,7 @@ export function measureStream(state: StreamState, nowUs: number): readonly numbe
   return all.map(({ of }) => of(state, nowUs, firsts));
 }
 
-/** Implements `Program.undelivered` for the group that is furthest behind in time. */
+/** Implements `Program.forwarding.undelivered` for the group that is furthest behind in time. */
 export function undeliveredOf(state: StreamState, nowUs: number): { count: number; sinceUs: number } {
   const firsts = retainedOffsets(state, nowUs);
   return state.groups

@@ -147,7 +147,7 @@ export function streamCalls({ consumerGroups, partitions }: StreamOptions): read
     ([name, { consumer, commit, maxPollInterval, sessionTimeout, maxPollRecords }]) => ({
       at: ["consumerGroups", name, "consumer"],
       system: consumer,
-      programs: ["service"],
+      accepts: ({ server }) => server?.answersHeartbeats === true,
       only: "writes",
       retriesForever: commit === "after",
       concurrency: {

@@ -1,5 +1,6 @@
 import {
   CLIENT_MESSAGES,
+  createProgramEntry,
   NEVER_APPLIES,
   type ClientReply,
   type ClientRequest,
@@ -14,7 +15,7 @@ import { onPoll, onReply, onRetry, replay } from "./responses.ts";
 import { setCommitTimer } from "./commits.ts";
 import { measureStream, streamMeasures, undeliveredOf } from "./measures.ts";
 import { HEARTBEAT_US, leave, openSessions, requestCommits, sendHeartbeats } from "./members.ts";
-import type { StreamOptions } from "./options.ts";
+import { streamCalls, streamOptions, streamProblems, type StreamOptions } from "./options.ts";
 import { onRequest, onSynced } from "./produce.ts";
 import { valuesOf } from "../../base/index.ts";
 import { assignPartitions, onRebalanced } from "./rebalance.ts";
@@ -90,14 +91,11 @@ function formatOffset(
  */
 export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOptions> = {
   name: "stream",
-  isAsync: true,
   messages: CLIENT_MESSAGES,
   timers: ["heartbeat", "session", "poll", "retry", "rebalance", "commit"],
-  ignoresWallClock: true,
   init: (options, ctx) => start(createStream(options, ctx), ctx),
   onRestart: (durable, ctx, options, accounting) =>
     start(createStream(options, ctx, durable, (accounting as StreamAccounting | undefined)?.groups), ctx),
-  saveAccounting,
   onMessage(state, from, message, ctx) {
     if (message.kind === "Request") onRequest(state, from, message, ctx);
     else onReply(state, message, ctx);
@@ -112,94 +110,130 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
     else if (name === "rebalance") onRebalanced(state, group, ctx);
     else requestCommits(group, ctx);
   },
-  onDisk: onSynced,
-  commands: ["replay"],
-  commandTargets: "many",
-  onCommand(state, _request, about, ctx) {
-    const groups = state.groups.filter(
-      ({ members }) => about === undefined || members.some(({ node }) => node === about),
-    );
-    if (groups.length === 0) return "no consumer group matches";
-    const hasAdvanced = groups.some(({ next }) =>
-      state.logs.some(({ first }, partition) => next[partition]! > first),
-    );
-    if (!hasAdvanced) return "the consumers are already at the oldest retained message";
-    for (const group of groups) replay(state, group, ctx);
-    return undefined;
+  disk: { onDisk: onSynced },
+  timing: { ignoresWallClock: true },
+  admin: {
+    commands: ["replay"],
+    commandTargets: "many",
+    onCommand(state, _request, about, ctx) {
+      const groups = state.groups.filter(
+        ({ members }) => about === undefined || members.some(({ node }) => node === about),
+      );
+      if (groups.length === 0) return "no consumer group matches";
+      const hasAdvanced = groups.some(({ next }) =>
+        state.logs.some(({ first }, partition) => next[partition]! > first),
+      );
+      if (!hasAdvanced) return "the consumers are already at the oldest retained message";
+      for (const group of groups) replay(state, group, ctx);
+      return undefined;
+    },
   },
-  unsupportedOperations: ["read"],
-  partitions: ({ partitions }) => partitions,
-  consumerGroups: ({ consumerGroups }) => Object.keys(consumerGroups).length,
-  pendingWrites: unprocessed,
-  atMostOnceDeliveries: ({ groups }) =>
-    groups.flatMap(({ options, deliveries, members }) =>
-      deliveries.at.flatMap((one) =>
-        options.commit === "before" && one?.isLate === false
-          ? { node: members[one.member]!.node, id: one.request!.id }
-          : [],
-      ),
-    ),
-  undelivered: undeliveredOf,
-  describe: describeStream,
-  notes: ["rebalance"],
-  keyEvents: ["rebalance"],
-  isAdaptive: () => true,
-  saturation: ({ groups }) => groups.map(({ saturation }) => saturation),
-  measures: streamMeasures,
-  measure: measureStream,
-  measureDown: (accounting, nowUs) => measureStream((accounting as StreamAccounting).onDisk, nowUs),
-  assumptions: [
-    "A stream is one node: Kafka's partition replication is not modeled.",
-    "Heartbeats succeed no matter how busy a consumer is.",
-    "A stream stores consumer positions on its disk, whereas Kafka's consumers track their own. Messages in flight when the stream crashes are redelivered.",
-    "With `commit: before`, an offset is durable as soon as its message is sent, and committing it takes no time.",
-    "Messages are pushed: with `commit: before`, those sent to a consumer that is down are lost, up to `maxPollRecords` for each partition.",
-    "A rebalance takes a fixed time, during which consumers finish the messages they have received.",
-  ],
-  untriggeredOptions: (state, neverFired, nowUs) => ({
-    retention: retainedOffsets(state, nowUs).every((first) => first === 0) && "no message removed",
-    ...Object.fromEntries(
-      state.groups.flatMap(({ name, options, owner, rebalances, overdue, retried, hadOverlap }) =>
-        Object.entries({
-          // A short session timeout also makes heartbeats more frequent.
-          sessionTimeout:
-            rebalances === 0 && options.sessionTimeout >= 3 * HEARTBEAT_US && "no consumer left the group",
-          assignor: rebalances === 0 && owner.length === 1 && "one partition and no rebalance",
-          commitInterval: neverFired("commit"),
-          maxPollRecords:
-            options.maxPollRecords > 1 && !hadOverlap && "never two messages of a partition in flight",
-          maxPollInterval: overdue === 0 && "never expired",
-          retryBackoff: retried === 0 && "no failed delivery",
-          rebalance: rebalances === 0 && "no rebalance",
-          rebalanceDuration: rebalances === 0 && "no rebalance",
-        }).map(([key, evidence]) => [`consumerGroups.${name}.${key}`, evidence]),
-      ),
-    ),
-  }),
-  ineffectiveOptions: ({ consumerGroups }, { calleeReplicas, hasWrites }) => {
-    const noWrites = !hasWrites && "no writes arrive";
-    // Without writes, settings that affect rebalances can still change the run, because a rebalance moves partitions
-    // and commits their offsets even if there are no messages.
-    const onlyRebalances = noWrites && NEVER_APPLIES + noWrites;
-    const ofGroup = {
-      assignor: (calleeReplicas === 1 && "the group has only one consumer") || onlyRebalances,
-      commit: onlyRebalances,
+  config: {
+    untriggeredOptions: (state, neverFired, nowUs) => ({
+      retention: retainedOffsets(state, nowUs).every((first) => first === 0) && "no message removed",
       ...Object.fromEntries(
-        ["commitInterval", "maxPollInterval", "maxPollRecords", "retryBackoff"].map((key) => [key, noWrites]),
-      ),
-    };
-    return {
-      partitions: onlyRebalances,
-      retention: noWrites,
-      durable: noWrites,
-      ...Object.fromEntries(
-        Object.keys(consumerGroups).flatMap((name) =>
-          Object.entries(ofGroup).map(([key, reason]) => [`consumerGroups.${name}.${key}`, reason]),
+        state.groups.flatMap(({ name, options, owner, rebalances, overdue, retried, hadOverlap }) =>
+          Object.entries({
+            // A short session timeout also makes heartbeats more frequent.
+            sessionTimeout:
+              rebalances === 0 && options.sessionTimeout >= 3 * HEARTBEAT_US && "no consumer left the group",
+            assignor: rebalances === 0 && owner.length === 1 && "one partition and no rebalance",
+            commitInterval: neverFired("commit"),
+            maxPollRecords:
+              options.maxPollRecords > 1 && !hadOverlap && "never two messages of a partition in flight",
+            maxPollInterval: overdue === 0 && "never expired",
+            retryBackoff: retried === 0 && "no failed delivery",
+            rebalance: rebalances === 0 && "no rebalance",
+            rebalanceDuration: rebalances === 0 && "no rebalance",
+          }).map(([key, evidence]) => [`consumerGroups.${name}.${key}`, evidence]),
         ),
       ),
-    };
+    }),
+    ineffectiveOptions: ({ consumerGroups }, { calleeReplicas, hasWrites }) => {
+      const noWrites = !hasWrites && "no writes arrive";
+      // Without writes, settings that affect rebalances can still change the run, because a rebalance moves partitions
+      // and commits their offsets even if there are no messages.
+      const onlyRebalances = noWrites && NEVER_APPLIES + noWrites;
+      const ofGroup = {
+        assignor: (calleeReplicas === 1 && "the group has only one consumer") || onlyRebalances,
+        commit: onlyRebalances,
+        ...Object.fromEntries(
+          ["commitInterval", "maxPollInterval", "maxPollRecords", "retryBackoff"].map((key) => [
+            key,
+            noWrites,
+          ]),
+        ),
+      };
+      return {
+        partitions: onlyRebalances,
+        retention: noWrites,
+        durable: noWrites,
+        ...Object.fromEntries(
+          Object.keys(consumerGroups).flatMap((name) =>
+            Object.entries(ofGroup).map(([key, reason]) => [`consumerGroups.${name}.${key}`, reason]),
+          ),
+        ),
+      };
+    },
+  },
+  server: { unsupportedOperations: ["read"], partitions: ({ partitions }) => partitions },
+  forwarding: {
+    isAsync: true,
+    consumerGroups: ({ consumerGroups }) => Object.keys(consumerGroups).length,
+    pendingWrites: unprocessed,
+    atMostOnceDeliveries: ({ groups }) =>
+      groups.flatMap(({ options, deliveries, members }) =>
+        deliveries.at.flatMap((one) =>
+          options.commit === "before" && one?.isLate === false
+            ? { node: members[one.member]!.node, id: one.request!.id }
+            : [],
+        ),
+      ),
+    undelivered: undeliveredOf,
+  },
+  metrics: {
+    saveAccounting,
+    measures: streamMeasures,
+    measure: measureStream,
+    measureDown: (accounting, nowUs) => measureStream((accounting as StreamAccounting).onDisk, nowUs),
+  },
+  recovery: {
+    isAdaptive: () => true,
+    saturation: ({ groups }) => groups.map(({ saturation }) => saturation),
+  },
+  display: {
+    kind: "stream",
+    describe: describeStream,
+    notes: ["rebalance"],
+    keyEvents: ["rebalance"],
+    assumptions: [
+      "A stream is one node: Kafka's partition replication is not modeled.",
+      "Heartbeats succeed no matter how busy a consumer is.",
+      "A stream stores consumer positions on its disk, whereas Kafka's consumers track their own. Messages in flight when the stream crashes are redelivered.",
+      "With `commit: before`, an offset is durable as soon as its message is sent, and committing it takes no time.",
+      "Messages are pushed: with `commit: before`, those sent to a consumer that is down are lost, up to `maxPollRecords` for each partition.",
+      "A rebalance takes a fixed time, during which consumers finish the messages they have received.",
+    ],
   },
 };
+
+/** Hints for Kafka settings that are not top-level keys of a stream. */
+const KAFKA_HINTS: ReadonlyMap<string, string> = new Map([
+  ["sessionTimeout", 'use "sessionTimeout" in one of the "consumerGroups"'],
+  [
+    "acks",
+    'a stream is not replicated; "durable" decides whether it acknowledges a message before it is on disk',
+  ],
+]);
+
+export const entry = createProgramEntry({
+  program: stream,
+  options: streamOptions,
+  problems: streamProblems,
+  calls: streamCalls,
+  isFlat: true,
+  hintFor: (key) => KAFKA_HINTS.get(key),
+});
 
 /**
  * Starts the consumer groups. Consumers other than spares are members until their session expires. A spare joins when

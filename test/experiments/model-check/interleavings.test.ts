@@ -22,7 +22,7 @@ function lettersTo(receiverOf: (self: number) => number): Program {
     onMessage: (state, from) => void (state as { from: number[] }).from.push(from),
     onTimer: () => undefined,
     onRestart: () => ({ from: [] }),
-    describe: () => ({ rows: [] }),
+    display: { describe: () => ({ rows: [] }) },
   };
 }
 

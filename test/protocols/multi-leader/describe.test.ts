@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { NodeDescription } from "../../../src/runtime/index.ts";
-import { multiLeader } from "../../../src/protocols/multi-leader/index.ts";
 import type { MultiLeaderState } from "../../../src/protocols/multi-leader/state.ts";
 import { runStore, stateOf } from "../store-cluster.ts";
+import { multiLeader } from "../../../src/protocols/multi-leader/multi-leader.ts";
 
 const names = (id: number): string => `n${id + 1}`;
 
@@ -12,7 +12,7 @@ function shownOf(options: object, kind: string, ...forms: readonly object[]): No
   const workload = { kind, clients: 1, overrides: { c1: { target: "n1" } }, script };
   const cluster = runStore("multi-leader", { options, workload, latency: "5ms", sync: "1ms" });
   const state = stateOf<MultiLeaderState>(cluster, "n2");
-  return multiLeader.describe(state, names, 0);
+  return multiLeader.display.describe(state, names, 0);
 }
 
 function rowsOf(...run: Parameters<typeof shownOf>): Record<string, string> {
@@ -70,6 +70,6 @@ describe("describeMessage", () => {
     ],
     [{ kind: "ContentsReply", version: 7 }, "has version 7"],
   ])("formats %j", (message, words) => {
-    expect(multiLeader.describeMessage!(message as never, names, [0, 1, 2])).toBe(words);
+    expect(multiLeader.display.describeMessage!(message as never, names, [0, 1, 2])).toBe(words);
   });
 });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { findMetric } from "../../../src/scenario/metrics/registry.ts";
-import { protocols } from "../../../src/protocols/index.ts";
 import { checkHistory, MS, operationsOf, runStore, SECOND, type StoreSetup } from "../store-cluster.ts";
 import { scaledRuns } from "../../thorough.ts";
+import { programs } from "../../../src/scenario/index.ts";
 
 function endings(setup: StoreSetup): string[] {
   const cluster = runStore("quorum", { latency: "5ms", sync: "0", ...setup });
@@ -13,7 +13,7 @@ function endings(setup: StoreSetup): string[] {
 
 /** Returns the validation errors for these options in a three-node cluster. */
 function problemsOf(options: object): string[] {
-  const { options: schema, problems } = protocols["quorum"]!;
+  const { options: schema, problems } = programs["quorum"]!;
   return problems(schema.parse(options), ["n1", "n2", "n3"]).map(
     ({ option, problem }) => `${option}: ${problem}`,
   );
@@ -27,11 +27,11 @@ describe("options", () => {
       "r: a read cannot wait for 3 of 2 replicas",
       "w: a write cannot wait for 3 of 2 replicas",
     ]);
-    expect(protocols["quorum"]!.options.safeParse({ r: 0 }).success).toBe(false);
+    expect(programs["quorum"]!.options.safeParse({ r: 0 }).success).toBe(false);
   });
 
   it("limit the size of the ring", () => {
-    const { options: schema, problems } = protocols["quorum"]!;
+    const { options: schema, problems } = programs["quorum"]!;
     const crowd = Array.from({ length: 500 }, (_, index) => `n${index + 1}`);
     const found = (options: object): string[] =>
       problems(schema.parse(options), crowd).map(({ problem }) => problem);

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import type { Cluster, Fault } from "../../../src/runtime/index.ts";
-import { quorumOptions, quorumProblems } from "../../../src/protocols/quorum/index.ts";
 import type { QuorumState } from "../../../src/protocols/quorum/state.ts";
 import { createRun, type RunResult } from "../../../src/scenario/index.ts";
 import { open } from "../../scenario/open.ts";
 import { contentsOf, MS, notesOf, operationsOf, runStore, SECOND, stateOf } from "../store-cluster.ts";
 import { scaledRuns } from "../../thorough.ts";
+import { quorumOptions, quorumProblems } from "../../../src/protocols/quorum/options.ts";
 
 type Faults = readonly (readonly [atUs: number, fault: Fault])[];
 

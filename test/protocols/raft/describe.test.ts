@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { raft } from "../../../src/protocols/raft/index.ts";
 import { appendEntries, entries, RaftHarness, read, reply, requestVote, write } from "./raft-harness.ts";
+import { raft } from "../../../src/protocols/raft/raft.ts";
 
 const names = (node: number): string => `n${node + 1}`;
 
@@ -18,7 +18,7 @@ describe("Raft descriptions", () => {
       write(9, 1, 7),
       { kind: "Response", session: 9, id: 1, outcome: "redirect", leader: 2 } as const,
     ];
-    expect(messages.map((message) => raft.describeMessage!(message, names, [0, 1, 2]))).toEqual([
+    expect(messages.map((message) => raft.display.describeMessage!(message, names, [0, 1, 2]))).toEqual([
       "term 3, heartbeat, after 6/2, commit 0",
       "term 3, entry 7, after 6/2, commit 5",
       "term 3, entries 7–8, after 6/2, commit 0",
@@ -41,7 +41,7 @@ describe("Raft descriptions", () => {
       .acknowledge(2, 2);
     node.localUs = 200_000;
     node.receive(9, read(9, 2));
-    const { role, term, rows, log } = raft.describe(node.state, names, 0);
+    const { role, term, rows, log } = raft.display.describe(node.state, names, 0);
     expect({ role, term }).toEqual({ role: "leader", term: 1 });
     expect(rows.map((row) => row.join(": "))).toEqual([
       "currentTerm: 1",

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { clone } from "../../../src/base/index.ts";
-import { raft } from "../../../src/protocols/raft/index.ts";
 import { appendTo, truncateFrom } from "../../../src/protocols/raft/log.ts";
 import type { RaftState } from "../../../src/protocols/raft/state.ts";
 import { entries, RaftHarness } from "./raft-harness.ts";
+import { raft } from "../../../src/protocols/raft/raft.ts";
 
 const names = (node: number): string => `n${node + 1}`;
 
@@ -15,15 +15,15 @@ function watch(
   invariant: string,
   ...looks: readonly (readonly [node: number, state: RaftState])[]
 ): string | undefined {
-  const place = raft.invariants!.findIndex(({ name }) => name === invariant);
-  const { ghost, check } = raft.invariants![place]!;
-  const watches = raft.invariants!.map((one) => ({ ghost: one.ghost(5, 5) }));
+  const place = raft.safety!.invariants.findIndex(({ name }) => name === invariant);
+  const { ghost, check } = raft.safety!.invariants[place]!;
+  const watches = raft.safety!.invariants.map((one) => ({ ghost: one.ghost(5, 5) }));
   let memory = ghost(5, 5);
   let message: string | undefined;
   for (const [node, state] of looks) {
     expect(message, "too early").toBeUndefined();
     message = check(memory, state, node, names);
-    expect(raft.checkAll!(watches, state, node, names)?.[place], "all at once").toBe(message);
+    expect(raft.safety!.checkAll!(watches, state, node, names)?.[place], "all at once").toBe(message);
     memory = clone(memory);
   }
   return message;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { RaftOptions } from "../../../src/protocols/raft/index.ts";
 import { checkHistory, MS, runOf, SECOND, type Setup } from "./raft-cluster.ts";
+import { type RaftOptions } from "../../../src/protocols/raft/options.ts";
 
 /**
  * A deliberate bug, a schedule that triggers it, and the invariants that detect it. Correct Raft must pass the same

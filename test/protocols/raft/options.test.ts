@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { protocols } from "../../../src/protocols/index.ts";
+import { programs } from "../../../src/scenario/index.ts";
 
 it("limits the total size of the initial logs", () => {
-  const { options: schema, problems } = protocols["raft"]!;
+  const { options: schema, problems } = programs["raft"]!;
   const problemsOf = (nodes: number): string[] => {
     const names = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
     const options = schema.parse({ initialLog: names.map(() => 100_000) });

@@ -12,9 +12,10 @@ import {
 import { valuesOf } from "../../../src/base/index.ts";
 import { toOperations } from "../../../src/history/index.ts";
 import { parseDistribution, type Distribution } from "../../../src/kernel/index.ts";
-import { raft, raftOptions } from "../../../src/protocols/raft/index.ts";
 import type { RaftState } from "../../../src/protocols/raft/state.ts";
 import { workloads } from "../../../src/workloads/index.ts";
+import { raft } from "../../../src/protocols/raft/raft.ts";
+import { raftOptions } from "../../../src/protocols/raft/options.ts";
 
 /** Configuration of a test cluster. Options and workload use scenario syntax. */
 export interface Setup {
@@ -30,7 +31,7 @@ export interface Setup {
 
 export const MS = 1_000;
 export const SECOND = 1_000_000;
-const allInvariants = raft.invariants!.map(({ name }) => `raft/${name}`);
+const allInvariants = raft.safety!.invariants.map(({ name }) => `raft/${name}`);
 
 export function specOf(setup: Setup): ClusterSpec {
   const names = Array.from({ length: setup.nodes ?? 5 }, (_, index) => `n${index + 1}`);

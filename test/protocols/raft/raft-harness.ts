@@ -1,10 +1,11 @@
 import * as z from "zod";
 import type { ClientRequest, ClientResponse, Context, Durable, NodeId } from "../../../src/runtime/index.ts";
-import { raft, raftOptions } from "../../../src/protocols/raft/index.ts";
 import type { Entry } from "../../../src/protocols/raft/log.ts";
 import type { AnyMessage, RaftMessage } from "../../../src/protocols/raft/messages.ts";
 import type { RaftState } from "../../../src/protocols/raft/state.ts";
 import { createAppendList, pushTo, truncate } from "../../../src/base/index.ts";
+import { raft } from "../../../src/protocols/raft/raft.ts";
+import { raftOptions } from "../../../src/protocols/raft/options.ts";
 
 type Sent<K extends RaftMessage["kind"]> = { to: NodeId } & Extract<RaftMessage, { kind: K }>;
 
@@ -57,7 +58,7 @@ export class RaftHarness {
   }
 
   runCommand(request: string, about?: NodeId): string | undefined {
-    return raft.onCommand!(this.state, request, about, this.#ctx);
+    return raft.admin!.onCommand(this.state, request, about, this.#ctx);
   }
 
   /** Completes up to `count` pending fsyncs, oldest first. */
@@ -65,7 +66,7 @@ export class RaftHarness {
     for (let done = 0; done < count && this.#pending.length > 0; done++) {
       const { token, writes } = this.#pending.shift()!;
       for (const apply of writes) apply();
-      raft.onDisk!(this.state, token, this.#ctx);
+      raft.disk!.onDisk!(this.state, token, this.#ctx);
     }
     return this;
   }

@@ -29,7 +29,9 @@ metrics: [time-to-leader, split-brain, leaders]
 const rolesOf = ({ cluster }: Run): readonly string[] =>
   cluster.nodes
     .filter(({ program }) => program.name === "redis")
-    .map(({ program, state, status }) => (status === "up" ? program.roleOf!(state).role : status));
+    .map(({ program, state, status }) =>
+      status === "up" ? program.replication!.roleOf!(state).role : status,
+    );
 
 describe("Sentinels", () => {
   it("promote a replica when the primary crashes, and agree on the new primary", () => {
@@ -48,7 +50,7 @@ describe("Sentinels", () => {
         .filter(({ program }) => program.name === "sentinel")
         .map(
           ({ program, state }) =>
-            program.describe(state, (node) => cluster.nameOf(node), cluster.nowUs).brief,
+            program.display.describe(state, (node) => cluster.nameOf(node), cluster.nowUs).brief,
         );
     };
     expect(briefsAt("5100ms")).toEqual(Array(3).fill("→ store1"));

@@ -16,7 +16,7 @@ function writes(count: number): string {
 
 function carriedOut(run: Run, system: string): string {
   const node = run.cluster.nodes.find(({ spec }) => spec.group === system)!;
-  return node.program.log!(node.state)!
+  return node.program.store!.log!(node.state)!
     .map((command) => toCanonicalJson(command!.value))
     .join("");
 }

@@ -176,11 +176,13 @@ describe("a shard", () => {
         keys.map((key, at): ScriptedTransaction => [100 + at, "c1", ["append", key, at]]),
       );
       const { nodes } = runOf({ options: { placement }, workload: { script } }).cluster;
-      const held = nodes.map(({ program, state }) => program.contents?.(state) ?? new Map());
+      const held = nodes.map(({ program, state }) => program.store?.contents?.(state) ?? new Map());
       for (const key of keys) {
         const holders = [0, 1, 2].filter((node) => held[node]!.has(key));
         expect(holders, `${key} by ${placement}`).toHaveLength(1);
-        const keepers = [0, 1, 2].filter((node) => nodes[node]!.program.ownsKey!(nodes[node]!.state, key));
+        const keepers = [0, 1, 2].filter((node) =>
+          nodes[node]!.program.store!.ownsKey!(nodes[node]!.state, key),
+        );
         expect(keepers).toEqual(holders);
       }
     }

@@ -4,10 +4,11 @@ import type { InputError, Result } from "../../../src/base/index.ts";
 import {
   addNode,
   createRun,
-  resetNodePositions,
+  dataOf,
   parseScenario,
-  setNodePosition,
   removeNode,
+  resetNodePositions,
+  setNodePosition,
 } from "../../../src/scenario/index.ts";
 import { services } from "../../../src/services/index.ts";
 import { open } from "../open.ts";
@@ -22,8 +23,18 @@ function done(edited: Result<string, readonly InputError[]>): string {
   return edited.value;
 }
 
-const add = (text: string): string => done(addNode(text, "f.yaml"));
-const remove = (text: string, name: string): string => done(removeNode(text, "f.yaml", name));
+/** Returns the names of the scenario's services, which the web app takes from the open run. */
+function serviceNames(text: string): ReadonlySet<string> {
+  const systems = Object.entries((dataOf(text)["services"] ?? {}) as Record<string, { program?: string }>);
+  return new Set(systems.filter(([, { program = "service" }]) => program in services).map(([name]) => name));
+}
+
+const addNodeIn = (text: string, file: string, system?: string) =>
+  addNode(text, file, serviceNames(text), system);
+const removeNodeIn = (text: string, file: string, name: string) =>
+  removeNode(text, file, serviceNames(text), name);
+const add = (text: string): string => done(addNodeIn(text, "f.yaml"));
+const remove = (text: string, name: string): string => done(removeNodeIn(text, "f.yaml", name));
 const place = (text: string, name: string, x: number, y: number): string =>
   done(setNodePosition(text, "f.yaml", name, [x, y]));
 
@@ -72,8 +83,10 @@ describe("removing a node", () => {
     expect(open(remove(text, "n2")).document.view).toEqual({ positions: { n1: [1, 1] } });
   });
   it("fails if it is the only node or does not exist", () => {
-    expect(removeNode(doc("cluster: { program: raft, nodes: 1 }\n"), "f.yaml", "n1").ok).toBe(false);
-    expect(removeNode(counted, "f.yaml", "n9")).toMatchObject({ error: [{ accepted: ["n1", "n2", "n3"] }] });
+    expect(removeNodeIn(doc("cluster: { program: raft, nodes: 1 }\n"), "f.yaml", "n1").ok).toBe(false);
+    expect(removeNodeIn(counted, "f.yaml", "n9")).toMatchObject({
+      error: [{ accepted: ["n1", "n2", "n3"] }],
+    });
   });
   it("causes an error at any fault that names it", () => {
     const text = doc("cluster: { program: raft }\n", "faults:\n  - { at: 1ms, crash: n3 }\n");
@@ -135,7 +148,7 @@ describe("one of several systems", () => {
     doc(
       `services:\n  store: { program: raft, ${store} }\n  spare: { program: raft, nodes: 1 }\nclients:\n  people: { calls: store, rate: 1/s }\n  robots: { calls: spare, rate: 1/s }\n`,
     );
-  const addTo = (text: string, system: string): string => done(addNode(text, "f.yaml", system));
+  const addTo = (text: string, system: string): string => done(addNodeIn(text, "f.yaml", system));
   it("can gain a node", () => {
     expect(addTo(systems("nodes: 3"), "store")).toBe(systems("nodes: 4"));
     expect(addTo(systems("nodes: [a, b]"), "store")).toBe(systems("nodes: [a, b, store3]"));
@@ -144,20 +157,20 @@ describe("one of several systems", () => {
   it("can lose a node", () => {
     expect(remove(systems("nodes: 3"), "store3")).toBe(systems("nodes: 2"));
     expect(open(remove(systems("nodes: 3"), "store1")).replicas).toEqual(["store2", "store3", "spare1"]);
-    expect(removeNode(systems("nodes: 3"), "f.yaml", "spare1")).toMatchObject({ ok: false });
+    expect(removeNodeIn(systems("nodes: 3"), "f.yaml", "spare1")).toMatchObject({ ok: false });
   });
   it("must exist in the scenario", () =>
-    expect(addNode(systems("nodes: 3"), "f.yaml", "stor")).toMatchObject({
+    expect(addNodeIn(systems("nodes: 3"), "f.yaml", "stor")).toMatchObject({
       error: [{ problem: 'there is no system "stor"', accepted: ["store", "spare"] }],
     }));
 });
 
-const flat = Object.keys(services).filter((name) => services[name]!.isFlat === true && name !== "stream");
+const flat = Object.keys(services).filter((name) => name !== "stream");
 
 it.each(flat)("adds a replica to a %s", (program) => {
   const text = doc(
     `services:\n  s: { program: ${program}${program === "service" ? "" : `, ${program === "queue" ? "consumer" : "calls"}: t`} }\n  t: { concurrency: 2 }\nclients:\n  people: { calls: s, rate: 1/s }\n  others: { calls: t, rate: 1/s }\n`,
   );
-  expect(open(done(addNode(text, "f.yaml", "s"))).replicas).toEqual(["s1", "s2", "t1"]);
-  expect(open(done(addNode(text, "f.yaml", "t"))).replicas).toEqual(["s1", "t1", "t2"]);
+  expect(open(done(addNodeIn(text, "f.yaml", "s"))).replicas).toEqual(["s1", "s2", "t1"]);
+  expect(open(done(addNodeIn(text, "f.yaml", "t"))).replicas).toEqual(["s1", "t1", "t2"]);
 });

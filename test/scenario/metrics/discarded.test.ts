@@ -27,12 +27,12 @@ describe("updates that a later leader discards", () => {
       const run = createRun(open(FAILOVER), { seed });
       run.advance();
       const leaders = run.cluster.nodes.filter(
-        ({ program, state }) => program.roleOf?.(state).role === "primary",
+        ({ program, state }) => program.replication?.roleOf?.(state).role === "primary",
       );
       const [latest] = leaders.sort(
-        (a, b) => b.program.roleOf!(b.state).term - a.program.roleOf!(a.state).term,
+        (a, b) => b.program.replication!.roleOf!(b.state).term - a.program.replication!.roleOf!(a.state).term,
       );
-      const store = latest!.program.contents!(latest!.state)!;
+      const store = latest!.program.store!.contents!(latest!.state)!;
       const missing = acknowledged(run).filter(({ key, input }) => store.get(key!) !== input);
       expect(run.result().metrics["discarded-writes"]).toBe(missing.length);
     },

@@ -72,7 +72,7 @@ interface Observation {
 function levelsOf(node: Node, timeUs: number): Record<string, number> {
   const values = measureNode(node, timeUs);
   const levels = Object.fromEntries(
-    Object.keys(node.program.measures ?? {}).map((name, at) => [name, values[at]!]),
+    Object.keys(node.program.metrics?.measures ?? {}).map((name, at) => [name, values[at]!]),
   );
   const forCpu = node.status === "paused" ? node.cpuRequests : Math.max(0, node.cpuRequests - 1);
   return { ...levels, queued: (levels["queue-length"] ?? node.held?.count ?? 0) + forCpu };

@@ -119,7 +119,7 @@ faults: [{ at: 1s, partition: [${sides}${monitors === "" ? "" : ", s1, s2, s3"}]
   const replicas = valuesOf(samples.taken).at(-1)!.stores[0]!;
   // Each write has its own key. A new leader may also append an entry without a command.
   const keys = replicas.map(({ node }) =>
-    Array.from(nodes[node]!.program.contents!(nodes[node]!.state)!.keys()),
+    Array.from(nodes[node]!.program.store!.contents!(nodes[node]!.state)!.keys()),
   );
   const lacking = keys.map(({ length }) => new Set(keys.flat()).size - length);
   expect(Math.max(...lacking)).toBeGreaterThan(20);

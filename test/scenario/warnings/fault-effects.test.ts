@@ -65,7 +65,7 @@ function baseOf(program: string): Record<string, unknown> {
   const parsed = options.parse(form);
   const callees = calls(parsed).map(({ system }) => [system, CALLEES[system]]);
   const servesClients = "Response" in facts.messages;
-  const kind = facts.workloads?.(parsed)[0] ?? "key-value";
+  const kind = facts.server?.workloads?.(parsed)[0] ?? "key-value";
   const clients = { c: { kind, calls: servesClients ? "s" : callees[0]?.[0], rate: "40/s" } };
   return {
     lightcone: 2,

@@ -1,12 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { protocols } from "../../../src/protocols/index.ts";
-import { createRun, parseScenario } from "../../../src/scenario/index.ts";
-import { services } from "../../../src/services/index.ts";
+import { createRun, parseScenario, programs } from "../../../src/scenario/index.ts";
 import { queue } from "../../../src/services/queue/queue.ts";
 import type { QueueState } from "../../../src/services/queue/state.ts";
 import { open, resultOf } from "../../scenario/open.ts";
+import { services } from "../../../src/services/index.ts";
 
-const programs = { ...protocols, ...services };
 const BACKEND = "b: { program: single-node, nodes: 1 }";
 const QUEUE = "{ program: queue, consumer: w }";
 
@@ -74,7 +73,7 @@ describe.each(consumers)("a queue consumed by %s", (program) => {
   const system = systemOf(program);
   const isReplicated = system.includes("nodes: 4");
   // In a leaderless store, each node is a consumer.
-  const inFlight = isReplicated && programs[program]!.program.roleOf === undefined ? 4 : 1;
+  const inFlight = isReplicated && programs[program]!.program.replication?.roleOf === undefined ? 4 : 1;
 
   const targets = isReplicated ? ["w", "w1", "w2", "w3", "w4"] : ["w"];
 
@@ -108,7 +107,7 @@ describe.each(consumers.filter((program) => systemOf(program).includes("nodes: 4
       expectRecovery(
         systemOf(program),
         faults.join(", "),
-        programs[program]!.program.roleOf === undefined ? 5 : 2,
+        programs[program]!.program.replication?.roleOf === undefined ? 5 : 2,
       );
     });
   },
@@ -155,7 +154,7 @@ describe("a queue fails over to a live node", () => {
   const stores = consumers.filter((program) => program in protocols && !NO_FAILOVER.includes(program));
 
   describe.each(stores)("of %s", (program) => {
-    const target = programs[program]!.program.roleOf === undefined ? "w1" : "leader";
+    const target = programs[program]!.program.replication?.roleOf === undefined ? "w1" : "leader";
     it.each(FAULTS)(`after a permanent %s of ${target}`, (fault) => {
       expectRecovery(systemOf(program), `{ at: 3050ms, ${fault}: ${target} }`);
     });
@@ -262,6 +261,10 @@ it.each([
     open(scenarioOf(systemOf(program), fault, "{ program: queue, consumer: w, visibilityTimeout: 2s }")),
   );
   run.advance({ untilUs });
-  const { rows } = queue.describe(run.cluster.nodes[0]!.state as QueueState, () => "consumer", untilUs);
+  const { rows } = queue.display.describe(
+    run.cluster.nodes[0]!.state as QueueState,
+    () => "consumer",
+    untilUs,
+  );
   expect(rows.at(-1)).toEqual(["consumer", text]);
 });

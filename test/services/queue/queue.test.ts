@@ -31,7 +31,7 @@ const LOST_RESPONSE = "{ at: 500ms, cut: [s, c], for: 1s }";
 /** Returns the values that the bank applied, in order, with `x` for each failed compare-and-set. */
 function carriedOut(run: Run): string {
   const bank = run.cluster.nodes.find(({ spec }) => spec.group === "bank")!;
-  return bank.program.log!(bank.state)!
+  return bank.program.store!.log!(bank.state)!
     .map((command) => (command!.f === "cas" ? "x" : toCanonicalJson(command!.value)))
     .join("");
 }

@@ -89,7 +89,9 @@ it("measures the same backlog as a scan of all messages, for any combination of 
       const ages = held.flatMap(({ where, storedUs }) => (where === "out" ? [] : cluster.nowUs - storedUs));
       const values = measureNode(node, cluster.nowUs);
       expect(
-        Object.fromEntries(Object.keys(node.program.measures!).map((name, index) => [name, values[index]])),
+        Object.fromEntries(
+          Object.keys(node.program.metrics!.measures).map((name, index) => [name, values[index]]),
+        ),
       ).toMatchObject({
         "queue-length": ages.length,
         due: ages.filter((ageUs) => ageUs >= state.options.deliveryDelay).length,

@@ -182,7 +182,7 @@ it("satisfies Little's law and detects a violation of it", () => {
   );
   const { program, state, id } = run.cluster.nodes[0]!;
   (state as { arrivalsInsideUs: number }).arrivalsInsideUs -= 1_000;
-  const [law] = program.invariants!;
+  const [law] = program.safety!.invariants;
   expect(law!.check(null, state, id, String)).toMatch(/requests spent/);
 });
 

@@ -57,7 +57,7 @@ bank: { nodes: 1, program: single-node }`,
   const bank = run.cluster.nodes.find(({ name }) => name === "bank1")!;
   // A retried call appears twice in the store's log but is applied once.
   const calls = new Map(
-    bank.program.log!(bank.state)!.map((command) => [`${command!.session} ${command!.id}`, command!]),
+    bank.program.store!.log!(bank.state)!.map((command) => [`${command!.session} ${command!.id}`, command!]),
   );
   const effects = Array.from(calls.values(), ({ key, value }) => [key, value] as const);
   return { effects, run };
@@ -75,7 +75,9 @@ describe("under random faults of the consumers and the stream", () => {
         expect(acknowledged.filter(({ value }) => !stored.has(value))).toEqual([]);
 
         const { program, state } = run.cluster.nodes[0]!;
-        const owed = new Set(program.pendingWrites!(state, run.cluster.nowUs).map(({ value }) => value));
+        const owed = new Set(
+          program.forwarding!.pendingWrites!(state, run.cluster.nowUs).map(({ value }) => value),
+        );
         const processed = new Set(effects.map(([, value]) => value));
         expect(messages.filter(({ value }) => !processed.has(value) && !owed.has(value))).toEqual([]);
 

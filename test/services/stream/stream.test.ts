@@ -23,7 +23,9 @@ function rebalancesOf({ cluster }: Run): (readonly [number, string])[] {
 function numbersOf({ cluster }: Run): Readonly<Record<string, number>> {
   const node = cluster.nodes[0]!;
   const values = measureNode(node, cluster.nowUs);
-  return Object.fromEntries(Object.keys(node.program.measures!).map((name, index) => [name, values[index]!]));
+  return Object.fromEntries(
+    Object.keys(node.program.metrics!.measures).map((name, index) => [name, values[index]!]),
+  );
 }
 
 describe("a consumer", () => {
@@ -77,7 +79,11 @@ describe("offsets", () => {
   it("are reported for each partition and group, with the assigned consumer", () => {
     const run = runOf(services("commitInterval: 1min", ", partitions: 2"), writers("10/s"), "", "3050ms");
     const { program, state } = run.cluster.nodes[0]!;
-    const { partitions = [] } = program.describe(state, (id) => run.cluster.nameOf(id), run.cluster.nowUs);
+    const { partitions = [] } = program.display.describe(
+      state,
+      (id) => run.cluster.nameOf(id),
+      run.cluster.nowUs,
+    );
     expect(
       partitions.map(({ readers }) =>
         readers.map(({ name, committed, consumer }) => [name, committed, consumer]),
@@ -224,7 +230,7 @@ describe("messages", () => {
 bank: { nodes: 1, program: single-node }`;
       const { cluster } = runOf(text, writers("60/s"), "faults: [{ at: 1s, crash: bank, for: 400ms }]", "4s");
       const { program, state } = cluster.nodes.find(({ name }) => name === "bank1")!;
-      return Array.from(new Set(program.log!(state)!.map((command) => command!.value)));
+      return Array.from(new Set(program.store!.log!(state)!.map((command) => command!.value)));
     };
     const inOrder = effectsWith(1);
     expect(inOrder.length).toBeGreaterThan(200);

@@ -9,7 +9,11 @@ export function infoOf(names: readonly string[], change: Partial<RunInfo> = {}):
     seed: "1",
     engine: "0",
     untilUs: 100,
-    nodes: names.map((name) => ({ name, kind: name.startsWith("c") ? "client" : "replica", program: "p" })),
+    nodes: names.map((name) =>
+      name.startsWith("c")
+        ? { name, kind: "client", program: "p", displayKind: "clients" }
+        : { name, kind: "replica", program: "p", displayKind: "store" },
+    ),
     positions: {},
     tags: [],
     faults: [],

@@ -19,7 +19,7 @@ export const invariants: readonly Invariant[] = [
 
 /**
  * Checks all invariants in the order of `invariants`. Returns one result for each, or undefined if all of them hold.
- * See `Program.checkAll`.
+ * See `Program.safety.checkAll`.
  */
 export function checkAll(
   watches: readonly { readonly ghost: unknown }[],

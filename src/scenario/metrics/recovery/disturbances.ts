@@ -446,7 +446,8 @@ function planOf({ fault, targets, fromUs, toUs }: FaultPeriod, cluster: Cluster)
 function hadEffect(note: Note, cluster: Cluster): boolean {
   const { fault, nodes } = note.fault!;
   const isClockFault = fault.do === "clock-step" || fault.do === "clock-drift";
-  if (isClockFault && nodes.every((id) => cluster.nodes[id]!.program.ignoresWallClock === true)) return false;
+  if (isClockFault && nodes.every((id) => cluster.nodes[id]!.program.timing?.ignoresWallClock === true))
+    return false;
   return explainSkippedFault(cluster, note) === undefined;
 }
 
@@ -478,7 +479,7 @@ function changeSteps({ nodes }: Cluster, notes: readonly Note[]): Step[] {
     if (fault.do !== "reconfigure") return [];
     return targets.flatMap((node) =>
       Object.entries(fault.settings)
-        .filter(([setting]) => nodes[node]!.program.reconfigurable?.includes(setting))
+        .filter(([setting]) => nodes[node]!.program.config?.reconfigurable?.includes(setting))
         .map(([setting, value]) => ({
           cause: `${id}`,
           id,
@@ -506,7 +507,7 @@ function loadSteps({ nodes }: Cluster, notes: readonly Note[], endsUs: ReadonlyM
   for (const { fault: note, value: id, timeUs } of notes) {
     const { fault, nodes: targets } = note!;
     if (fault.do !== "load") continue;
-    const clients = targets.filter((node) => nodes[node]!.program.onLoad !== undefined);
+    const clients = targets.filter((node) => nodes[node]!.program.client?.onLoad !== undefined);
     const load = { id, fromUs: timeUs, toUs: timeUs + fault.rampUs, perUs: fault.perUs / clients.length };
     for (const node of clients) addToGroup(loads, node, load);
   }

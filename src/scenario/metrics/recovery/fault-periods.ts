@@ -61,7 +61,9 @@ interface Hold {
 /** Returns whether a fault only ends other faults. */
 export function isRepair(fault: Fault, { nodes }: Cluster): boolean {
   if (fault.do !== "admin") return fault.do === "restart" || fault.do === "resume" || fault.do === "heal";
-  return nodes.some(({ program }) => Object.values(program.undoCommands ?? {}).includes(fault.request));
+  return nodes.some(({ program }) =>
+    Object.values(program.admin?.undoCommands ?? {}).includes(fault.request),
+  );
 }
 
 /**
@@ -339,7 +341,7 @@ function findEnds(
     if (fault.do === "disk-stall") return note.timeUs + fault.forUs;
     if (fault.do === "drop-message" || fault.do === "delay-message") return note.timeUs;
     if (fault.do !== "admin") return Infinity;
-    const undo = nodes[target![0]]!.program.undoCommands?.[fault.request];
+    const undo = nodes[target![0]]!.program.admin?.undoCommands?.[fault.request];
     return undo === undefined
       ? note.timeUs
       : Math.min(nextUs(`ask ${undo} ${target!.join()}`), nextUs(`down ${target![0]}`));

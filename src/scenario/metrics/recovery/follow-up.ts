@@ -201,7 +201,7 @@ export function drain(view: RunView): RunView {
   const { queue } = cluster.kernel;
   for (const slot of queue.waiting((one) => queue.kind[one] === EventKind.fault)) queue.cancel(slot);
   for (const { id, program, state, status } of cluster.nodes)
-    if (status === "up") program.onLoad?.(state, { perUs: 0, rampUs: 0 }, cluster.contexts[id]!);
+    if (status === "up") program.client?.onLoad?.(state, { perUs: 0, rampUs: 0 }, cluster.contexts[id]!);
   cluster.samples.nextUs = Infinity;
   runExtra("follow-up", cluster, view.extraRuns, Infinity, 2 * cluster.events + MIN_DRAIN_EVENTS);
   drains.set(view, continuedView(view, cluster));

@@ -21,7 +21,9 @@ export function loadPlansOf(cluster: Cluster): readonly ClientLoadPlan[] {
     if (fault.do !== "load" || fault.forUs !== undefined) continue;
     // Resolving a random selector would consume one of the run's random draws.
     if (fault.nodes.some(isRandom)) continue;
-    const clients = resolveNodes(cluster, fault.nodes).filter(({ program }) => program.onLoad !== undefined);
+    const clients = resolveNodes(cluster, fault.nodes).filter(
+      ({ program }) => program.client?.onLoad !== undefined,
+    );
     for (const { id } of clients)
       plans[id] = withWarmUp(plans[id]!, atUs, fault.rampUs, fault.perUs / clients.length);
   }

@@ -21,7 +21,9 @@ export function findOutages(
   const down = replicas.map(nameOf).filter((system) => !running.has(system));
   if (down.length === 0) return new Map();
 
-  const caches = new Set(replicas.filter(({ program }) => program.storedData !== undefined).map(nameOf));
+  const caches = new Set(
+    replicas.filter(({ program }) => program.recovery?.storedData !== undefined).map(nameOf),
+  );
   const incoming = new Map<string, { caller: string; call: Call }[]>();
   for (const node of nodes) {
     for (const call of outgoingCalls(node, allNodes)) {

@@ -251,7 +251,9 @@ function collectEvidence(
     cycleUs: nodesIn(cluster.nodes, names)
       .flatMap((node) => cooldownsAt(node, cluster.spec.untilUs))
       .reduce((maxUs, { isPeriodic, durationUs }) => (isPeriodic ? Math.max(maxUs, durationUs) : maxUs), 0),
-    delayUs: totalDelayUs(latentCooldowns(cluster, names).filter(({ node }) => node.program.isAsync)),
+    delayUs: totalDelayUs(
+      latentCooldowns(cluster, names).filter(({ node }) => node.program.forwarding?.isAsync),
+    ),
     pendingAction:
       next === undefined
         ? (pendingReaction(cluster, faultEndUs, names) ?? endingLoad(cluster, names, unpooled, faultEndUs))
@@ -710,9 +712,10 @@ export function discardsOf(view: RunView): Discards[] {
   const byName = new Map<string, Discards>();
   for (const node of cluster.nodes) {
     const { program, spec } = node;
-    if (program.isAsync !== true && program.defersWrites?.(spec.options) !== true) continue;
+    if (program.forwarding?.isAsync !== true && program.forwarding?.defersWrites?.(spec.options) !== true)
+      continue;
     const name = spec.group ?? node.name;
-    const consumerGroups = program.consumerGroups?.(spec.options) ?? 1;
+    const consumerGroups = program.forwarding.consumerGroups?.(spec.options) ?? 1;
     const counts = {
       discarded: 0,
       rejected: 0,
@@ -721,12 +724,12 @@ export function discardsOf(view: RunView): Discards[] {
       ...byName.get(name),
       name,
       consumerGroups,
-      isBroker: program.isAsync === true,
+      isBroker: program.forwarding.isAsync === true,
       hasStore: byName.get(name)?.hasStore ?? reachableStores(spec.group, cluster).length > 0,
     };
     const outcomes = { ...byName.get(name)?.outcomes };
     const values = measureNode(node, untilUs);
-    Object.values(program.measures ?? {}).forEach(({ fate }, index) => {
+    Object.values(program.metrics?.measures ?? {}).forEach(({ fate }, index) => {
       const count = values[index]!;
       if (fate === undefined || count === 0) return;
       if (fate === "refused") counts.rejected += count;
@@ -756,7 +759,7 @@ function abandonedReplicas(cluster: Cluster): Map<number, number> {
   for (const { kind, node, timeUs } of valuesOf(notes)) {
     if (kind !== "status") continue;
     const { status, program, spec } = nodes[node]!;
-    if (status === "paused" && program.isAsync !== true && running.has(spec.group))
+    if (status === "paused" && program.forwarding?.isAsync !== true && running.has(spec.group))
       rows.set(
         node,
         countLeading(timesUs.length, (row) => timesUs[row]! < timeUs),
@@ -788,20 +791,20 @@ function collectSystemEvidence(
   const ids = new Set<number>();
   for (const { id, isReplica, spec, program } of nodesIn(nodes, names)) {
     // Most clients have no signal of their own, and a run can have thousands of client groups.
-    const hasSignal = Object.values(program.measures ?? {}).some(
+    const hasSignal = Object.values(program.metrics?.measures ?? {}).some(
       ({ role, canChange }) => role !== undefined && canChange?.(spec.options) !== false,
     );
     if (!isReplica && !hasSignal && !waits.has(id)) continue;
     ids.add(id);
     const name = nameOf({ isReplica, spec });
-    const isAsync = program.isAsync === true;
+    const isAsync = program.forwarding?.isAsync === true;
     if (!byName.has(name))
       byName.set(name, {
         name,
         isAsync,
-        consumerGroups: program.consumerGroups?.(spec.options) ?? 1,
-        defersWrites: program.defersWrites?.(spec.options) === true,
-        holdsAcknowledged: program.undelivered !== undefined,
+        consumerGroups: program.forwarding?.consumerGroups?.(spec.options) ?? 1,
+        defersWrites: program.forwarding?.defersWrites?.(spec.options) === true,
+        holdsAcknowledged: program.forwarding?.undelivered !== undefined,
         backlog: zeros(),
         lag: zeros(),
         inFlight: zeros(),
@@ -819,7 +822,7 @@ function collectSystemEvidence(
   samples.columns.forEach(({ node, name }, column) => {
     if (!ids.has(node)) return;
     const { isReplica, program, spec } = nodes[node]!;
-    const { role, fate = "lost", whilePaused } = program.measures?.[name] ?? {};
+    const { role, fate = "lost", whilePaused } = program.metrics?.measures?.[name] ?? {};
     const system = byName.get(nameOf({ isReplica, spec }))!;
     if (fate === "unconfirmed" && system.isAsync)
       system.unconfirmed = rows.map((values, row) => values[column]! + (system.unconfirmed?.[row] ?? 0));
@@ -919,7 +922,7 @@ function cutOffMinority(
 ): number[] {
   const running = replicas.filter(({ node }) => nodes[node]!.status === "up");
   const [first] = running.toSorted((a, b) => b.applied - a.applied);
-  if (first === undefined || nodes[first.node]!.program.usesConsensus !== true) return [];
+  if (first === undefined || nodes[first.node]!.program.replication?.usesConsensus !== true) return [];
   const cutOff = running.filter(
     ({ node, missing }) =>
       missing > 0 && (network.isCutOff(first.node, node) || network.isCutOff(node, first.node)),
@@ -935,14 +938,16 @@ export function unmeasuredReplication(cluster: Cluster): string[] {
   const stores = new Map<string, Node[]>();
   for (const node of cluster.nodes) {
     const { group = "" } = node.spec;
-    if (node.program.contents !== undefined) addToGroup(stores, group, node);
+    if (node.program.store?.contents !== undefined) addToGroup(stores, group, node);
   }
   const progress = valuesOf(cluster.samples.taken).at(-1)?.stores ?? [];
   const minority = new Set(progress.flatMap((replicas) => cutOffMinority(cluster, replicas)));
   return Array.from(stores).flatMap(([name, replicas]) => {
     if (replicas.length < 2) return [];
     if (
-      replicas.some(({ program, state }) => state !== undefined && program.appliedLogs?.(state) !== undefined)
+      replicas.some(
+        ({ program, state }) => state !== undefined && program.store?.appliedLogs?.(state) !== undefined,
+      )
     )
       return [
         ...describeRemaining(
@@ -1085,7 +1090,7 @@ export function pendingCooldown(
 function cooldownsAt({ program, state, workClock }: Node, nowUs: number): readonly Cooldown[] {
   return state === undefined
     ? []
-    : (program.cooldowns?.(state, nowUs, readWorkClock(workClock, nowUs)) ?? []);
+    : (program.recovery?.cooldowns?.(state, nowUs, readWorkClock(workClock, nowUs)) ?? []);
 }
 
 function describeCooldown(node: Node, { name, durationUs }: Cooldown): string {
@@ -1118,7 +1123,9 @@ export function runningCountdown(
 
 function countdownsAt(cluster: Cluster, id: number): readonly Countdown[] {
   const { program, state } = cluster.nodes[id]!;
-  return state === undefined ? [] : (program.countdowns?.(state, cluster.localTime(id), cluster.nowUs) ?? []);
+  return state === undefined
+    ? []
+    : (program.recovery?.countdowns?.(state, cluster.localTime(id), cluster.nowUs) ?? []);
 }
 
 /** A caveat for timers that are selected only by age. Their effect on the signals is unknown. */
@@ -1202,7 +1209,7 @@ export function laterRateChange({ nodes }: Cluster, { names, endUs }: RecoveryEv
  */
 export function spentReserve(cluster: Cluster, fromUs = 0, names?: ReadonlySet<string>): string | undefined {
   for (const { name, program, state } of nodesIn(cluster.nodes, names)) {
-    const reserve = state === undefined ? undefined : program.spentReserve?.(state);
+    const reserve = state === undefined ? undefined : program.recovery?.spentReserve?.(state);
     if (reserve !== undefined) return `${name} has used part of its ${reserve}`;
   }
   const { untilUs } = cluster.spec;
@@ -1236,7 +1243,7 @@ export function hangingCalls(
   names?: ReadonlySet<string>,
 ): string | undefined {
   for (const { name, program, state } of nodesIn(nodes, names)) {
-    const startsUs = state === undefined ? [] : (program.outstanding?.(state) ?? []);
+    const startsUs = state === undefined ? [] : (program.recovery?.outstanding?.(state) ?? []);
     const oldestUs = startsUs.reduce((minUs, us) => (us > fromUs ? Math.min(minUs, us) : minUs), Infinity);
     if (oldestUs < toUs)
       return `a call of ${name} still holds capacity after ${formatTime(nowUs - oldestUs)} without a response`;
@@ -1294,7 +1301,7 @@ function unexpiredData(
     state,
     spec: { group },
   } of nodesIn(nodes, names)) {
-    const stored = state === undefined ? undefined : program.storedData?.(state);
+    const stored = state === undefined ? undefined : program.recovery?.storedData?.(state);
     if (stored === undefined || stored.refreshedUs > middleUs) continue;
     // Cache hits cannot hide a slowdown of the cache itself.
     const isExposed = (one: Disturbance): boolean =>
@@ -1319,10 +1326,10 @@ function deferredFlush(cluster: Cluster, names: ReadonlySet<string>, faultEndUs:
     names,
     (sinceUs, _, { program, spec, state }) =>
       sinceUs <= (faultEndUs + untilUs) / 2 &&
-      (program.defersWrites?.(spec.options) ??
-        (program.isAsync !== true &&
+      (program.forwarding?.defersWrites?.(spec.options) ??
+        (program.forwarding?.isAsync !== true &&
           state !== undefined &&
-          (program.undelivered?.(state, untilUs).count ?? 0) > 0)),
+          (program.forwarding?.undelivered?.(state, untilUs).count ?? 0) > 0)),
   );
 }
 
@@ -1368,7 +1375,7 @@ function maskOf(
   const isHiddenForever =
     outage.isBehindCache &&
     nodes.every((node) => {
-      const stored = node.state === undefined ? undefined : node.program.storedData?.(node.state);
+      const stored = node.state === undefined ? undefined : node.program.recovery?.storedData?.(node.state);
       return stored === undefined || outageOf(node) === undefined || stored.lifetimeUs === Infinity;
     });
   return isHiddenForever

@@ -729,7 +729,7 @@ function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, cluster: Clus
     !isCollapsing(evidence) ||
     hasLongCalls(cluster, evidence) ||
     laterRateChange(cluster, evidence) !== undefined ||
-    nodes.some(({ program, state }) => state !== undefined && program.isAdaptive?.(state) === true)
+    nodes.some(({ program, state }) => state !== undefined && program.recovery?.isAdaptive?.(state) === true)
   );
 }
 

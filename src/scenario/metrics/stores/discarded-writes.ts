@@ -76,7 +76,7 @@ function whyIncomplete(view: RunView): string | undefined {
 }
 
 function keepsLatestWrite({ program, spec }: Node): boolean {
-  return program.keepsLatestWrite?.(spec.options) === true;
+  return program.store?.keepsLatestWrite?.(spec.options) === true;
 }
 
 /**

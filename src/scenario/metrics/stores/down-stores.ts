@@ -6,7 +6,7 @@ import type { Metric, RunView } from "../metric.ts";
 export function describeDownStore(replicas: readonly Node[]): string | undefined {
   const running = new Set(replicas.filter(({ status }) => status === "up").map(({ spec }) => spec.group));
   const down = replicas.find(
-    ({ spec, program }) => program.contents !== undefined && !running.has(spec.group),
+    ({ spec, program }) => program.store?.contents !== undefined && !running.has(spec.group),
   );
   if (down === undefined) return undefined;
   const store = down.spec.group === undefined ? "every node" : `"${down.spec.group}"`;
@@ -16,7 +16,7 @@ export function describeDownStore(replicas: readonly Node[]): string | undefined
 /** Describes a store among `replicas` that does not expose a log of its updates, if any. */
 export function describeUnloggedStore(replicas: readonly Node[]): string | undefined {
   const unlogged = replicas.find(
-    ({ program }) => program.contents !== undefined && program.log === undefined,
+    ({ program }) => program.store?.contents !== undefined && program.store.log === undefined,
   );
   if (unlogged === undefined) return undefined;
   const { spec, program } = unlogged;

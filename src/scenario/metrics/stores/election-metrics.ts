@@ -141,7 +141,7 @@ function systemViews(view: RunView, isIncluded: (node: Node) => boolean): System
 }
 
 function hasCandidates({ program }: Node): boolean {
-  return program.roles?.some(isCandidateRole) === true;
+  return program.replication?.roles?.some(isCandidateRole) === true;
 }
 
 function sum(values: readonly number[]): number | null {
@@ -180,7 +180,10 @@ function timeToLeader(
   appliesTo: (view: RunView, node: Node) => boolean = () => true,
 ): Metric {
   const systemsOf = (view: RunView): SystemView[] =>
-    systemViews(view, (node) => node.program.notes?.includes("elected") === true && appliesTo(view, node));
+    systemViews(
+      view,
+      (node) => node.program.display.notes?.includes("elected") === true && appliesTo(view, node),
+    );
   const waitsOf = (
     view: RunView,
   ): { us: number; minUs: number; sinceUs: number; lostUs: number; isOver: boolean }[] =>
@@ -257,7 +260,9 @@ function lastWait(view: SystemView): LeaderWait | undefined {
 
 /** Returns the nodes that record `leader-heard` for a node's system: its own members, or else its monitors. */
 function leaderObserversOf({ cluster }: RunView, { spec: { group } }: Node): Node[] {
-  const observers = cluster.nodes.filter(({ program }) => program.notes?.includes("leader-heard") === true);
+  const observers = cluster.nodes.filter(
+    ({ program }) => program.display.notes?.includes("leader-heard") === true,
+  );
   const own = observers.filter(({ spec }) => spec.group === group);
   return own.length > 0
     ? own

@@ -50,7 +50,9 @@ export function requestedSuccessors({ nodes }: Cluster, { kind, value, fault: no
   if (kind === "transfer") return [value];
   if (note?.fault.do !== "admin") return [];
   const { request } = note.fault;
-  return (note.commands ?? []).flatMap(([id]) => (nodes[id]!.program.takeoverCommand === request ? id : []));
+  return (note.commands ?? []).flatMap(([id]) =>
+    nodes[id]!.program.admin?.takeoverCommand === request ? id : [],
+  );
 }
 
 /**

@@ -83,7 +83,7 @@ export function findMissingWrites(
  * supersedes the stopped replica's data, or if the logs conflict.
  */
 function findStaleStores({ cluster, notes }: RunView): ReadonlySet<string | undefined> {
-  const replicas = calledReplicas(cluster).filter(({ program }) => program.contents !== undefined);
+  const replicas = calledReplicas(cluster).filter(({ program }) => program.store?.contents !== undefined);
   let restarted: Cluster | undefined;
   // A node without persistence restarts with an empty log.
   const mayHoldData = ({ id, status }: Node): boolean =>
@@ -151,7 +151,7 @@ function finalKeys({ cluster, operations }: RunView, copies: readonly Copy[]): F
 function findBrokeredFronts(cluster: Cluster, copies: readonly Copy[]): ReadonlySet<string | undefined> {
   const stores = new Set(copies.map(({ id }) => cluster.nodes[id]!.spec.group));
   const brokers = new Set(
-    cluster.nodes.flatMap(({ program, spec }) => (program.isAsync ? (spec.group ?? []) : [])),
+    cluster.nodes.flatMap(({ program, spec }) => (program.forwarding?.isAsync ? (spec.group ?? []) : [])),
   );
   return new Set(
     Array.from(brokers)
@@ -178,7 +178,7 @@ function findPending(
   copies: readonly Copy[],
   updates: readonly Operation[],
 ): ReadonlySet<number> {
-  if (cluster.nodes.every(({ program }) => program.pendingWrites === undefined)) return new Set();
+  if (cluster.nodes.every(({ program }) => program.forwarding?.pendingWrites === undefined)) return new Set();
   const stores = new Set(copies.map(({ id }) => cluster.nodes[id]!.spec.group));
   const pending = pendingUpdates(cluster.withAllRestarted(), updates);
   return new Set(Array.from(stores).flatMap((store) => Array.from(pending.get(store)?.keys() ?? [])));
@@ -194,7 +194,10 @@ function findUnapplied(cluster: Cluster, copies: readonly Copy[]): ReadonlySet<n
   for (const { id, contents } of copies) {
     const { program, state } = cluster.nodes[id]!;
     const applied = new Set<string>();
-    for (const { command, hasEffect } of executedEntries(program.log?.(state) ?? [], program).reverse()) {
+    for (const { command, hasEffect } of executedEntries(
+      program.store?.log?.(state) ?? [],
+      program,
+    ).reverse()) {
       if (!hasEffect) continue;
       const { f, value } = command;
       const key = nameOf(command.key, id);

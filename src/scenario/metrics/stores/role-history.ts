@@ -42,7 +42,7 @@ export function rolesAt(notes: readonly Note[], timeUs: number): Map<NodeId, Rol
 
 /** Returns whether the node's program has a leader role. */
 export function hasLeader({ program }: Node): boolean {
-  return program.roles?.some(isLeadingRole) === true;
+  return program.replication?.roles?.some(isLeadingRole) === true;
 }
 
 /**

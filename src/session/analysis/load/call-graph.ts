@@ -8,7 +8,7 @@ export interface CallGroup {
    * The kind of group. Services, caches, queues, and streams report load metrics. A `load-balancer` sits between other
    * groups. A `store` is any other system.
    */
-  readonly kind: "clients" | "service" | "cache" | "queue" | "stream" | "load-balancer" | "store";
+  readonly kind: RunInfo["nodes"][number]["displayKind"];
   /** Node IDs in ascending order. */
   readonly nodes: readonly number[];
   /** Names of the systems that it calls, in scenario order. A load balancer is replaced by its backend. */
@@ -20,7 +20,7 @@ export interface CallGroup {
 }
 
 /** Returns all groups of a run in scenario order. As in the node list, clients come last. */
-export function callGraphOf({ nodes, calls, measures }: RunInfo): readonly CallGroup[] {
+export function callGraphOf({ nodes, calls }: RunInfo): readonly CallGroup[] {
   const members = new Map<string, number[]>();
   for (const [id, node] of nodes.entries()) {
     const name = node.group ?? (node.kind === "client" ? CLIENTS : node.program);
@@ -28,14 +28,7 @@ export function callGraphOf({ nodes, calls, measures }: RunInfo): readonly CallG
     if (known === undefined) members.set(name, [id]);
     else known.push(id);
   }
-  // Identify services by their `arrived` counter. Other measures would not work, because a store also reports a backlog
-  // and delayed requests.
-  const measured = new Set(measures.filter(({ name }) => name === "arrived").map(({ node }) => node));
-  const kindOf = (id: number): CallGroup["kind"] => {
-    const { kind, program } = nodes[id]!;
-    if (kind === "client") return "clients";
-    return SPECIALIZED_KINDS.find((own) => own === program) ?? (measured.has(id) ? "service" : "store");
-  };
+  const kindOf = (id: number): CallGroup["kind"] => nodes[id]!.displayKind;
   const names = Array.from(members.keys());
   // A single-system run declares no calls, so add an edge from its clients.
   const edges =
@@ -67,8 +60,6 @@ export function callGraphOf({ nodes, calls, measures }: RunInfo): readonly CallG
 }
 
 const CLIENTS = "clients";
-/** Programs that have a dedicated visualization. */
-const SPECIALIZED_KINDS = ["load-balancer", "cache", "queue", "stream"] as const;
 
 /** Returns whether a group reports load metrics. Only such groups have charts and an incident timeline. */
 export function isMeasured({ kind }: CallGroup): boolean {

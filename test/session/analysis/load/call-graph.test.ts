@@ -35,8 +35,8 @@ test("assigns layers to services that call each other in a cycle", () => {
 
 test("connects clients to a single ungrouped service", () => {
   const nodes = [
-    { name: "n1", kind: "replica", program: "service" },
-    { name: "c1", kind: "client", program: "client" },
+    { name: "n1", kind: "replica", program: "service", displayKind: "service" },
+    { name: "c1", kind: "client", program: "client", displayKind: "clients" },
   ] as const;
   const graph = callGraphOf(infoOf([], { nodes, measures: [{ node: 0, name: "active" }] }));
   expect(graph.map(({ name, calls }) => [name, calls])).toEqual([

@@ -48,7 +48,7 @@ export interface TestGroup {
 export function loadInfo(groups: readonly TestGroup[], change: Partial<RunInfo> = {}): RunInfo {
   const nodes = groups.flatMap(({ name, kind, nodes: count = 1, calls = [] }) =>
     Array.from({ length: count }, (_, index): NodeInfo => {
-      const common = { name: `${name}${index + 1}`, program: kind, group: name };
+      const common = { name: `${name}${index + 1}`, program: kind, displayKind: kind, group: name };
       return kind === "clients"
         ? {
             ...common,

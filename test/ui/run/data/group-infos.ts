@@ -11,6 +11,7 @@ export function groupInfos(
     Array.from({ length: count }, (_, index) => ({
       name: `${group}${index + 1}`,
       program: "p",
+      displayKind: more.kind === "client" ? "clients" : "store",
       group,
       ...more,
     }));

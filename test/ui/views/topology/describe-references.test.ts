@@ -20,7 +20,7 @@ claims:
 `;
 
 test("lists each reference to a node once", () => {
-  const edited = removeNode(text, "f.yaml", "n1");
+  const edited = removeNode(text, "f.yaml", new Set(), "n1");
   if (!edited.ok) throw new Error("it can be taken out");
   const parsed = parseScenario(edited.value, "f.yaml");
   const errors = parsed.ok ? [] : parsed.error;

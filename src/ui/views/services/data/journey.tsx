@@ -37,7 +37,7 @@ function UpdateHops({ operation }: Props): ReactNode {
   const all = useFollowed(of)?.hops.filter(({ sentUs }) => sentUs <= seenUs) ?? [];
   // Skip the client's own requests, which are shown as attempts.
   const hops = all.filter(({ from }) => from !== operation.node);
-  const isEnqueued = all.some(({ to }) => ASYNC_PROGRAMS.includes(nodes?.[to]?.program ?? ""));
+  const isEnqueued = all.some(({ to }) => nodes?.[to]?.isAsync === true);
   if (hops.length === 0 && !isEnqueued) return null;
   const title = "Downstream processing";
   return (
@@ -53,9 +53,6 @@ function UpdateHops({ operation }: Props): ReactNode {
     </>
   );
 }
-
-/** Programs that respond before they forward an update. */
-const ASYNC_PROGRAMS: readonly string[] = ["queue", "stream"];
 
 /** Lists the requests for the operation's key, newest first. */
 function KeyRequests({ operation }: Props): ReactNode {

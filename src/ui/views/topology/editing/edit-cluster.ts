@@ -15,13 +15,13 @@ import { describeReferences } from "../describe-references.ts";
 /** Adds a node. `system` selects the system if the run has several. */
 export const addClusterNode = (system?: string): Promise<void> =>
   applyTextEdit(
-    (text, file) => addNode(text, file, system),
+    (text, file) => addNode(text, file, serviceNames(), system),
     system === undefined ? "Added a node" : `Added a node to ${system}`,
   );
 
 export const removeClusterNode = (name: string): Promise<void> =>
   applyTextEdit(
-    (text, file) => removeNode(text, file, name),
+    (text, file) => removeNode(text, file, serviceNames(), name),
     `${name} is removed`,
     (names) => `${name} cannot be removed: it is referenced by ${names}`,
   );
@@ -30,6 +30,15 @@ export const saveNodePosition = (name: string, at: RelativePosition): Promise<vo
   applyTextEdit((text, file) => setNodePosition(text, file, name, at), `${name} moved`);
 
 export const placeAll = (): Promise<void> => applyTextEdit(resetNodePositions, "Node positions reset");
+
+function serviceNames(): ReadonlySet<string> {
+  const nodes = runNow().info?.nodes ?? [];
+  return new Set(
+    nodes.flatMap(({ kind, displayKind, group }) =>
+      kind === "replica" && displayKind !== "store" ? (group ?? []) : [],
+    ),
+  );
+}
 
 async function applyTextEdit(
   editText: (text: string, file: string) => Result<string, readonly InputError[]>,

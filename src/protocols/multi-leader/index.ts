@@ -1,2 +1,0 @@
-export { multiLeader } from "./multi-leader.ts";
-export { multiLeaderOptions, multiLeaderProblems } from "./options.ts";

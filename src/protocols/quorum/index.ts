@@ -1,2 +1,0 @@
-export { quorum } from "./quorum.ts";
-export { quorumOptions, quorumProblems } from "./options.ts";

@@ -1,2 +1,0 @@
-export { spannerOptions } from "./options.ts";
-export { spanner } from "./spanner.ts";

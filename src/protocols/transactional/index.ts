@@ -1,2 +1,0 @@
-export { transactionalOptions } from "./options.ts";
-export { transactional } from "./transactional.ts";
