@@ -41,7 +41,7 @@ export * from "./collections/heap.ts";
 export * from "./histogram.ts";
 export * from "./input-error.ts";
 export { growInt32Array, IntList } from "./collections/int-list.ts";
-export * from "./is-record.ts";
+export * from "./records.ts";
 export * from "./leading-role.ts";
 export * from "./text/nearest-name.ts";
 export * from "./text/percent.ts";

@@ -61,6 +61,7 @@ export {
   type SkippedFault,
 } from "./evaluate/skipped-faults.ts";
 export { migrateGaugeName } from "./migrate/v1-names.ts";
+export { scenarioFromData } from "./parse/parse-data.ts";
 export { migrateSource, parseScenario, type ParseOptions } from "./parse/parse-scenario.ts";
 export { parsePath, withValueAt } from "./parse/source-location.ts";
 export { plannedFaults, type TimelineFault } from "./compile/planned-faults.ts";

@@ -1,10 +1,30 @@
+/** Opens scenarios and saved runs from text. The session loads this module, and with it the YAML parser, on demand. */
 import { ok, type InputError, type Result } from "../base/index.ts";
-import { ENGINE } from "../scenario/index.ts";
-import type { SavedRun } from "./api.ts";
+import { dataOf, ENGINE, loadProgramsOf, parseScenario } from "../scenario/index.ts";
+import { type SavedRun, type ScenarioSource } from "./api.ts";
 import type { Branch } from "./branch.ts";
 import type { RetentionLimits } from "./branches.ts";
 import * as changing from "./change.ts";
-import { openSource, type OpenedRun } from "./saved.ts";
+import { openRun, type OpenedRun } from "./saved.ts";
+
+/** Loads the programs that a scenario's text names. */
+export async function loadProgramsIn(text: string): Promise<void> {
+  await loadProgramsOf(dataOf(text));
+}
+
+/** Returns the errors in a scenario's text. */
+export function findErrors(text: string, file: string): readonly InputError[] {
+  const parsed = parseScenario(text, file);
+  return parsed.ok ? [] : parsed.error;
+}
+
+export function openSource(
+  source: ScenarioSource,
+  retention: RetentionLimits,
+): Result<OpenedRun, readonly InputError[]> {
+  const parsed = parseScenario(source.text, source.file, { set: source.set ?? [] });
+  return parsed.ok ? openRun(source, parsed.value, retention) : parsed;
+}
 
 /** Restores a saved tree. Fails if any branch is invalid, because a partial tree would be misleading. */
 export function openSaved(

@@ -1,5 +1,5 @@
 import { err, ok, type InputError, type Result } from "../base/index.ts";
-import { parseScenario, ENGINE } from "../scenario/index.ts";
+import { ENGINE, type Scenario } from "../scenario/index.ts";
 import type { SavedRun, ScenarioSource } from "./api.ts";
 import { Branches, type RetentionLimits } from "./branches.ts";
 import { seedError } from "./seed-error.ts";
@@ -11,18 +11,16 @@ export interface OpenedRun {
   readonly notice?: string;
 }
 
-export function openSource(
+/** Starts a run of the scenario that was parsed from `source`. */
+export function openRun(
   source: ScenarioSource,
-  retention: RetentionLimits = {},
+  scenario: Scenario,
+  retention: RetentionLimits,
 ): Result<OpenedRun, readonly InputError[]> {
-  const { data, set = [] } = source;
-  const parsed = parseScenario(source.text, source.file, { set, data });
-  if (!parsed.ok) return parsed;
-  const scenario = parsed.value;
   const seed = source.seed ?? scenario.seed;
   const seedFailure = seedError(seed);
   if (seedFailure !== undefined) return err([seedFailure]);
-  return ok({ source, branches: new Branches({ scenario, seed }, set, retention) });
+  return ok({ source, branches: new Branches({ scenario, seed }, source.set ?? [], retention) });
 }
 
 /** Serializes the branch tree. `shown` is the branch to activate when it is restored. */

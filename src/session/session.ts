@@ -2,28 +2,29 @@ import { countLeading, type InputError, ok, type Result, valueAt, valuesOf } fro
 import { pendingMessages } from "../runtime/index.ts";
 import { NO_NODE } from "../kernel/index.ts";
 import {
-  dataOf,
   ENGINE,
   findExceededLimit,
   loadPrograms,
   loadProgramsOf,
-  parseScenario,
+  scenarioFromData,
+  type Scenario,
 } from "../scenario/index.ts";
-import type {
-  AttemptInfo,
-  AttemptsQuery,
-  Change,
-  Divergence,
-  EventDetail,
-  FollowResult,
-  FollowQuery,
-  Frame,
-  RunReport,
-  Progress,
-  RunInfo,
-  SampleRows,
-  SessionApi,
-  StoryLine,
+import {
+  type AttemptInfo,
+  type AttemptsQuery,
+  type Change,
+  type Divergence,
+  type EventDetail,
+  type FollowQuery,
+  type FollowResult,
+  type Frame,
+  type Progress,
+  type RunInfo,
+  type RunReport,
+  type SampleRows,
+  type ScenarioSource,
+  type SessionApi,
+  type StoryLine,
 } from "./api.ts";
 import type { Branch } from "./branch.ts";
 import type { ChangeFunctions, RetentionLimits } from "./branches.ts";
@@ -34,7 +35,7 @@ import { frameOf } from "./frame.ts";
 import { questionWrittenFor } from "./replaced-scenario.ts";
 import { fileNameOf, runInfo } from "./run-info.ts";
 import type { Timeline } from "./timeline.ts";
-import { openSource, saveTree, type OpenedRun } from "./saved.ts";
+import { openRun, saveTree, type OpenedRun } from "./saved.ts";
 import { eventDetail, formatNodeNote } from "./event-labels.ts";
 
 interface SessionState extends OpenedRun {
@@ -83,15 +84,16 @@ export function createSession(nowMs: () => number, retention: RetentionLimits = 
     },
     open: (source) =>
       enqueueParse(async () => {
-        await loadProgramsOf(source.data ?? dataOf(source.text));
+        const scenario = await parseWithoutYaml(source);
+        if (scenario !== undefined) return begin(openRun(source, scenario, retention));
+        const { loadProgramsIn, openSource } = await import("./open-saved.ts");
+        await loadProgramsIn(source.text);
         return begin(openSource(source, retention));
       }),
     restore: (saved) =>
       enqueueParse(async () => {
-        const [{ openSaved }] = await Promise.all([
-          import("./open-saved.ts"),
-          loadProgramsOf(dataOf(saved.text)),
-        ]);
+        const { loadProgramsIn, openSaved } = await import("./open-saved.ts");
+        await loadProgramsIn(saved.text);
         return begin(openSaved(saved, retention));
       }),
     save: () => enqueue(() => saveTree(current())),
@@ -113,21 +115,30 @@ export function createSession(nowMs: () => number, retention: RetentionLimits = 
     attempts: (of, branch) => enqueue(() => attempts(current(), shownBranch(branch), of)),
     follow: (of, branch) => enqueue(() => followRequests(current(), shownBranch(branch), of)),
     divergence: (a, b) => enqueue(() => divergence(current(), shownBranch(a), shownBranch(b))),
-    async check(text) {
-      // The user is editing, so load everything now. The next text may refer to any program and should be validated
-      // without delay.
-      const parsed = await enqueueParse(async () => {
-        await loadPrograms();
-        return parseScenario(text, open?.source.file ?? "scenario.yaml");
-      });
-      return parsed.ok ? [] : parsed.error;
-    },
+    check: (text) =>
+      enqueueExclusive(async () => {
+        // The user is editing, so the next text may refer to any program.
+        const [{ findErrors }] = await Promise.all([import("./open-saved.ts"), loadPrograms()]);
+        return findErrors(text, open?.source.file ?? "scenario.yaml");
+      }),
     async exportRun(format, branch) {
       const facts = await enqueueExclusive(() => snapshotForExport(current(), shownBranch(branch)));
       const { exportRun } = await import("./exports/export-run.ts");
       return exportRun(format, facts);
     },
   };
+}
+
+/** Parses a source that includes its data, as the gallery's scenarios do. Returns undefined if it needs the YAML parser. */
+async function parseWithoutYaml({
+  file,
+  text,
+  data,
+  set = [],
+}: ScenarioSource): Promise<Scenario | undefined> {
+  if (data === undefined || set.length > 0) return undefined;
+  await loadProgramsOf(data);
+  return scenarioFromData({ file, text, data });
 }
 
 type Read<T> = Result<T, readonly InputError[]>;

@@ -2,7 +2,14 @@ import { readdirSync, readFileSync } from "node:fs";
 import { afterEach, describe, expect, it } from "vitest";
 import { protocols } from "../../src/protocols/index.ts";
 import type { ProgramLoader } from "../../src/runtime/index.ts";
-import { dataOf, loadProgramsOf, parseScenario, programs, setRegistry } from "../../src/scenario/index.ts";
+import {
+  dataOf,
+  loadProgramsOf,
+  parseScenario,
+  programs,
+  scenarioFromData,
+  setRegistry,
+} from "../../src/scenario/index.ts";
 import { services } from "../../src/services/index.ts";
 import { createSession, type ScenarioSource, type SessionApi } from "../../src/session/index.ts";
 
@@ -80,10 +87,10 @@ it("parses a gallery scenario from its data and its own programs as it does from
   for (const { file, text, data, expected } of gallery) {
     unloadPrograms();
     await loadProgramsOf(data);
-    const actual = parseScenario(text, file, { data });
+    const actual = scenarioFromData({ file, text, data });
     // A claim or a parameter can select another program. The session then loads all programs and parses again.
-    if (!actual.ok) continue;
-    expect(actual, file).toEqual(expected);
+    if (actual === undefined) continue;
+    expect({ ok: true, value: actual }, file).toEqual(expected);
     compared++;
   }
   expect(compared).toBeGreaterThan(0.9 * files.length);

@@ -1,9 +1,8 @@
 import { diagnosticInText, type Diagnostic } from "../parse/diagnostic.ts";
 import { valueAtPath, withValueAt } from "../parse/source-location.ts";
 import type { Sections } from "../parse/parsed-sections.ts";
-import { parseSettingValue } from "../settings/setting-value.ts";
 import { findSetting, type SettingText } from "../settings/settings.ts";
-import type { ScenarioData } from "../parse/yaml-text.ts";
+import type { DataToValidate } from "../parse/yaml-text.ts";
 import { parseClaim, type Claim, type VariantClaim } from "./claim.ts";
 import type { KnownNames } from "./functions.ts";
 
@@ -19,7 +18,7 @@ interface ValidatedClaims {
  */
 export function validateClaims(
   { claims: written = [] }: Sections,
-  yaml: ScenarioData,
+  yaml: DataToValidate,
   known: KnownNames & { readonly areClientsKnown: boolean; readonly areReplicasKnown: boolean },
 ): ValidatedClaims {
   const problems: Diagnostic[] = [];
@@ -76,7 +75,7 @@ const MODEL_SECTIONS = [
 function isForOtherSettings(
   { description, expect }: Claim,
   settings: readonly (readonly [name: string, value: unknown])[],
-  yaml: ScenarioData,
+  yaml: DataToValidate,
 ): boolean {
   const { data, original = data } = yaml;
   const claims = valueAtPath(original, ["claims"]);
@@ -116,7 +115,7 @@ export function hasOtherSettings(
 
 /** Validates the settings in order, because one of them can replace the system that a later one refers to. */
 function validateSettingNames(
-  yaml: ScenarioData,
+  yaml: DataToValidate,
   settings: Readonly<Record<string, unknown>>,
   index: number,
 ): Diagnostic[] {
@@ -125,12 +124,12 @@ function validateSettingNames(
     const path = findSetting({ ...yaml, data }, name);
     if ("problem" in path) return validateSettingName(yaml, name, index);
     if (position < all.length - 1)
-      data = withValueAt(data, path, typeof value === "string" ? parseSettingValue(value) : value);
+      data = withValueAt(data, path, typeof value === "string" ? yaml.parseValue(value) : value);
     return [];
   });
 }
 
-function validateSettingName(yaml: ScenarioData, name: string, index: number): Diagnostic[] {
+function validateSettingName(yaml: DataToValidate, name: string, index: number): Diagnostic[] {
   const found = findSetting(yaml, name);
   if (!("problem" in found)) return [];
   const { nearest, ...refusal } = found;
@@ -145,7 +144,7 @@ function validateSettingName(yaml: ScenarioData, name: string, index: number): D
 }
 
 function matchesSettings(
-  yaml: ScenarioData,
+  yaml: DataToValidate,
   settings: readonly (readonly [name: string, value: unknown])[],
 ): boolean {
   return settings.every(([name, value]) => {
@@ -153,7 +152,7 @@ function matchesSettings(
     if ("problem" in path) return false;
     return (
       JSON.stringify(valueAtPath(yaml.data, path)) ===
-      JSON.stringify(typeof value === "string" ? parseSettingValue(value) : value)
+      JSON.stringify(typeof value === "string" ? yaml.parseValue(value) : value)
     );
   });
 }

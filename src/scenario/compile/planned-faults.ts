@@ -2,7 +2,7 @@ import { describeFault } from "../../runtime/index.ts";
 import { formatFlowYaml } from "../edit/flow-text.ts";
 import { planOf } from "./plan.ts";
 import type { Scenario } from "../scenario.ts";
-import { withoutKeys } from "../edit/yaml-edit.ts";
+import { withoutKeys } from "../../base/index.ts";
 
 /** A fault as displayed on a timeline. */
 export interface TimelineFault {

@@ -1,5 +1,13 @@
 import { isMap, isSeq, type YAMLMap, type YAMLSeq } from "yaml";
-import { err, formatDuration, ok, isRecord, type InputError, type Result } from "../../base/index.ts";
+import {
+  err,
+  formatDuration,
+  isRecord,
+  ok,
+  withoutKeys,
+  type InputError,
+  type Result,
+} from "../../base/index.ts";
 import { formatFlowYaml } from "./flow-text.ts";
 import {
   addItem,
@@ -12,7 +20,6 @@ import {
   splice,
   startOf,
   withLineEndsOf,
-  withoutKeys,
   type Entry,
   type Splice,
 } from "./yaml-edit.ts";

@@ -1,5 +1,5 @@
 import { isAlias, isMap, isSeq, type Pair, type YAMLSeq } from "yaml";
-import { err, formatDuration, ok, type InputError, type Result } from "../../base/index.ts";
+import { err, formatDuration, ok, withoutKeys, type InputError, type Result } from "../../base/index.ts";
 import { parseDistribution } from "../../kernel/index.ts";
 import { parseFaultYaml } from "./append-fault.ts";
 import { locatePath } from "../parse/source-location.ts";
@@ -15,7 +15,6 @@ import {
   removeLines,
   splice,
   startOf,
-  withoutKeys,
   type Entry,
   type Splice,
 } from "./yaml-edit.ts";

@@ -23,3 +23,8 @@ export function isPlainScalar(text: string): boolean {
     Number.isNaN(Number(text))
   );
 }
+
+/** Returns whether the text of a setting is its own value, because it is a plain string or too long to parse. */
+export function isPlainValue(text: string): boolean {
+  return text.length > 100_000 || isPlainScalar(text.replaceAll(",", ""));
+}

@@ -1,7 +1,8 @@
 import { isMap, stringify, type YAMLMap } from "yaml";
 import type { Scenario } from "../scenario.ts";
-import { changeMap, parsesTo, splice, withLineEndsOf, withoutKeys, type Entry } from "./yaml-edit.ts";
+import { changeMap, parsesTo, splice, withLineEndsOf, type Entry } from "./yaml-edit.ts";
 import { readYaml, type YamlText } from "../parse/yaml-text.ts";
+import { withoutKeys } from "../../base/index.ts";
 
 /**
  * Returns a self-contained scenario file that reproduces a run. Sets the run's seed and removes `lesson`, which refers

@@ -17,10 +17,6 @@ export interface Splice {
 /** The plain data of a YAML map. */
 export type Entry = Readonly<Record<string, unknown>>;
 
-export function withoutKeys(entry: Entry, keys: readonly string[]): Entry {
-  return Object.fromEntries(Object.entries(entry).filter(([key]) => !keys.includes(key)));
-}
-
 /**
  * Applies splices, which must not overlap. An insertion at the start of a removed range is preserved. Inserted text
  * uses the line endings of `text`.

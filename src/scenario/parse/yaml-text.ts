@@ -12,6 +12,14 @@ export interface ScenarioData {
   readonly original?: unknown;
 }
 
+/** Parses the text of a setting, such as `3` or `{ timeout: 1s }`, into plain data. */
+export type ValueParser = (text: string) => unknown;
+
+/** Scenario data, with the parser for the settings of its claims. */
+export interface DataToValidate extends ScenarioData {
+  readonly parseValue: ValueParser;
+}
+
 /** A parsed YAML text with source locations. */
 export interface YamlText extends ScenarioData {
   readonly document: Document;

@@ -1,12 +1,12 @@
 import { parseDocument } from "yaml";
-import { isPlainScalar } from "../edit/flow-text.ts";
+import { isPlainValue } from "../edit/flow-text.ts";
 
 /**
  * Parses text as a YAML value. Returns the text unchanged if it is a plain string, such as `1ms..5ms`, or cannot be
  * parsed.
  */
 export function parseSettingValue(text: string): unknown {
-  if (text.length > 100_000 || isPlainScalar(text.replaceAll(",", ""))) return text;
+  if (isPlainValue(text)) return text;
   const parsed = parseDocument(text, { prettyErrors: false, logLevel: "silent" });
   if (parsed.errors.length > 0 || parsed.warnings.length > 0 || parsed.contents === null) return text;
   try {

@@ -21,7 +21,7 @@ import type { RequestedMetric } from "../scenario.ts";
 import { isKnownPath, nearestPath } from "../settings/settings.ts";
 import { callersOf, idLookup, type ClientGroup, type System } from "../topology/systems.ts";
 import { workloadOf } from "../compile/workload.ts";
-import type { ScenarioData } from "../parse/yaml-text.ts";
+import type { DataToValidate } from "../parse/yaml-text.ts";
 import { programs } from "../programs.ts";
 
 export interface CheckedNames {
@@ -40,7 +40,7 @@ export interface CheckedNames {
 /** Performs the validation that the schema cannot: node, check and metric names, times outside the run, and claims. */
 export function checkNames(
   sections: Sections,
-  yaml: ScenarioData,
+  yaml: DataToValidate,
   readLesson?: (path: string) => string | undefined,
 ): CheckedNames {
   const nodes = nodesOf(sections, yaml);
@@ -154,12 +154,12 @@ function checkTimes({ run, nemesis, predict, view }: Sections): Diagnostic[] {
  * Checks that a scenario with `view.opening` also has `predict`, because the opening text is shown until that question
  * is answered.
  */
-function checkOpening({ view }: Sections, yaml: ScenarioData): Diagnostic[] {
+function checkOpening({ view }: Sections, yaml: DataToValidate): Diagnostic[] {
   if (view?.opening === undefined || hasPath(yaml.data, ["predict"])) return [];
   return [{ path: ["view", "opening"], problem: "`view.opening` requires a `predict` question" }];
 }
 
-function checkParams({ params = {} }: Sections, yaml: ScenarioData): Diagnostic[] {
+function checkParams({ params = {} }: Sections, yaml: DataToValidate): Diagnostic[] {
   return Object.keys(params).flatMap((name): Diagnostic[] => {
     const path = parsePath(params[name]!.path);
     if (path !== undefined && isKnownPath(yaml, path)) return [];

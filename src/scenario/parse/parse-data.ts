@@ -1,0 +1,134 @@
+/** Turns plain data into a scenario. This module does not import the YAML parser, so the web app can start without it. */
+import { pushAll } from "../../base/index.ts";
+import { expandRegions } from "../compile/regions.ts";
+import { isPlainValue } from "../edit/flow-text.ts";
+import type { Param, Scenario } from "../scenario.ts";
+import { schemasAt } from "../schema/json-schema.ts";
+import { scenarioFormat, type ScenarioDocument, type SectionName } from "../schema/scenario-schema.ts";
+import { checkNames } from "../validate/names.ts";
+import type { Diagnostic } from "./diagnostic.ts";
+import type { ParseOptions } from "./parse-scenario.ts";
+import type { Sections } from "./parsed-sections.ts";
+import { missing, toProblems, unknownKey } from "./schema-diagnostics.ts";
+import { parsePath, valueAtPath } from "./source-location.ts";
+import type { ScenarioData, ValueParser } from "./yaml-text.ts";
+
+/**
+ * Creates a scenario from text that has already been parsed as YAML.
+ *
+ * @returns Undefined if the data is invalid or if a claim has a setting that must be parsed as YAML. `parseScenario`
+ *   handles both cases.
+ */
+export function scenarioFromData(source: ScenarioData): Scenario | undefined {
+  let needsParser = false;
+  const { scenario } = validateScenarioData(source, {}, (text) => {
+    needsParser ||= !isPlainValue(text);
+    return text;
+  });
+  return needsParser ? undefined : scenario;
+}
+
+/** Validates a scenario's data. The result includes the scenario only if there are no diagnostics. */
+export function validateScenarioData(
+  yaml: ScenarioData,
+  options: ParseOptions,
+  parseValue: ValueParser,
+): { readonly scenario?: Scenario; readonly problems: readonly Diagnostic[] } {
+  const { values: written, problems } = parseSections(yaml.data as Record<string, unknown>);
+  const values = expandRegions(written);
+  const checked = checkNames(values, { ...yaml, parseValue }, options.readLesson);
+  const all = [...problems, ...checked.problems];
+  return all.length > 0
+    ? { problems: all }
+    : { problems: all, scenario: toScenario(yaml, values as ScenarioDocument, checked, options) };
+}
+
+type Checked = ReturnType<typeof checkNames>;
+
+/** Parses each section separately, so that an error in one does not hide errors in the others. */
+function parseSections(data: Record<string, unknown>): {
+  readonly values: Sections;
+  readonly problems: readonly Diagnostic[];
+} {
+  const values: Record<string, unknown> = {};
+  const problems: Diagnostic[] = [];
+  const { sections } = scenarioFormat();
+  for (const key of Object.keys(data))
+    if (!Object.hasOwn(sections, key)) problems.push(unknownKey([key], data));
+  for (const name of Object.keys(sections) as SectionName[]) {
+    const parsed = sections[name].safeParse(data[name]);
+    if (parsed.success) values[name] = parsed.data;
+    else if (data[name] === undefined) problems.push(missing([name]));
+    else pushAll(problems, toProblems(parsed.error.issues, [name], data));
+    if (!parsed.success && name === "faults") values[name] = parseValidFaults(data[name]);
+  }
+  return { values, problems };
+}
+
+/**
+ * Parses each fault separately, so that an error in one does not hide errors in the others. Invalid entries become
+ * undefined.
+ */
+function parseValidFaults(data: unknown): Sections["faults"] {
+  if (!Array.isArray(data)) return undefined;
+  const { faultEntry } = scenarioFormat();
+  return data.map((entry) => faultEntry.safeParse(entry).data);
+}
+
+function toScenario(
+  yaml: ScenarioData,
+  document: ScenarioDocument,
+  checked: Checked,
+  options: ParseOptions,
+): Scenario {
+  const { limits, until } = document.run;
+  const { faults: writtenFaults = [] } = yaml.data as {
+    readonly faults?: Scenario["writtenFaults"];
+  };
+  return {
+    file: yaml.file,
+    text: yaml.text,
+    set: options.set ?? [],
+    document,
+    written: yaml.data,
+    original: yaml.original ?? yaml.data,
+    writtenFaults,
+    title: document.title,
+    concept: document.concept,
+    summary: document.summary,
+    seed: document.seed,
+    untilUs: until,
+    limits: {
+      events: limits.events,
+      memoryBytes: limits.memory,
+      pendingEventsPerOperation: limits.pendingEventsPerOperation,
+    },
+    replicas: checked.replicas,
+    clients: checked.clients,
+    replicaOptions: checked.replicaOptions,
+    checks: checked.checks,
+    violations: checked.violations,
+    metrics: checked.metrics,
+    claims: checked.claims,
+    claimsElsewhere: checked.claimsElsewhere,
+    params: Object.entries(document.params).map(([name, param]) => toParam(name, param, yaml)),
+    ...(checked.lesson === undefined ? {} : { lesson: checked.lesson }),
+  };
+}
+
+function toParam(name: string, param: ScenarioDocument["params"][string], yaml: ScenarioData): Param {
+  const path = parsePath(param.path)!;
+  const value =
+    valueAtPath(yaml.data, path) ??
+    schemasAt(path, yaml.data).find((schema) => schema.default !== undefined)?.default;
+  return {
+    name,
+    path: param.path,
+    value: value === undefined ? "" : typeof value === "string" ? value : JSON.stringify(value),
+    ...(param.range === undefined
+      ? {}
+      : { range: [String(param.range[0]), String(param.range[1])] as const }),
+    ...(param.choices === undefined ? {} : { choices: param.choices.map(String) }),
+    ...(param.label === undefined ? {} : { label: param.label }),
+  };
+}
