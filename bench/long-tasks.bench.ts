@@ -132,7 +132,7 @@ async function zoom(page: Page): Promise<void> {
 
 async function edit(page: Page): Promise<void> {
   await scrubTo(page, 0.45);
-  await page.locator(".stage .node").nth(1).click();
+  await page.locator(".topology .node").nth(1).click();
   await page.getByRole("menuitem", { name: "Crash" }).click();
   await page.locator(crashedNode).waitFor();
   await waitForRun(page);
@@ -146,7 +146,7 @@ async function undoAndRedo(page: Page): Promise<void> {
   await waitForRun(page);
 }
 
-const crashedNode = ".stage .node[aria-label*=crashed]";
+const crashedNode = ".topology .node[aria-label*=crashed]";
 
 /** Measures the scenario editor: typing with a transient validation error, moving a slider and dragging nodes. */
 async function measureEditor({ browser, url }: BuiltApp): Promise<void> {

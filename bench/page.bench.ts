@@ -15,7 +15,7 @@ import { reportFigure, reportMissing, reportTimes, formatFigure } from "./row.ts
 
 const seconds = isQuick ? 2 : 5;
 const viewport = { width: 1280, height: 720 };
-const crashedNode = ".stage .node[aria-label*=crashed]";
+const crashedNode = ".topology .node[aria-label*=crashed]";
 
 /**
  * Sets `window.crashed` to a promise for the milliseconds from the last click until a crashed node has been painted.
@@ -29,7 +29,7 @@ const timeToCrashed = `
       observer.disconnect();
       requestAnimationFrame(() => setTimeout(() => resolve(performance.now() - clickedMs)));
     });
-    observer.observe(document.querySelector(".stage"), { subtree: true, childList: true, attributes: true });
+    observer.observe(document.querySelector(".topology"), { subtree: true, childList: true, attributes: true });
   });
   undefined`;
 
@@ -189,7 +189,7 @@ async function measureEdit(page: Page, million: string): Promise<void> {
   for (let edit = 0; edit < (isQuick ? 4 : 15); edit++) {
     await goToMiddle(page);
     await page.evaluate(timeToCrashed);
-    const node = page.locator(".stage .node").nth(edit % 5);
+    const node = page.locator(".topology .node").nth(edit % 5);
     // The first click selects the node, and the second opens its menu.
     await node.click();
     await node.click();

@@ -1,6 +1,6 @@
-lightcone-path: 1
+lightcone-course: 1
 title: Caches
-says: What a cache hides until it is cold
+description: What a cache hides until it is cold
 steps:
   - lesson: caches/stampede
   - lesson: caches/cold-cache

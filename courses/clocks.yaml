@@ -1,6 +1,6 @@
-lightcone-path: 1
+lightcone-course: 1
 title: Clocks
-says: Ordering events when clocks disagree
+description: Ordering events when clocks disagree
 steps:
   - lesson: clocks/clock-skew
   - lesson: clocks/lamport-and-vector

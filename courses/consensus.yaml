@@ -1,6 +1,6 @@
-lightcone-path: 1
+lightcone-course: 1
 title: Consensus
-says: Agreement among nodes, and its limits when some are unreachable
+description: Agreement among nodes, and its limits when some are unreachable
 steps:
   - lesson: consensus/leader-partition
   - lesson: consensus/first-election

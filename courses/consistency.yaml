@@ -1,6 +1,6 @@
-lightcone-path: 1
+lightcone-course: 1
 title: Consistency
-says: The values a read may return
+description: The values a read may return
 steps:
   - lesson: consistency/cp-partition
   - lesson: consistency/ap-partition

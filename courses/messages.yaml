@@ -1,6 +1,6 @@
-lightcone-path: 1
+lightcone-course: 1
 title: Queues and streams
-says: Messages that arrive twice, late, or never
+description: Messages that arrive twice, late, or never
 steps:
   - lesson: messages/unbounded-queue
   - lesson: messages/backpressure

@@ -1,6 +1,6 @@
-lightcone-path: 1
+lightcone-course: 1
 title: Overload and recovery
-says: Outages that outlive their cause
+description: Outages that outlive their cause
 steps:
   - lesson: overload/utilization-and-latency
   - lesson: overload/retry-storm

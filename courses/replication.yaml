@@ -1,6 +1,6 @@
-lightcone-path: 1
+lightcone-course: 1
 title: Replication
-says: Copies of the data, and what survives a crash
+description: Copies of the data, and what survives a crash
 steps:
   - lesson: replication/single-point-of-failure
   - lesson: replication/synchronous-replication

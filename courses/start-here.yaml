@@ -1,6 +1,6 @@
-lightcone-path: 1
+lightcone-course: 1
 title: Start here
-says: "From a single copy of the data to the guarantees of replicated data: linearizable, sequential, causal, eventual"
+description: "From a single copy of the data to the guarantees of replicated data: linearizable, sequential, causal, eventual"
 steps:
   - lesson: replication/single-point-of-failure
   - lesson: replication/async-failover

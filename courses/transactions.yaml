@@ -1,6 +1,6 @@
-lightcone-path: 1
+lightcone-course: 1
 title: Transactions
-says: Several reads and writes as one atomic step, and the anomalies of weak isolation
+description: Several reads and writes as one atomic step, and the anomalies of weak isolation
 steps:
   - lesson: transactions/lost-update
   - lesson: transactions/write-skew

@@ -53,12 +53,12 @@ function indexModule(scenarios: readonly string[]): string {
 
 function detailsModule(scenarios: readonly string[], courses: readonly string[]): string {
   const details = Object.fromEntries(scenarios.map((file) => [nameOf(file), detailsEntry(file)]));
-  const paths = courses.map((file) => ({ name: nameOf(file), ...readYaml(file) }));
+  const parsedCourses = courses.map((file) => ({ name: nameOf(file), ...readYaml(file) }));
   return `
     const documents = import.meta.glob("/scenarios/**/*.yaml", { query: "${DOCUMENT_QUERY}" });
     const lessons = import.meta.glob("/scenarios/**/*.md", { query: "?raw", import: "default" });
     export const details = ${JSON.stringify(details)};
-    export const paths = ${JSON.stringify(paths)};
+    export const courses = ${JSON.stringify(parsedCourses)};
     export const readGalleryScenario = (file) => documents["/scenarios/" + file]?.();
     export const readGalleryLesson = (file) => lessons["/scenarios/" + file]?.();
   `;

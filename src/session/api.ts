@@ -65,7 +65,7 @@ export interface SessionApi {
   /** Returns the time series (`RunInfo.measures`) computed so far, starting at sample index `from`. */
   samples(from: number, branch?: number): Promise<SampleRows>;
   /** Evaluates checks, claims and metrics on the run so far. The results are final once the run is done. */
-  judge(branch?: number): Promise<RunReport>;
+  evaluate(branch?: number): Promise<RunReport>;
   /** Returns the causes of a check's violation in chronological order, or an empty list if no event exhibits it. */
   story(of: Pick<CheckView, "event" | "witness">, branch?: number): Promise<readonly StoryLine[]>;
   /** Returns the requests that a client sent for an operation, in order. */
@@ -226,7 +226,7 @@ export interface RunInfo {
   readonly historyFront?: string;
   readonly assumptions: readonly string[];
   /** Annotation kinds that count as key events, in addition to those common to all programs. */
-  readonly moments: readonly string[];
+  readonly keyEvents: readonly string[];
   /**
    * This run's branch ID, and the list of all branches. The list omits a branch that was replaced by a later edit of
    * the same setting or fault.
@@ -316,7 +316,7 @@ export interface FaultInfo {
   readonly atUs: number;
   readonly text: string;
   /** Whether the fault was added after the scenario was opened. */
-  readonly byHand: boolean;
+  readonly isManual: boolean;
   /** Whether the fault is disabled. Its marker is still displayed. */
   readonly disabled: boolean;
   /** Index in the scenario's `faults:` list. Absent for nemesis faults and for nodes that are initially down. */
@@ -409,7 +409,7 @@ export interface AttemptInfo {
   readonly to: string;
   readonly isLost: boolean;
   /** Absent if no response arrived. */
-  readonly answeredUs?: number;
+  readonly respondedUs?: number;
   /** `ok` or a short error code. */
   readonly answer?: string;
 }
@@ -445,10 +445,10 @@ export interface HopInfo {
   readonly session: number;
   readonly id: number;
   /** A description of the request, such as `write 7` or `read`. */
-  readonly asks: string;
+  readonly request: string;
   readonly isLost: boolean;
   /** Absent if no response arrived. */
-  readonly answeredUs?: number;
+  readonly respondedUs?: number;
   /** The value read (such as `= 7`), `ok`, or a short error code. */
   readonly answer?: string;
 }
@@ -610,7 +610,7 @@ export interface CheckView {
   /** Shown instead of a name that would overstate the verdict. */
   readonly label?: string | undefined;
   /** A one-sentence statement of the property, with its source. */
-  readonly says: string;
+  readonly description: string;
   /** `inapplicable` means that the program does not guarantee the property with these options. */
   readonly verdict: Verdict | "inapplicable";
   /** Present if the scenario expects a violation, in which case `invalid` is the passing result. */

@@ -49,8 +49,8 @@ export function attemptsOf(
       });
     } else if (!isRequest && message.outcome !== undefined && kind === EventKind.deliver) {
       const attempt = attempts.find(({ number }) => number === (message.attempt ?? attempts.length));
-      if (attempt === undefined || attempt.answeredUs !== undefined) continue;
-      attempt.answeredUs = trace.timeUs(at);
+      if (attempt === undefined || attempt.respondedUs !== undefined) continue;
+      attempt.respondedUs = trace.timeUs(at);
       attempt.answer = message.error ?? message.outcome;
     }
   }

@@ -26,7 +26,7 @@ export type ChangeFunctions = typeof changes;
 export interface RetentionLimits {
   /** Initial number of events between checkpoints. */
   readonly interval?: number;
-  readonly mostKeptEvents?: number;
+  readonly maxRetainedEvents?: number;
 }
 
 /**
@@ -296,7 +296,7 @@ export class Branches {
     let cachedEvents = 0;
     for (const other of others) {
       cachedEvents += other.timeline!.events;
-      if (cachedEvents <= (this.#keeping.mostKeptEvents ?? MAX_CACHED_EVENTS)) continue;
+      if (cachedEvents <= (this.#keeping.maxRetainedEvents ?? MAX_CACHED_EVENTS)) continue;
       other.reached = other.timeline!.events;
       other.timeline = undefined;
     }

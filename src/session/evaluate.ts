@@ -34,11 +34,11 @@ export function evaluateBranch(branch: Branch, frontier: Cluster): RunReport {
     limitName: `the web app's limit of ${MAX_EXTRA_EVENTS / 1e6} million events`,
   });
   const metrics = evaluation.metrics.map(([name, value]) => [name, value, unitOfMetric(name)] as const);
-  const says = new Map(describeChecks());
+  const description = new Map(describeChecks());
   const checks = [...reportedChecks(evaluation.checks), ...(evaluation.skippedChecks ?? [])].map((check) => ({
     ...check,
     label: labelOfCheck(check),
-    says: says.get(check.name) ?? "",
+    description: description.get(check.name) ?? "",
   }));
   const warnings = [
     ...warningsOf(branch.scenario),

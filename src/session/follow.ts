@@ -61,7 +61,7 @@ function hopOf(trace: Trace, at: number, { session, id, f, value }: NonNullable<
     to: trace.node(at),
     session: session!,
     id: id!,
-    asks: [f, formatShortValue(value)].filter(Boolean).join(" "),
+    request: [f, formatShortValue(value)].filter(Boolean).join(" "),
     isLost: trace.kind(at) !== EventKind.deliver,
   };
 }
@@ -80,7 +80,9 @@ function attachResponse(hops: readonly Hop[], trace: Trace, at: number, message:
       one.answer === undefined,
   );
   if (hop === undefined) return;
-  hop.answeredUs = trace.timeUs(at);
+  hop.respondedUs = trace.timeUs(at);
   hop.answer =
-    outcome === "ok" && hop.asks === "read" ? `= ${formatShortValue(value) || "null"}` : (error ?? outcome!);
+    outcome === "ok" && hop.request === "read"
+      ? `= ${formatShortValue(value) || "null"}`
+      : (error ?? outcome!);
 }

@@ -86,7 +86,7 @@ export function runInfo(branch: Branch, cluster: Cluster, context: RunInfoContex
     ...predictOf(scenario.document),
     ...(historyModel === undefined ? {} : { historyModel, ...(front && { historyFront: front }) }),
     assumptions: assumptionsOf(cluster),
-    moments: Array.from(new Set(cluster.nodes.flatMap(({ program }) => program.display.keyEvents ?? []))),
+    keyEvents: Array.from(new Set(cluster.nodes.flatMap(({ program }) => program.display.keyEvents ?? []))),
     keepRecords: sent.records,
     keepNotes: sent.notes,
     keepHistory: sent.history,
@@ -218,14 +218,14 @@ function findTagInfo(program: Program, name: string): TagInfo | undefined {
 }
 
 /**
- * Returns the fault plan. A fault is marked as manually added (`byHand`) unless the scenario, as opened or last typed
+ * Returns the fault plan. A fault is marked as manually added (`isManual`) unless the scenario, as opened or last typed
  * in the editor, has the same fault at the same time.
  */
 function faultsOf({ scenario, seed, written }: Branch): FaultInfo[] {
   const known = new Set(plannedFaults(written.scenario, written.seed).map(faultKey));
   return plannedFaults(scenario, seed).map((fault) => ({
     ...fault,
-    byHand: fault.entry !== undefined && !known.has(faultKey(fault)),
+    isManual: fault.entry !== undefined && !known.has(faultKey(fault)),
   }));
 }
 

@@ -110,7 +110,7 @@ export function createSession(nowMs: () => number, retention: RetentionLimits = 
     rename: (branch, name) => enqueue(() => rename(current(), shownBranch(branch), name)),
     remove: (branch) => enqueue(() => remove(current(), shownBranch(branch))),
     samples: (from, branch) => enqueue(() => samplesFrom(current(), shownBranch(branch), from)),
-    judge: (branch) => enqueue(() => evaluate(current(), shownBranch(branch))),
+    evaluate: (branch) => enqueue(() => evaluate(current(), shownBranch(branch))),
     story: (of, branch) => enqueue(() => story(current(), shownBranch(branch), of)),
     attempts: (of, branch) => enqueue(() => attempts(current(), shownBranch(branch), of)),
     follow: (of, branch) => enqueue(() => followRequests(current(), shownBranch(branch), of)),

@@ -85,7 +85,7 @@ export class Timeline {
   #isOver = false;
 
   readonly #counting: TimelineOptions["counting"];
-  readonly #moments: TickTrace | undefined;
+  readonly #ticks: TickTrace | undefined;
 
   private constructor(
     spec: ClusterSpec,
@@ -101,7 +101,7 @@ export class Timeline {
     this.#checkpoints = checkpoints;
     this.#interval = interval;
     this.#counting = counting;
-    this.#moments = ticks;
+    this.#ticks = ticks;
   }
 
   static start(spec: ClusterSpec, seed: string, options: TimelineOptions = {}): Timeline {
@@ -124,7 +124,7 @@ export class Timeline {
     const last = shared[shared.length - 1]!;
     const options = { interval: this.#interval, counting: this.#counting };
     if (last.events === 0) return Timeline.start(spec, seed, options);
-    const ticks = this.#moments?.fork(last.events);
+    const ticks = this.#ticks?.fork(last.events);
     const trace = ticks === undefined ? this.trace.fork(last.events) : new Trace("off");
     const frontier = Cluster.restore(spec, seed, last, trace, this.#counting?.(spec));
     return new Timeline(spec, seed, frontier, shared, options, ticks);
@@ -137,21 +137,21 @@ export class Timeline {
 
   /** The trace, with one record per event, or one per tick in a metrics-only run. */
   get trace(): Trace {
-    return this.#moments?.trace ?? this.frontier.kernel.trace;
+    return this.#ticks?.trace ?? this.frontier.kernel.trace;
   }
 
   get isCounted(): boolean {
-    return this.#moments !== undefined;
+    return this.#ticks !== undefined;
   }
 
   /** Returns an event's record index, which is at least `trace.length` if the event has no record yet. */
   recordOf(event: number): number {
-    return this.#moments?.recordOf(event) ?? event;
+    return this.#ticks?.recordOf(event) ?? event;
   }
 
   /** Returns the number of events covered by the first `records` records. */
   eventsAt(records: number): number {
-    return this.#moments?.eventsAt(records) ?? records;
+    return this.#ticks?.eventsAt(records) ?? records;
   }
 
   /** Simulates up to `events` more events. Returns true if the run has ended. */
@@ -167,7 +167,7 @@ export class Timeline {
 
   /** Simulates until the total event count reaches `maxEvents`. Returns true if the run has ended. */
   #run(maxEvents: number): boolean {
-    const ticks = this.#moments;
+    const ticks = this.#ticks;
     if (ticks === undefined) return this.frontier.run(Infinity, maxEvents);
     while (this.frontier.run(ticks.nextUs, maxEvents)) {
       const isLast = ticks.nextUs >= this.spec.untilUs;

@@ -16,25 +16,27 @@ const GalleryPage = onDemand(async () => (await import("./pages/gallery/gallery-
 const MatrixPage = onDemand(async () => (await import("./pages/matrix/matrix-page.tsx")).MatrixPage);
 const FindPage = onDemand(async () => (await import("./pages/find-history/find-page.tsx")).FindPage);
 const ThresholdPage = onDemand(
-  async () => (await import("./pages/threshold/threshold-page.tsx")).BoundaryPage,
+  async () => (await import("./pages/threshold/threshold-page.tsx")).ThresholdPage,
 );
-const FailuresPage = onDemand(async () => (await import("./pages/fuzz/fuzz-page.tsx")).FuzzPage);
+const FuzzPage = onDemand(async () => (await import("./pages/fuzz/fuzz-page.tsx")).FuzzPage);
 const SweepPage = onDemand(async () => (await import("./pages/sweep/sweep-page.tsx")).SweepPage);
 const AnswersPage = onDemand(async () => (await import("./pages/answers/answers-page.tsx")).AnswersPage);
 const ClassPage = onDemand(async () => (await import("./pages/answers/class-page.tsx")).ClassPage);
-const PathPage = onDemand(async () => (await import("./pages/courses/course-page.tsx")).CoursePage);
+const CoursePage = onDemand(async () => (await import("./pages/courses/course-page.tsx")).CoursePage);
 const ExamPage = onDemand(async () => (await import("./pages/find-history/exam-page.tsx")).ExamPage);
 const HistoryPage = onDemand(async () => (await import("./pages/history/history-page.tsx")).HistoryPage);
 const HandoutPage = onDemand(async () => (await import("./pages/handout/handout-page.tsx")).HandoutPage);
-const NotFoundPage = onDemand(async () => (await import("./pages/not-found/not-found-page.tsx")).UnknownPage);
+const NotFoundPage = onDemand(
+  async () => (await import("./pages/not-found/not-found-page.tsx")).NotFoundPage,
+);
 const ManualCopyDialog = onDemand(
-  async () => (await import("./shared/components/manual-copy-dialog.tsx")).CopyByHand,
+  async () => (await import("./shared/components/manual-copy-dialog.tsx")).ManualCopyDialog,
 );
 const EmbedPage = onDemand(async () => (await import("./pages/embed/embed-page.tsx")).EmbedPage);
 
 /** Renders the page for the current URL, or an error page if the URL is invalid. */
 export function App(): ReactNode {
-  const isCopyRefused = useDeniedCopy((state) => state.refused !== undefined);
+  const isCopyRefused = useDeniedCopy((state) => state.denied !== undefined);
   return (
     <>
       <Notices />
@@ -52,10 +54,10 @@ export function App(): ReactNode {
 
 function Page(): ReactNode {
   const visit = useVisit();
-  const refusal = useRouteError((state) => state.refusal);
+  const routeError = useRouteError((state) => state.routeError);
   const route = parseRoute(visit.hash, firstScenario?.name ?? "");
   const page =
-    refusal?.visit === visit.count ? <NotFoundPage what={refusal.why} /> : renderRoute(route, visit);
+    routeError?.visit === visit.count ? <NotFoundPage what={routeError.why} /> : renderRoute(route, visit);
   // Without the key, the previous page stays mounted while the next one loads. A run would keep playing there, and its
   // updates would keep React from rendering the next page. All run routes use the same key, so the current run stays
   // open if the next scenario is invalid.
@@ -66,11 +68,11 @@ function renderRoute(route: Route, visit: Visit): ReactElement | null {
   if (route.page === "gallery") return <GalleryPage />;
   if (route.page === "matrix") return <MatrixPage {...route} />;
   if (route.page === "find") return <FindPage {...route} />;
-  if (route.page === "boundary") return <ThresholdPage key={visit.count} {...route} />;
-  if (route.page === "failures") return <FailuresPage key={visit.count} {...route} />;
+  if (route.page === "threshold") return <ThresholdPage key={visit.count} {...route} />;
+  if (route.page === "fuzz") return <FuzzPage key={visit.count} {...route} />;
   if (route.page === "sweep") return <SweepPage key={visit.count} {...route} />;
   if (route.page === "answers") return <AnswersPage />;
-  if (route.page === "path") return <PathPage key={visit.count} {...route} />;
+  if (route.page === "course") return <CoursePage key={visit.count} {...route} />;
   if (route.page === "exam") return <ExamPage />;
   if (route.page === "history") return <HistoryPage key={visit.count} {...route} />;
   if (route.page === "handout") return <HandoutPage key={route.of} {...route} />;
@@ -83,7 +85,7 @@ function renderRoute(route: Route, visit: Visit): ReactElement | null {
 /** Describes the missing page or scenario of a route. Returns undefined if the route is valid. */
 function describeMissingRoute(route: Route): { readonly what: string; readonly name?: string } | undefined {
   if (route.page === "unknown") return { what: `There is no page "${route.path}"` };
-  return route.page === "lab" && findScenario(route.name) === undefined
+  return route.page === "run" && findScenario(route.name) === undefined
     ? { what: `There is no scenario "${route.name}"`, name: route.name }
     : undefined;
 }

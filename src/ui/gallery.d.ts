@@ -50,7 +50,7 @@ declare module "virtual:gallery-details" {
     /** `start-here`, or a topic name such as `consensus`. */
     readonly name: string;
     readonly title: string;
-    readonly says?: string;
+    readonly description?: string;
     readonly steps: readonly CourseStep[];
   }
   export interface CourseStep {
@@ -61,7 +61,7 @@ declare module "virtual:gallery-details" {
     /** The reason this lesson follows the previous one. */
     readonly because?: string | undefined;
   }
-  export const paths: readonly Course[];
+  export const courses: readonly Course[];
   /** Keyed by scenario name. */
   export const details: Readonly<Record<string, GalleryDetails>>;
   /**

@@ -65,10 +65,10 @@ export const engineLayers: readonly string[] = [
 ];
 
 /**
- * The tables of old names. They import only each other, so a front end can use them directly without loading the
- * engine.
+ * The tables of old names. They import only each other and `base`, so a front end can use them directly without
+ * loading the engine.
  */
-const OLD_NAMES = /^src\/scenario\/migrate\/v1-(?:commands|names|scenarios)\.ts$/;
+const OLD_NAMES = /^src\/scenario\/migrate\/v1-(?:commands|names|scenarios|web-app)\.ts$/;
 
 /** Returns the layer of a path relative to the root, or undefined if it has none. */
 export function layerOf(path: string): string | undefined {
@@ -101,7 +101,8 @@ function problemWith(
   if (!specifier.startsWith(".")) return packageProblem(layer, specifier);
   const target = posix.join(posix.dirname(path), specifier.replace(/\?.*$/, ""));
   if (!existsSync(join(root, target))) return `${specifier} is not a file: spell its extension`;
-  if (OLD_NAMES.test(path) && !OLD_NAMES.test(target)) return "a table of old names may import only another";
+  if (OLD_NAMES.test(path) && !OLD_NAMES.test(target) && layerOf(target) !== "base")
+    return "a table of old names may import only another table or base";
   if (OLD_NAMES.test(target) && ["ui", "cli", "library"].includes(layer)) return undefined;
   const targetLayer = layerOf(target);
   if (targetLayer === layer) return layer === "ui" ? uiProblem(path, target) : undefined;

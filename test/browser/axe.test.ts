@@ -199,7 +199,7 @@ async function walkGallery(walk: Walk): Promise<void> {
   await page.evaluate(() => (location.hash = "#/find?holds=pram&broken=writes-follow-reads"));
   await page.getByRole("img", { name: /^Witness: / }).waitFor();
   await walk.stop("find");
-  for (const hash of ["#/x/damaged", "#/run/consensus/first-elektion", "#/kept/nothing"]) {
+  for (const hash of ["#/x/damaged", "#/run/consensus/first-elektion", "#/saved/nothing"]) {
     await page.evaluate((to) => (location.hash = to), hash);
     await page.getByRole("link", { name: "See all scenarios" }).waitFor();
     await walk.stop(hash);
@@ -215,7 +215,7 @@ const walksOfWide: Walks = {
     await walkDialogs(walk);
     await timeline(page).focus();
     await page.keyboard.press("m");
-    await walk.stop("a mark", page.locator(".transport"));
+    await walk.stop("a mark", page.locator(".playback"));
     await walk.dialog("partition", async () => {
       await page.getByRole("button", { name: "Inject a fault" }).click();
       await fault(page, "Partition by names…").click();
@@ -240,7 +240,7 @@ const walksOfWide: Walks = {
     const { page } = walk;
     await walkEditor(walk, () => walk.tab("Scenario"));
     await page.getByRole("button", { name: "Edit cluster" }).click();
-    await walk.stop("edit cluster", page.locator(".stage"));
+    await walk.stop("edit cluster", page.locator(".topology"));
   },
   branches: walkBranches,
   gallery: walkGallery,
@@ -301,7 +301,7 @@ browserTest("axe finds no violations in an embedded frame", async ({ openPage })
     viewport: { width: 960, height: 600 },
     reducedMotion: "reduce",
   });
-  await until("the run is there", async () => (await page.locator(".stage .node").count()) === 5);
+  await until("the run is there", async () => (await page.locator(".topology .node").count()) === 5);
   expect(await axeFindings(page)).toEqual([]);
   await page.emulateMedia({ colorScheme: "dark" });
   expect(await axeFindings(page, "colours")).toEqual([]);

@@ -112,7 +112,7 @@ browserTest(
     await partition.click();
     await page.getByRole("menuitem", { name: "Disable" }).click();
     await another();
-    expect(await page.locator(".fault-muted").count()).toBe(1);
+    expect(await page.locator(".fault-disabled").count()).toBe(1);
 
     await partition.focus();
     await page.keyboard.press("Delete");
@@ -180,7 +180,7 @@ browserTest(
     await escape(page);
     expect(await page.locator(".partitioning").count()).toBe(0);
 
-    const box = (await page.locator(".stage-drawing").boundingBox())!;
+    const box = (await page.locator(".topology-drawing").boundingBox())!;
     await page.keyboard.down("Shift");
     await page.mouse.move(box.x + box.width / 2 - 30, box.y + 4);
     await page.mouse.down();
@@ -199,7 +199,7 @@ browserTest(
 /** Returns the center of a message that is not covered by a node. */
 function messageInSight(page: Page): Promise<readonly [number, number] | undefined> {
   return page.evaluate(() => {
-    const boxes = [...document.querySelectorAll(".stage .message:not(.dead) .glyph")].map((glyph) => ({
+    const boxes = [...document.querySelectorAll(".topology .message:not(.dead) .glyph")].map((glyph) => ({
       glyph,
       box: glyph.getBoundingClientRect(),
     }));
@@ -256,7 +256,7 @@ browserTest("issues a manual operation from a client", async ({ visit }) => {
   await waitForFingerprint(page, first);
   await page.getByRole("button", { name: /^Manual operation: c1/ }).waitFor();
   await page.getByRole("button", { name: "Step one event" }).click();
-  await page.locator(".stage-drawing").getByText("write x 77").waitFor();
+  await page.locator(".topology-drawing").getByText("write x 77").waitFor();
   expect(problems).toEqual([]);
 });
 

@@ -106,13 +106,13 @@ for (const [kind, address, value] of [
   );
 
 browserTest("a teacher selects what a class may do and gets a link", async ({ visit }) => {
-  const { page, problems } = await visit("#/run/replication/single-point-of-failure?path=start-here");
+  const { page, problems } = await visit("#/run/replication/single-point-of-failure?course=start-here");
   await waitForRun(page);
   const dialog = await openShare(page);
   await dialog.getByRole("checkbox", { name: "inspect nodes and verdicts" }).uncheck();
   await dialog.getByRole("textbox", { name: "Class code" }).fill("7b");
   const copy = dialog.getByRole("button", { name: "Copy link for a class" });
-  const address = "#/run/replication/single-point-of-failure?path=start-here&hide=changes+details&class=7b";
+  const address = "#/run/replication/single-point-of-failure?course=start-here&hide=changes+details&class=7b";
   await until("the link has it all", async () => (await copy.getAttribute("title"))!.endsWith(address));
   expect(problems).toEqual([]);
 });
@@ -191,7 +191,7 @@ browserTest(
 browserTest(
   "a custom course is assembled from lessons and opens from its link in another browser",
   async ({ openPage, visit }) => {
-    const { page, problems } = await visit("#/path");
+    const { page, problems } = await visit("#/course");
     await page.getByRole("combobox", { name: "Add a lesson" }).selectOption("consistency/cp-partition");
     await page.getByRole("combobox", { name: "Add a lesson" }).selectOption("consistency/ap-partition");
     await page.getByRole("textbox", { name: /AP under partition: why/ }).fill("The other choice.");
@@ -203,7 +203,7 @@ browserTest(
     let link = "";
     await until("there is a link", async () => {
       link = (await copy.getAttribute("title")) ?? "";
-      return /#\/path\/.{40}/.test(link);
+      return /#\/course\/.{40}/.test(link);
     });
 
     const student = await openPage(new URL(link).hash, { reducedMotion: "reduce" });
@@ -391,7 +391,7 @@ function packedLink(name: string, branches: SavedRun["branches"], hide?: string)
     shown: branches.length,
   } as const;
   return linkHash(
-    { run, place: { timeUs: 0, selection: { kind: "none" }, view: { ...DEFAULT_SAVED_VIEW, hide } } },
+    { run, position: { timeUs: 0, selection: { kind: "none" }, view: { ...DEFAULT_SAVED_VIEW, hide } } },
     text,
   );
 }

@@ -49,7 +49,7 @@ browserTest(
     await bar.getByText("They diverge at 1.500 s").waitFor();
     expect(await bar.textContent()).toContain("A crash n3");
     expect(await page.getByRole("group", { name: /^Space-time diagram of run/ }).count()).toBe(2);
-    expect(await page.locator(".stage-drawing").count()).toBe(2);
+    expect(await page.locator(".topology-drawing").count()).toBe(2);
 
     const table = page.locator(".compare-table", { hasText: "status" });
     await table.getByRole("row", { name: "status down up" }).waitFor();
@@ -68,7 +68,7 @@ browserTest(
     );
     await bar.getByText("They diverge at 1.500 s").waitFor();
     await page.getByRole("button", { name: "End the comparison" }).click();
-    await until("one stage again", async () => (await page.locator(".stage-drawing").count()) === 1);
+    await until("one stage again", async () => (await page.locator(".topology-drawing").count()) === 1);
     expect(problems).toEqual([]);
   },
 );
@@ -130,7 +130,7 @@ browserTest("preserves the comparison across an edit and a reload", async ({ vis
   await waitForUrlState(
     page,
     "both runs",
-    (packed) => shownBranchIncludes(packed, "1600000") && packed.place.compared === 0,
+    (packed) => shownBranchIncludes(packed, "1600000") && packed.position.compared === 0,
   );
   await page.reload();
   await page.getByText("They diverge at 1.600 s").waitFor();
@@ -151,7 +151,7 @@ browserTest("deletes a compared branch from either side", async ({ visit }) => {
     await page.getByRole("button", { name: /list of branches/ }).click();
     await page.getByRole("button", { name: /^Delete crash n3/ }).click();
     await escape(page);
-    await until("one run", async () => (await page.locator(".stage-drawing").count()) === 1);
+    await until("one run", async () => (await page.locator(".topology-drawing").count()) === 1);
     await until("main is shown", async () => (await waitForFingerprint(page)) === first);
   }
   expect(await page.getByText("The engine stopped").count()).toBe(0);

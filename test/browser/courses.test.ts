@@ -7,7 +7,7 @@ browserTest("a course leads from lesson to lesson and remembers which ones were 
   const path = page.getByRole("region", { name: "Start here" });
   await path.getByRole("link", { name: "Begin" }).click();
   await waitForRun(page);
-  expect(new URL(page.url()).hash).toBe("#/run/replication/single-point-of-failure?path=start-here");
+  expect(new URL(page.url()).hash).toBe("#/run/replication/single-point-of-failure?course=start-here");
 
   await predict(page);
   const lesson = page.getByRole("complementary", { name: "Lesson" });
@@ -17,7 +17,7 @@ browserTest("a course leads from lesson to lesson and remembers which ones were 
     .waitFor();
   await lesson.getByRole("link", { name: /^Asynchronous failover/ }).click();
   await until("the next lesson is open", () => Promise.resolve(page.url().includes("async-failover?")));
-  expect(new URL(page.url()).hash).toContain("path=start-here");
+  expect(new URL(page.url()).hash).toContain("course=start-here");
 
   await page.getByRole("link", { name: "Lightcone: the gallery" }).click();
   await path.getByRole("link", { name: "Continue with 2" }).waitFor();

@@ -273,10 +273,10 @@ describe("the cluster editor", () => {
       .getByText("n3 cannot be removed: it is referenced by the partition")
       .waitFor();
     await page.getByText("The line", { exact: true }).click();
-    await page.locator(".edit-refused pre").getByText("- { at: 2s, partition").waitFor();
-    expect(await axeFindings(page.locator(".edit-refused"))).toEqual([]);
+    await page.locator(".edit-error pre").getByText("- { at: 2s, partition").waitFor();
+    expect(await axeFindings(page.locator(".edit-error"))).toEqual([]);
     await escape(page);
-    expect(await page.locator(".edit-refused").count()).toBe(0);
+    expect(await page.locator(".edit-error").count()).toBe(0);
     expect(await page.getByRole("button", { name: "Done" }).count()).toBe(1);
     expect(await fingerprint(page)).toBe(before);
     expect(await handle(page, "n3").count()).toBe(1);

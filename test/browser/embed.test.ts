@@ -101,7 +101,7 @@ browserTest("an embedded frame shows only the run and links to the full app", as
     viewport: { width: 960, height: 600 },
     reducedMotion: "reduce",
   });
-  await until("the run is there", async () => (await page.locator(".stage .node").count()) === 5);
+  await until("the run is there", async () => (await page.locator(".topology .node").count()) === 5);
   expect(await page.locator("header").count()).toBe(0);
   expect(await page.getByRole("link", { name: "Open in Lightcone" }).getAttribute("href")).toMatch(
     /\/#\/run\/consensus\/leader-partition$/,

@@ -3,7 +3,7 @@ import type { Locator, Page } from "playwright-core";
 import { axeFindings, browserTest, screenshot } from "./browser.ts";
 import { waitForFingerprint, waitForRun, openFaults, scrubTo, until } from "./run-page-steps.ts";
 
-const address = "#/mistake/database-1";
+const address = "#/exercise/database-1";
 
 const panelOf = (page: Page): Locator => page.getByRole("complementary", { name: "Find the bug" });
 

@@ -157,7 +157,7 @@ browserTest("exports two compared runs as one image that labels each run", async
   await page.getByRole("button", { name: "Compare", exact: true }).click();
   await page.getByRole("dialog").getByRole("button", { name: "Compare" }).click();
   await page.locator(".compare-parting").getByText("They diverge").waitFor();
-  await until("both are drawn", async () => (await page.locator(".stage-drawing .node").count()) === 10);
+  await until("both are drawn", async () => (await page.locator(".topology-drawing .node").count()) === 10);
   await openShare(page);
   for (const what of ["Topology", "Space-time diagram"]) {
     const svg = await save(page, `${what} as SVG`);

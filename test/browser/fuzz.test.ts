@@ -4,7 +4,7 @@ import { clickWhenPresent, clickIfPresent, waitForRun } from "./run-page-steps.t
 
 browserTest("fuzzing finds a bug and opens the run at the violation", async ({ visit }) => {
   const { page, problems } = await visit(
-    "#/failures/consensus/leader-partition?set=cluster.options.bug=skip-log-check",
+    "#/fuzz/consensus/leader-partition?set=cluster.options.bug=skip-log-check",
   );
   const open = page.getByRole("button", { name: /^Open at/ }).first();
   await open.waitFor();

@@ -29,7 +29,7 @@ const addressIs = (page: Page, like: RegExp): Promise<void> =>
   until(`the address is like ${like}`, async () => Promise.resolve(like.test(fragment(page))));
 
 async function crash(page: Page, node: number): Promise<void> {
-  await openFaults(page.locator(".stage .node").nth(node));
+  await openFaults(page.locator(".topology .node").nth(node));
   await page.getByRole("menuitem", { name: "Crash", exact: true }).click();
   await page.getByText("(manual)").first().waitFor();
 }
@@ -52,15 +52,15 @@ browserTest(
     await page.keyboard.press("ArrowLeft");
     await nodeButton(page, "n3").click();
     await page.getByRole("tab", { name: "Events" }).click();
-    await waitForUrlState(page, "the computed run and the place", async ({ run, place }) => {
+    await waitForUrlState(page, "the computed run and the position", async ({ run, position }) => {
       const count = (await page.getByTestId("count").textContent()) ?? "";
       return (
-        JSON.stringify(place.selection) === '{"kind":"node","node":2}' &&
-        count.startsWith(`event ${place.event! + 1} of`) &&
-        place.view.tab !== "" &&
-        place.compared === 0 &&
+        JSON.stringify(position.selection) === '{"kind":"node","node":2}' &&
+        count.startsWith(`event ${position.event! + 1} of`) &&
+        position.view.tab !== "" &&
+        position.compared === 0 &&
         run.fingerprint !== undefined &&
-        place.stateHash !== undefined
+        position.stateHash !== undefined
       );
     });
     const address = fragment(page);
@@ -75,7 +75,7 @@ browserTest(
     expect(await page.getByRole("tab", { name: "Events" }).getAttribute("aria-selected")).toBe("true");
     expect(await page.locator(".inspector").textContent()).toContain("n3");
     await bar.getByText(/They diverge at/).waitFor();
-    expect(await page.locator(".stage-drawing").count()).toBe(2);
+    expect(await page.locator(".topology-drawing").count()).toBe(2);
     await page.getByRole("button", { name: "Undo" }).waitFor();
     await page.waitForTimeout(1_200);
     expect(unpack(fragment(page))).toEqual(unpack(address));
@@ -213,7 +213,11 @@ browserTest(
     await waitForRun(page);
     await scrubTo(page, 0.5);
     await crash(page, 1);
-    await waitForUrlState(page, "the crash and its state", ({ place }) => place.stateHash !== undefined);
+    await waitForUrlState(
+      page,
+      "the crash and its state",
+      ({ position }) => position.stateHash !== undefined,
+    );
     const good = fragment(page);
     const json = unpack(good);
     const bomb = deflateRawSync(Buffer.alloc(20_000_000, "a")).toString("base64url");
@@ -227,19 +231,19 @@ browserTest(
       [`#/x/${bomb}`, /more than 4 MB/],
       [pack({ ...json, link: 9 }), /newer Lightcone \(format 9/],
       [pack({ ...json, run: 7 }), /cannot be opened: run/],
-      ["#/kept/nothing", /no longer on this device/],
+      ["#/saved/nothing", /no longer on this device/],
     ];
     for (const [hash, says] of bad) {
       await page.goto(page.url().replace(/#.*/, hash));
       await page.getByRole("heading", { level: 1, name: says }).waitFor();
-      expect(await page.locator(".stage").count()).toBe(0);
+      expect(await page.locator(".topology").count()).toBe(0);
       await page.getByRole("link", { name: "See all scenarios" }).waitFor();
     }
 
     const other = {
       ...json,
       run: { ...json.run, engine: "lightcone/9.9.9" },
-      place: { ...json.place, stateHash: "0123456789abcdef" },
+      position: { ...json.position, stateHash: "0123456789abcdef" },
     };
     await page.goto(page.url().replace(/#.*/, pack(other)));
     await page.getByText(/saved by engine lightcone\/9\.9\.9/).waitFor();
@@ -278,7 +282,7 @@ browserTest(
     const path = await saved.path();
     await escape(page);
     // The URL refers to a copy in browser storage, so a reload restores the run.
-    await until("it is kept", async () => Promise.resolve(fragment(page).startsWith("#/kept/")));
+    await until("it is kept", async () => Promise.resolve(fragment(page).startsWith("#/saved/")));
     await page.reload();
     await waitForRun(page);
     await until("the same state", async () => (await readShareDetails(page)) === facts);

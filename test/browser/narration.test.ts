@@ -25,7 +25,7 @@ browserTest(
   async ({ visit }) => {
     const { page, problems } = await visit("#/run/replication/text-merge?at=1.95s");
     await waitForRun(page);
-    const stage = page.locator(".stage-drawing");
+    const stage = page.locator(".topology-drawing");
     await until("each side has its own text", async () => {
       const words = (await stage.textContent()) ?? "";
       return words.includes('"Hello my dear!"') && words.includes('"Hello old');

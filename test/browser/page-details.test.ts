@@ -143,11 +143,11 @@ browserTest("draws only active links in a large cluster", async ({ visit }) => {
   await waitForRun(page);
   const text = readFileSync("scenarios/consensus/first-election.yaml", "utf8");
   await openText(page, "crowd.yaml", text.replace("nodes: 5", "nodes: 25").replace(/^lesson:.*$/m, ""));
-  await until("25 nodes", async () => (await page.locator(".stage .node").count()) === 25);
+  await until("25 nodes", async () => (await page.locator(".topology .node").count()) === 25);
   await waitForFingerprint(page);
   await scrubTo(page, 0.2);
-  await until("links are drawn", async () => (await page.locator(".stage .link").count()) > 0);
-  expect(await page.locator(".stage .link").count()).toBeLessThan(300);
+  await until("links are drawn", async () => (await page.locator(".topology .link").count()) > 0);
+  expect(await page.locator(".topology .link").count()).toBeLessThan(300);
   await screenshot(page, "page-crowd");
   expect(problems).toEqual([]);
 });
@@ -162,7 +162,7 @@ browserTest(
     const bar = page.locator(".view-bar");
     expect(await bar.evaluate((element) => element.scrollWidth - element.clientWidth)).toBe(0);
     await until("clients' words", async () =>
-      /write x|read x/.test((await page.locator(".stage-drawing").textContent()) ?? ""),
+      /write x|read x/.test((await page.locator(".topology-drawing").textContent()) ?? ""),
     );
     await page.getByRole("button", { name: "Share" }).waitFor();
     await page.getByRole("tab", { name: "Run" }).click();
@@ -217,7 +217,7 @@ thoroughTest(
 browserTest("hides and restores the topology view", async ({ visit }) => {
   const { page } = await visit(landing);
   await waitForRun(page);
-  const drawing = page.locator(".stage-drawing");
+  const drawing = page.locator(".topology-drawing");
   await page.getByRole("button", { name: "Hide the topology" }).click();
   await drawing.waitFor({ state: "hidden" });
   await page.getByRole("button", { name: "Hide the topology", pressed: true }).click();
@@ -230,7 +230,7 @@ browserTest("reports a failure to load the help and keeps the run open", async (
   await page.route("**/help*.js", (route) => route.abort());
   await selectFromMoreMenu(page, "Help");
   await page.getByRole("alert").getByText("could not be loaded").waitFor();
-  expect(await page.locator(".stage .node").count()).toBe(5);
+  expect(await page.locator(".topology .node").count()).toBe(5);
 });
 
 browserTest("the page header fits the window at every width", async ({ openPage }) => {

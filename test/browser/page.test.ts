@@ -29,7 +29,7 @@ browserTest(
     expect(await opening.textContent()).toContain("See what happens when the network splits");
     await until("two lead", async () => (await page.locator(".node-leader").count()) === 2);
     await page.locator(".wall-edge").first().waitFor();
-    expect(await page.locator(".stage").textContent()).not.toContain("majority");
+    expect(await page.locator(".topology").textContent()).not.toContain("majority");
     expect(await axeFindings(page)).toEqual([]);
     await screenshot(page, "page-opening");
     const asked = await clock(page);
@@ -123,7 +123,7 @@ browserTest("shows the history and verdicts, and navigates to an operation on cl
   await page.getByRole("searchbox", { name: "Find events" }).fill("dropped");
   await until(
     "the filter works",
-    async () => (await page.getByRole("table", { name: "Events" }).locator("tbody .fault-word").count()) > 0,
+    async () => (await page.getByRole("table", { name: "Events" }).locator("tbody .fault-label").count()) > 0,
   );
   expect(problems).toEqual([]);
 });
@@ -191,7 +191,7 @@ browserTest("reports an invalid scenario and keeps the current run", async ({ vi
   const alert = page.getByRole("alert");
   await alert.waitFor();
   expect(await page.getByRole("heading", { level: 1 }).textContent()).toContain("Leader partition");
-  expect(await page.locator(".stage .node").count()).toBe(5);
+  expect(await page.locator(".topology .node").count()).toBe(5);
   expect(await alert.textContent()).toMatch(/broken\.yaml:\d+:\d+.*titel.*title/s);
   expect(problems).toEqual([]);
 });
@@ -232,7 +232,7 @@ browserTest("leaving a run closes it before the next page has loaded", async ({ 
   const released = new Promise<void>((resolve) => (release = resolve));
   await page.route("**/answers-page-*.js", (route) => released.then(() => route.continue()));
   await page.evaluate(() => void (location.hash = "#/answers"));
-  await page.locator(".lab").waitFor({ state: "detached" });
+  await page.locator(".run-page").waitFor({ state: "detached" });
   release();
   await page.getByRole("heading", { name: "Your answers" }).waitFor();
   expect(problems).toEqual([]);

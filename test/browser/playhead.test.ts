@@ -99,7 +99,7 @@ browserTest("a key event's label seeks to it on click and scrubs on drag", async
   await waitForRun(page);
   await predict(page);
   await scrubTo(page, 0.9);
-  const words = page.locator(".moment-mark").filter({ hasText: "n4 leads" }).locator("text");
+  const words = page.locator(".key-event-mark").filter({ hasText: "n4 leads" }).locator("text");
   const box = (await words.boundingBox())!;
   const [x, y] = [box.x + box.width - 6, box.y + box.height / 2];
   await page.mouse.click(x, y);
@@ -206,7 +206,7 @@ browserTest(
     // Drop all further requests to the worker, so that the frame stays stale.
     await page.evaluate(() => void (Worker.prototype.postMessage = () => undefined));
     await scrubTo(page, 0.4);
-    const note = page.locator(".stage-drawing > text", { hasText: "Updating…" });
+    const note = page.locator(".topology-drawing > text", { hasText: "Updating…" });
     await note.waitFor();
     expect(await caption.isVisible()).toBe(false);
     // SVG paints in document order.

@@ -42,7 +42,7 @@ export function testRunPage(name: string, page: () => DrivenPage): void {
       /^[0-9a-f]{16}$/.test(await text("[data-testid=fingerprint]")),
     );
     await until("the clock advances", async () => (await clock()) > 0.02);
-    expect(await page().evaluate("document.querySelectorAll('.stage .node').length")).toBe(5);
+    expect(await page().evaluate("document.querySelectorAll('.topology .node').length")).toBe(5);
     await page().click(".opening-skip");
     await until("the diagram is there", async () => (await text(".space-time")) !== "");
     await until("the diagram has colours", async () => (await page().evaluate(inksOfDiagram)) as boolean);
@@ -70,12 +70,12 @@ export function testRunPage(name: string, page: () => DrivenPage): void {
     await page().click("[aria-label='To the next key event']");
     const before = await text("[data-testid=fingerprint]");
     // The first click selects the node, unless it is selected already.
-    const isSelected = "document.querySelector('.stage .node').getAttribute('aria-haspopup') === 'menu'";
+    const isSelected = "document.querySelector('.topology .node').getAttribute('aria-haspopup') === 'menu'";
     if (!(await page().evaluate(isSelected))) {
-      await page().click(".stage .node");
+      await page().click(".topology .node");
       await until("the node is selected", async () => (await page().evaluate(isSelected)) as boolean);
     }
-    await page().click(".stage .node");
+    await page().click(".topology .node");
     await until("the menu opens", async () => (await text("[role=menuitem]")) !== "");
     await page().evaluate(
       "Array.from(document.querySelectorAll('[role=menuitem]')).find((item) => item.textContent === 'Crash').id = 'crash'",
@@ -85,7 +85,7 @@ export function testRunPage(name: string, page: () => DrivenPage): void {
       const now = await text("[data-testid=fingerprint]");
       return /^[0-9a-f]{16}$/.test(now) && now !== before;
     });
-    expect(await page().evaluate("document.querySelector('.stage [aria-label*=crashed]') !== null")).toBe(
+    expect(await page().evaluate("document.querySelector('.topology [aria-label*=crashed]') !== null")).toBe(
       true,
     );
   });
@@ -94,7 +94,7 @@ export function testRunPage(name: string, page: () => DrivenPage): void {
     const hash = (): Promise<string> => page().evaluate("location.hash") as Promise<string>;
     await until("the address holds the branch and its state", async () => {
       const now = await hash();
-      return now.startsWith("#/x/") && unpack(now).place.stateHash !== undefined;
+      return now.startsWith("#/x/") && unpack(now).position.stateHash !== undefined;
     });
     const address = await hash();
     const shown = async (): Promise<string[]> =>

@@ -19,7 +19,7 @@ const election = "#/run/consensus/first-election";
 
 async function crashAt(page: Page, share: number): Promise<void> {
   await scrubTo(page, share);
-  await openFaults(page.locator(".stage .node").first());
+  await openFaults(page.locator(".topology .node").first());
   await page.getByRole("menuitem", { name: "Crash", exact: true }).click();
   await page.getByText("(manual)").first().waitFor();
 }
@@ -158,7 +158,7 @@ browserTest(
       .first()
       .setInputFiles({ name: "other.json", mimeType: "application/json", buffer: foreign });
     await page.getByText(/a trace for Perfetto .* that Lightcone did not write/).waitFor();
-    expect(await page.locator(".stage .node").count()).toBe(5);
+    expect(await page.locator(".topology .node").count()).toBe(5);
     expect(problems).toEqual([]);
   },
 );

@@ -10,15 +10,21 @@ import { until } from "./run-page-steps.ts";
  */
 export function scenarioUrl(file: string, text: string, timeUs = 0): Promise<string> {
   const alone = { lightcone: "run", version: 1, engine: ENGINE, set: [], branches: [], shown: 0 } as const;
-  const place = { timeUs, selection: { kind: "none" }, view: DEFAULT_SAVED_VIEW } as const;
-  return linkHash({ run: { ...alone, file, text, seed: "1" }, place }, undefined);
+  const position = { timeUs, selection: { kind: "none" }, view: DEFAULT_SAVED_VIEW } as const;
+  return linkHash({ run: { ...alone, file, text, seed: "1" }, position }, undefined);
 }
 
 /** The decoded contents of the URL of an edited run. */
 export interface Packed {
   link: number;
   run: { engine: string; text?: string; branches: unknown[]; shown: number; fingerprint?: string };
-  place: { event?: number; selection: unknown; view: { tab: string }; compared?: number; stateHash?: string };
+  position: {
+    event?: number;
+    selection: unknown;
+    view: { tab: string };
+    compared?: number;
+    stateHash?: string;
+  };
 }
 
 export const unpack = (hash: string): Packed =>

@@ -112,7 +112,7 @@ browserTest("reports that a run with services does not recover, and why", async 
   expect(await axeFindings(page)).toEqual([]);
   await screenshot(page, "services");
   await page.emulateMedia({ colorScheme: "dark" });
-  for (const part of [page.locator(".stage"), inspector(page)])
+  for (const part of [page.locator(".topology"), inspector(page)])
     expect(await axeFindings(part, "colours")).toEqual([]);
   const why = inspector(page).getByRole("list", { name: "Why does it not recover?" });
   await why.getByRole("button", { name: "alert: 14.4× over 1 h" }).waitFor();
@@ -147,7 +147,7 @@ browserTest("navigates the charts by keyboard and expands a store", async ({ vis
   expect(await axeFindings(page.locator(".load-charts"))).toEqual([]);
   await page.getByRole("button", { name: "open store" }).click();
   await page.getByRole("button", { name: "All systems" }).waitFor();
-  expect(await page.locator(".stage .node").count()).toBe(3);
+  expect(await page.locator(".topology .node").count()).toBe(3);
   await page.getByRole("button", { name: "All systems" }).click();
   await mark(page, "store").click();
   await nodeButton(page, "store 2").waitFor();

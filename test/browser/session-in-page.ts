@@ -42,7 +42,7 @@ async function runToEnd(session: SessionApi, source: ScenarioSource): Promise<Ru
   if (!opened.ok) throw new Error(opened.error.map(({ problem }) => problem).join("; "));
   let progress = await session.advance(200);
   while (!progress.done && progress.budget === undefined) progress = await session.advance(200);
-  return toSummary(progress.fingerprint ?? "none", progress.events, await session.judge());
+  return toSummary(progress.fingerprint ?? "none", progress.events, await session.evaluate());
 }
 
 Object.assign(window, { runScenario, mathDigest });

@@ -100,8 +100,8 @@ metrics: [utilization]
   const address = (await scenarioUrl("two-cores.yaml", service)).replace("#/", "#/sweep/");
   for (const query of [
     "vary=services.s.concurrency=2,4&seeds=1",
-    "vary=services.s.concurrency=2,4&keep=metric(availability)>0.5&cost=utilization&seeds=1",
-    "vary=services.s.concurrency=2..4&vary=services.s.serviceTime=1ms..9ms&matter=true",
+    "vary=services.s.concurrency=2,4&constraint=metric(availability)>0.5&cost=utilization&seeds=1",
+    "vary=services.s.concurrency=2..4&vary=services.s.serviceTime=1ms..9ms&sensitivity=true",
   ]) {
     const { page, problems } = await visit(`${address}?${query}`);
     await page.getByText('The metric "utilization" counts slots').waitFor();

@@ -29,7 +29,7 @@ async function openSystems(visit: Visit): Promise<OpenedPage> {
 /** Returns the x coordinates of the elements in the topology view whose names start with `group`. */
 function placesOf(page: Page, group: string): Promise<number[]> {
   return page
-    .locator(`.stage-drawing [role=button][aria-label^="${group}"]:not([aria-haspopup=menu])`)
+    .locator(`.topology-drawing [role=button][aria-label^="${group}"]:not([aria-haspopup=menu])`)
     .evaluateAll((marks) => marks.map((mark) => mark.getBoundingClientRect().x));
 }
 
@@ -48,7 +48,7 @@ browserTest(
     }
     for (const group of ["backup", "robots"])
       expect(Math.min(...(await placesOf(page, group))), group).toBeGreaterThan(wall);
-    expect(await axeFindings(page.locator(".stage"))).toEqual([]);
+    expect(await axeFindings(page.locator(".topology"))).toEqual([]);
     await screenshot(page, "systems");
     expect(problems).toEqual([]);
   },

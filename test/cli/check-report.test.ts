@@ -19,7 +19,7 @@ test("--report writes one HTML page with all checked histories", async () => {
   const { code } = await run("check", "good.jsonl", "bad.jsonl", "--report", "report.html");
   expect(code).toBe(1);
   const page = readFileSync(join(path(), "report.html"), "utf8");
-  const json = /<script id="judgements" type="application\/json">(.*)<\/script>/.exec(page)![1]!;
+  const json = /<script id="reports" type="application\/json">(.*)<\/script>/.exec(page)![1]!;
   expect(JSON.parse(json)).toMatchObject([
     { file: "good.jsonl", verdict: "valid" },
     { file: "bad.jsonl", verdict: "invalid" },

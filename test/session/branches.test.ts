@@ -43,7 +43,7 @@ describe("branches", () => {
       yaml: "{ crash: n3, for: 1s }",
     });
     expect(moved.branches.map(({ name }) => name)).toEqual(["main", "crash n3 for 1 s at 2 s"]);
-    expect(moved.faults[1]).toMatchObject({ atUs: 2_000_000, text: "crash n3 for 1s", byHand: true });
+    expect(moved.faults[1]).toMatchObject({ atUs: 2_000_000, text: "crash n3 for 1s", isManual: true });
     expect((await finish(session)).last.fingerprint).toBe(fingerprintOf(moved.text));
     const names = [];
     for (let at = 0; at < 3; at++) {
@@ -147,14 +147,14 @@ describe("branches", () => {
     const { session } = await openSmallSession(100);
     const { last: main } = await finish(session);
     const frame = await session.frame({ event: 700, hash: true });
-    const judged = await session.judge();
+    const judged = await session.evaluate();
     for (const seed of ["8", "9", "10"]) {
       await session.show(0);
       await applyValidEdit(session, { do: "seed", seed });
       await finish(session);
     }
     expect(await session.frame({ event: 700, hash: true, branch: 0 })).toEqual(frame);
-    expect(await session.judge(0)).toEqual(judged);
+    expect(await session.evaluate(0)).toEqual(judged);
     expect((await session.divergence(1, 2))!.event).toBeLessThan(100);
     const info = await session.show(0);
     expect([info.keepRecords, info.branches[0]!.fingerprint]).toEqual([main.events, main.fingerprint]);

@@ -45,7 +45,8 @@ async function opened(text: string): Promise<{ session: SessionApi; info: RunInf
 
 const said = ({ nodes }: RunInfo, hops: readonly HopInfo[]): string[] =>
   hops.map(
-    ({ from, to, asks, answer = "nothing" }) => `${nodes[from]!.name} ${nodes[to]!.name} ${asks}: ${answer}`,
+    ({ from, to, request, answer = "nothing" }) =>
+      `${nodes[from]!.name} ${nodes[to]!.name} ${request}: ${answer}`,
   );
 
 test("follows an update through a queue to each consumer and to the store", async () => {

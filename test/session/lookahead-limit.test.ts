@@ -22,7 +22,7 @@ run: { until: 15s }`;
   await session.open({ text, file: "t.yaml" });
   await finish(session);
   stepMs = 60_000;
-  return session.judge();
+  return session.evaluate();
 }
 
 it("gives the same verdict on a slow machine", async () => {

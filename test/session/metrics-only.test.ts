@@ -44,9 +44,9 @@ describe("a session with record: metrics", () => {
     expect(times).toEqual(Array.from({ length: 60 }, (_, index) => (index + 1) * 100_000));
     expect(all.flatMap(({ history }) => history)).toEqual([]);
     expect(all.at(-1)!.fingerprint).toBe(run.cluster.fingerprint());
-    expect(Object.fromEntries((await session.judge()).metrics.map(([name, value]) => [name, value]))).toEqual(
-      run.result().metrics,
-    );
+    expect(
+      Object.fromEntries((await session.evaluate()).metrics.map(([name, value]) => [name, value])),
+    ).toEqual(run.result().metrics);
   });
 
   it("seeks to any record and reports its events", async () => {

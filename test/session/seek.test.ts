@@ -29,8 +29,8 @@ it("reproduces the forward run's state when seeking to any event of any branch i
   ]);
   const moment = fc.tuple(fc.constantFrom(0, branch.branch), fc.double({ min: 0, max: 1, noNaN: true }));
   await fc.assert(
-    fc.asyncProperty(fc.array(moment, { minLength: 1, maxLength: 12 }), async (moments) => {
-      for (const [id, share] of moments) {
+    fc.asyncProperty(fc.array(moment, { minLength: 1, maxLength: 12 }), async (keyEvents) => {
+      for (const [id, share] of keyEvents) {
         const hashes = forward.get(id)!;
         const at = Math.round(share * (hashes.length - 1));
         const event = at * STEP;

@@ -26,7 +26,7 @@ describe("session", () => {
       {
         atUs: 1_000_000,
         text: "crash n1 for 300ms",
-        byHand: false,
+        isManual: false,
         disabled: false,
         entry: 0,
         yaml: "{ crash: n1, for: 300ms }",
@@ -63,18 +63,18 @@ describe("session", () => {
   });
 
   it("evaluates the computed run", async () => {
-    const judgement = await session.judge();
-    expect(judgement.done).toBe(true);
-    expect(judgement.operations.invoke).toBeGreaterThan(50);
-    expect(judgement.checks.find((check) => check.name === "linearizable")!.verdict).toBe("valid");
+    const report = await session.evaluate();
+    expect(report.done).toBe(true);
+    expect(report.operations.invoke).toBeGreaterThan(50);
+    expect(report.checks.find((check) => check.name === "linearizable")!.verdict).toBe("valid");
   });
 
   it("lists untriggered settings once the run is complete", async () => {
     const { session: other } = await openSmallSession();
     await other.edit({ do: "text", text: text.replace("keys: 2", "keys: 2, policy: { timeout: 1h }") });
-    expect((await other.judge()).untriggered).toBeUndefined();
+    expect((await other.evaluate()).untriggered).toBeUndefined();
     await finish(other);
-    expect((await other.judge()).untriggered).toEqual([
+    expect((await other.evaluate()).untriggered).toEqual([
       { setting: "workload.policy.timeout", evidence: "never expired" },
     ]);
   });
@@ -83,7 +83,7 @@ describe("session", () => {
     const { session: other } = await openSmallSession();
     await other.edit({ do: "text", text: `${text}metrics: [latency p99, elections]\n` });
     await finish(other);
-    expect((await other.judge()).metrics).toEqual([
+    expect((await other.evaluate()).metrics).toEqual([
       ["latency p99", expect.any(Number), "ms"],
       ["elections", expect.any(Number), ""],
     ]);
@@ -95,7 +95,7 @@ describe("session", () => {
       text: text.replace("program: raft", "program: rafd"),
     });
     expect(wrong.ok).toBe(false);
-    expect((await session.judge()).done).toBe(true);
+    expect((await session.evaluate()).done).toBe(true);
   });
 });
 
@@ -113,7 +113,7 @@ describe("an injected fault", () => {
     expect(faults.at(-1)).toEqual({
       atUs: 2_500_000,
       text: "pause leader for 500ms",
-      byHand: true,
+      isManual: true,
       disabled: false,
       entry: faults.length - 1,
       yaml: "{ pause: leader, for: 500ms }",
@@ -183,7 +183,7 @@ describe("a parameter change", () => {
     await session.edit({ do: "inject", atUs: 2_500_000, yaml: "{ pause: n2, for: 500ms }" });
     const both = await session.edit({ do: "set", path: "loss", value: "0.1" });
     if (!both.ok) throw new Error(both.error[0]!.problem);
-    expect(both.value.faults.map((fault) => fault.byHand)).toEqual([false, true]);
+    expect(both.value.faults.map((fault) => fault.isManual)).toEqual([false, true]);
     expect(both.value).toMatchObject({ isEdited: true, keepRecords: 0, set: [["loss", "0.1"]] });
     expect((await finish(session)).last.fingerprint).toBe(fingerprintOf(both.value.text));
     await session.undo();
@@ -197,7 +197,7 @@ describe("a parameter change", () => {
     const { last } = await finish(session);
     expect((await session.edit({ do: "set", path: "loss", value: "much" })).ok).toBe(false);
     expect((await session.edit({ do: "set", path: "no.such.path", value: "1" })).ok).toBe(false);
-    expect((await session.judge()).done).toBe(true);
+    expect((await session.evaluate()).done).toBe(true);
     expect((await session.frame({ event: last.events - 1 })).event).toBe(last.events - 1);
   });
 });

@@ -23,9 +23,9 @@ params:
 
 /** Opens the small scenario with frequent checkpoints, so that an edit in the middle of the run can reuse a prefix. */
 export async function openSmallSession(
-  mostKeptEvents?: number,
+  maxRetainedEvents?: number,
 ): Promise<{ session: SessionApi; info: RunInfo }> {
-  const keeping = { interval: 37, ...(mostKeptEvents === undefined ? {} : { mostKeptEvents }) };
+  const keeping = { interval: 37, ...(maxRetainedEvents === undefined ? {} : { maxRetainedEvents }) };
   // Each reading of the clock takes 1 ms, so the progress of `advance` does not depend on the machine's speed.
   let nowMs = 0;
   const session = createSession(() => nowMs++, keeping);

@@ -10,7 +10,7 @@ async function storyOf(scenario: string, name: string, set: [string, string][] =
   const opened = await session.open({ file, text: readFileSync(file, "utf8"), set });
   expect(opened.ok).toBe(true);
   await finish(session);
-  const { checks } = await session.judge();
+  const { checks } = await session.evaluate();
   const check = checks.find((one) => one.name === name)!;
   expect(check.verdict).toBe("invalid");
   return (await session.story(check)).map(lineText);

@@ -31,9 +31,9 @@ describe("timeline", () => {
     fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 0, max: timeline.events }), { minLength: 1, maxLength: 8 }),
-        (moments) => {
-          const expected = forwardHashes(moments);
-          for (const events of moments) {
+        (keyEvents) => {
+          const expected = forwardHashes(keyEvents);
+          for (const events of keyEvents) {
             const cluster = timeline.at(events);
             expect(cluster.events).toBe(events);
             expect(cluster.stateHash()).toBe(expected.get(events));

@@ -1,7 +1,7 @@
 import type { CheckReport } from "./check-report.ts";
 
 /** Matches the script element that holds the reports in the HTML template. */
-const REPORTS_ELEMENT = /(<script id="judgements" type="application\/json">)[^<]*/;
+const REPORTS_ELEMENT = /(<script id="reports" type="application\/json">)[^<]*/;
 
 /** Renders check reports as a self-contained HTML page by embedding them in `template`. */
 export function writeReport(template: string, reports: readonly CheckReport[]): string {

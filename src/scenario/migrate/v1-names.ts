@@ -154,7 +154,7 @@ export function migrateSweepQuery(
   const isCurrent = query.some(([name]) => name === "lightcone");
   return query.map(([name, value]) => {
     if (isCurrent) return [name, value];
-    if (name === "keep" || name === "cost") return [name, migrateExpression(value)];
+    if (name === "constraint" || name === "cost") return [name, migrateExpression(value)];
     if (name === "show" && !query.some(([key, metric]) => key === "metric" && metric === value))
       return [name, migrateMetricName(migrateCheckName(value))];
     return [name, ["metric", "show", "against"].includes(name) ? migrateMetricName(value) : value];

@@ -23,9 +23,9 @@ export interface Latency {
 
 export interface AvailabilityStats {
   readonly operations: number;
-  readonly answered: number;
+  readonly responded: number;
   /** Fraction of operations that received a response, in [0, 1]. */
-  readonly share: number;
+  readonly ratio: number;
 }
 
 /** Half-open time interval, in microseconds. */
@@ -85,10 +85,10 @@ function latencyOf(operations: readonly Operation[]): Latency | undefined {
 }
 
 function measureAvailability(answers: readonly boolean[]): AvailabilityStats {
-  const answered = answers.filter(Boolean).length;
+  const responded = answers.filter(Boolean).length;
   return {
     operations: answers.length,
-    answered,
-    share: answers.length === 0 ? 0 : answered / answers.length,
+    responded,
+    ratio: answers.length === 0 ? 0 : responded / answers.length,
   };
 }

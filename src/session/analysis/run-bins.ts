@@ -79,8 +79,8 @@ export class RunBins {
    * been processed.
    */
   extend(isLate: () => boolean): boolean {
-    const { columns, moments, pending } = this.#data;
-    const completions = moments.count("operation");
+    const { columns, keyEvents, pending } = this.#data;
+    const completions = keyEvents.count("operation");
     if (this.#netSent.length < columns.length)
       this.#netSent = copyIntoLarger(this.#netSent, new Int32Array(columns.length * 2));
     while (this.#records < columns.length) {
@@ -95,7 +95,8 @@ export class RunBins {
     while (this.#completions < completions) {
       if (isLate()) return false;
       const end = Math.min(completions, this.#completions + BATCH_SIZE);
-      while (this.#completions < end) this.#addCompletion(moments.valueAt("operation", this.#completions++));
+      while (this.#completions < end)
+        this.#addCompletion(keyEvents.valueAt("operation", this.#completions++));
     }
     for (let node = 0; node < this.#nodes; node++) this.#addPhases(node);
     return true;
@@ -103,8 +104,8 @@ export class RunBins {
 
   /** Fraction of the available run data that has been processed, in [0, 1]. */
   get progress(): number {
-    const { columns, moments } = this.#data;
-    const all = columns.length + moments.count("operation");
+    const { columns, keyEvents } = this.#data;
+    const all = columns.length + keyEvents.count("operation");
     return all === 0 ? 1 : (this.#records + this.#completions) / all;
   }
 
@@ -162,12 +163,12 @@ export class RunBins {
 
   /** Describes the most recent leader change as of the end of a bin, such as `n3 leads`. */
   leader(bin: number): string {
-    const { moments } = this.#data;
+    const { keyEvents } = this.#data;
     const endUs = (bin + 1) * this.bins.widthUs;
-    let rank = moments.rankAfter("leader", endUs) - 1;
+    let rank = keyEvents.rankAfter("leader", endUs) - 1;
     // An event exactly on the boundary belongs to the next bin.
-    while ((moments.at("leader", rank)?.timeUs ?? -Infinity) >= endUs) rank--;
-    return moments.at("leader", rank)?.text ?? "";
+    while ((keyEvents.at("leader", rank)?.timeUs ?? -Infinity) >= endUs) rank--;
+    return keyEvents.at("leader", rank)?.text ?? "";
   }
 
   /** Returns the event of the last role change in a bin, or -1 if none. */

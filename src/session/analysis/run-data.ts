@@ -33,9 +33,9 @@ export class RunData {
   readonly flights = new FlightIndex();
   readonly nodes: NodeHistory;
   readonly faults: FaultSpans = { spans: [], texts: new Map() };
-  readonly takenOut = new BackendHealthHistory();
+  readonly backendHealth = new BackendHealthHistory();
   readonly operations = new Operations();
-  readonly moments: KeyEventIndex;
+  readonly keyEvents: KeyEventIndex;
   readonly violations: ViolationInfo[] = [];
   /** Time series samples. Undefined if the run has no services. */
   readonly samples: Samples | undefined;
@@ -49,7 +49,7 @@ export class RunData {
   /** The longest time that any message was in flight. */
   longestFlightUs = 0;
   /** Median message latency, which sets the time scale of all views. */
-  usualFlightUs = 5_000;
+  medianFlightUs = 5_000;
   /**
    * Nodes that are the only replica of their system. Their roles do not come from an election, so their role changes
    * are not key events.
@@ -72,10 +72,10 @@ export class RunData {
     for (const [node, { kind, group }] of info.nodes.entries())
       if (kind === "replica") soleBySystem.set(group, soleBySystem.has(group) ? -1 : node);
     this.#soleReplicas = new Set(soleBySystem.values());
-    this.moments = new KeyEventIndex(
+    this.keyEvents = new KeyEventIndex(
       (node) => names[node] ?? "",
       (index) => this.operations.all[index],
-      info.moments,
+      info.keyEvents,
     );
   }
 
@@ -95,8 +95,8 @@ export class RunData {
       this.#notes.push(note);
       this.nodes.add(note);
       if (note.kind === "fault" || note.kind === "fault-end") this.faults.texts.set(note.event, note.text);
-      this.takenOut.add(note);
-      if (note.kind !== "role" || !this.#soleReplicas.has(note.node)) this.moments.addNote(note);
+      this.backendHealth.add(note);
+      if (note.kind !== "role" || !this.#soleReplicas.has(note.node)) this.keyEvents.addNote(note);
       if (note.kind === "stamp") this.stamps.set(note.event, note.text.replace(/^.* is stamped /, ""));
     }
     if (progress.faults !== undefined)
@@ -107,7 +107,7 @@ export class RunData {
     for (const entry of progress.history) {
       this.#history.push(entry);
       const completed = this.operations.add(entry);
-      if (completed !== undefined) this.moments.addCompletion(completed);
+      if (completed !== undefined) this.keyEvents.addCompletion(completed);
     }
     for (const violation of progress.violations) this.#addViolation(violation);
   }
@@ -151,7 +151,7 @@ export class RunData {
     }
     if (this.#isSampling && this.#sample.length > 0) {
       this.#sample.sort((a, b) => a - b);
-      this.usualFlightUs = Math.max(1, percentile(this.#sample, 0.5));
+      this.medianFlightUs = Math.max(1, percentile(this.#sample, 0.5));
     }
     this.#isSampling = this.#sample.length < SAMPLE_SIZE;
     this.#measured = columns.length;
@@ -163,7 +163,7 @@ export class RunData {
     );
     if (isKnown) return;
     this.violations.push(violation);
-    this.moments.addViolation(violation);
+    this.keyEvents.addViolation(violation);
   }
 }
 

@@ -148,7 +148,7 @@ function* pendingSlices({ cluster, trace, pending }: ExportInput): Generator<Sli
     const args = {
       from: cluster.nameOf(from),
       state: pendingKindName(message),
-      says: formatMessagePayload(cluster, from, payload),
+      description: formatMessagePayload(cluster, from, payload),
     };
     yield {
       event: cause,

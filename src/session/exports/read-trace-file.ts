@@ -94,7 +94,7 @@ function cannotReopen([what, , isHistory]: (typeof KINDS)[number], file: string)
 /** The saved run embedded in a trace. */
 interface EmbeddedRun {
   readonly json: string;
-  readonly place: { readonly line: number; readonly column: number };
+  readonly location: { readonly line: number; readonly column: number };
   /** Whether the file ends on the line of the saved run. */
   readonly isLastLine: boolean;
 }
@@ -108,9 +108,9 @@ function findEmbeddedRun(text: string): EmbeddedRun | undefined {
   if (match === null || !match[0].includes(EMBEDDED_RUN_KEY)) return undefined;
   const start = match.index + match[0].length;
   const before = text.slice(0, start);
-  const place = { line: before.split("\n").length, column: start - before.lastIndexOf("\n") };
+  const location = { line: before.split("\n").length, column: start - before.lastIndexOf("\n") };
   const json = text[start] === '"' ? decodeStringLiteral(text, start) : lineFrom(text, start);
-  return { json, place, isLastLine: !text.includes("\n", start) };
+  return { json, location, isLastLine: !text.includes("\n", start) };
 }
 
 function lineFrom(text: string, start: number): string {
@@ -128,7 +128,7 @@ function decodeStringLiteral(text: string, start: number): string {
 }
 
 function parseEmbeddedRun(embeddedRun: EmbeddedRun, file: string): Result<SavedRun, InputError[]> {
-  const place = { file, ...embeddedRun.place };
+  const place = { file, ...embeddedRun.location };
   const json = parseJsonText(embeddedRun.json, file);
   if (json.ok) return readSavedRun(json.value, () => place);
   const problem = embeddedRun.isLastLine

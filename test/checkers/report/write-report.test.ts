@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { checkHistory, writeReport } from "../../../src/checkers/report/index.ts";
 
-const template = '<script id="judgements" type="application/json">\n[]\n</script>';
+const template = '<script id="reports" type="application/json">\n[]\n</script>';
 
 test("embeds the check results in the report, escaped so that no history can close the script tag", () => {
   const entry = { process: 1, f: "read", key: "</script><b>$&" } as const;

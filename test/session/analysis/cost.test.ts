@@ -53,7 +53,7 @@ test("returns empty results without operations", () => {
   expect(none).toEqual({
     reads: undefined,
     writes: undefined,
-    all: { operations: 0, answered: 0, share: 0 },
+    all: { operations: 0, responded: 0, ratio: 0 },
     partitioned: undefined,
   });
 });
@@ -65,8 +65,8 @@ test("counts a cas mismatch as a response, but not a failure with an error", () 
   const open = operation(0, Infinity, { outcome: "open" });
   expect(measureCost([refused, failed, unknown, open], []).all).toEqual({
     operations: 4,
-    answered: 1,
-    share: 0.25,
+    responded: 1,
+    ratio: 0.25,
   });
 });
 
@@ -80,13 +80,13 @@ test("counts only responses that arrive before a partition heals as available du
     [before, during, late, never, after],
     [span("partition", 1_000, 2_000)],
   );
-  expect(partitioned).toEqual({ operations: 3, answered: 1, share: 1 / 3 });
-  expect(all).toEqual({ operations: 5, answered: 4, share: 0.8 });
+  expect(partitioned).toEqual({ operations: 3, responded: 1, ratio: 1 / 3 });
+  expect(all).toEqual({ operations: 5, responded: 4, ratio: 0.8 });
 });
 
 test("extends an unhealed partition to the end of the run", () => {
   const { partitioned } = measureCost([operation(5_000, 6_000)], [span("isolate", 1_000)]);
-  expect(partitioned).toEqual({ operations: 1, answered: 1, share: 1 });
+  expect(partitioned).toEqual({ operations: 1, responded: 1, ratio: 1 });
 });
 
 test("merges overlapping network partitions into intervals and ignores other faults", () => {

@@ -164,13 +164,14 @@ test("starts a branch from the shared prefix and then diverges", () => {
 });
 
 test("lists key events in order", () => {
-  const { moments } = filled();
+  const { keyEvents } = filled();
   const story: string[] = [];
-  let at = moments.next(-1, NARRATED_KINDS);
-  for (; at !== undefined; at = moments.next(at.event, NARRATED_KINDS)) story.push(`${at.event} ${at.kind}`);
+  let at = keyEvents.next(-1, NARRATED_KINDS);
+  for (; at !== undefined; at = keyEvents.next(at.event, NARRATED_KINDS))
+    story.push(`${at.event} ${at.kind}`);
   expect(story).toEqual(["1 leader", "2 fault", "3 fault", "6 fault"]);
-  expect(moments.at("violation", 0)).toMatchObject({ event: 6, text: "two leaders" });
-  expect(moments.at("operation", 0)).toMatchObject({ event: 4, text: "c1: write x 7, ok after 30 µs" });
+  expect(keyEvents.at("violation", 0)).toMatchObject({ event: 6, text: "two leaders" });
+  expect(keyEvents.at("operation", 0)).toMatchObject({ event: 4, text: "c1: write x 7, ok after 30 µs" });
 });
 
 test("treats a client as several processes once its operations overlap", () => {
@@ -189,5 +190,5 @@ test.each([
 ])("counts a leader as elected only if its system has other replicas: n1 with %s", (other, leaders) => {
   const data = new RunData(infoOf(["n1", other, "c3", "c1"]));
   data.append(progress);
-  expect(data.moments.count("leader")).toBe(leaders);
+  expect(data.keyEvents.count("leader")).toBe(leaders);
 });

@@ -19,7 +19,7 @@ export function infoOf(names: readonly string[], change: Partial<RunInfo> = {}):
     faults: [],
     params: [],
     assumptions: [],
-    moments: [],
+    keyEvents: [],
     keepRecords: 0,
     keepNotes: 0,
     calls: [],

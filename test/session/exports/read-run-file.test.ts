@@ -57,7 +57,7 @@ describe("a run file", () => {
   it("can contain extra data from the web app", () => {
     expect(
       readRunFile(
-        spoilt((json) => (json["page"] = { place: 1 })),
+        spoilt((json) => (json["page"] = { position: 1 })),
         "a",
       ),
     ).toEqual({ ok: true, value: sample });
@@ -97,8 +97,8 @@ describe("a run file", () => {
       /^\d+:\d+ branches\.0\.changes\.0\.do: /,
     ],
     ["another thing", (json) => (json["lightcone"] = 1), /not a run that Lightcone saved/],
-  ])("with %s is rejected with the location and the reason", (_what, change, says) => {
-    expect(problemsOf(spoilt(change))[0]).toMatch(says);
+  ])("with %s is rejected with the location and the reason", (_what, change, description) => {
+    expect(problemsOf(spoilt(change))[0]).toMatch(description);
   });
 
   it("never causes an exception when truncated or corrupted", () => {

@@ -8,7 +8,7 @@ import type { Note } from "../../../runtime/index.ts";
  * A notable event at which playback can stop, such as an election or a fault.
  *
  * - Kind `role` is any role change other than becoming leader.
- * - Kind `told` is an event that a node's program explicitly announces.
+ * - Kind `annotation` is an event that a node's program explicitly announces.
  */
 export interface KeyEvent {
   readonly event: number;
@@ -21,7 +21,7 @@ export interface KeyEvent {
 export const KEY_EVENT_KINDS = [
   "leader",
   "role",
-  "told",
+  "annotation",
   "fault",
   "violation",
   "commit",
@@ -33,7 +33,7 @@ export type KeyEventKind = (typeof KEY_EVENT_KINDS)[number];
  * Kinds of key events that are narrated. Commits and operation completions are too frequent to narrate, but playback
  * can still stop at them.
  */
-export const NARRATED_KINDS: readonly KeyEventKind[] = ["leader", "role", "told", "fault", "violation"];
+export const NARRATED_KINDS: readonly KeyEventKind[] = ["leader", "role", "annotation", "fault", "violation"];
 
 /**
  * Kinds of key events at which playback slows down. Program announcements are excluded because they may be frequent.
@@ -47,7 +47,7 @@ export class KeyEventIndex {
   readonly #lanes: Readonly<Record<KeyEventKind, KeyEventLane>> = {
     leader: new KeyEventLane(),
     role: new KeyEventLane(),
-    told: new KeyEventLane(),
+    annotation: new KeyEventLane(),
     fault: new KeyEventLane(),
     violation: new KeyEventLane(),
     commit: new KeyEventLane(),
@@ -61,7 +61,7 @@ export class KeyEventIndex {
   readonly #textIds = new Map<string, number>();
   readonly #nameOf: (node: number) => string;
   readonly #operationAt: (index: number) => Operation | undefined;
-  readonly #toldKinds: readonly string[];
+  readonly #annotationKinds: readonly string[];
 
   /** @param announcedKinds - The note kinds that the run's programs announce. */
   constructor(
@@ -71,7 +71,7 @@ export class KeyEventIndex {
   ) {
     this.#nameOf = nameOf;
     this.#operationAt = operationAt;
-    this.#toldKinds = announcedKinds;
+    this.#annotationKinds = announcedKinds;
   }
 
   addNote({ kind, text, event, timeUs, node, value }: Note): void {
@@ -81,13 +81,13 @@ export class KeyEventIndex {
     else if (kind === "role") {
       const role = text.split(/[\s,;:]/, 1)[0] ?? "";
       const leads = isLeadingRole(role);
-      const told = PROPOSER_ACTIONS[role];
+      const action = PROPOSER_ACTIONS[role];
       // A node's initial role is not a key event.
       if (!leads && timeUs === 0) return;
-      const description = told === undefined ? formatRoleChange(role, leads) : `${told} ballot ${value}`;
+      const description = action === undefined ? formatRoleChange(role, leads) : `${action} ballot ${value}`;
       this.#lanes[leads ? "leader" : "role"].add(event, timeUs, node, this.#textId(description));
-    } else if (this.#toldKinds.includes(kind)) {
-      this.#lanes.told.add(event, timeUs, node, this.#textId(text));
+    } else if (this.#annotationKinds.includes(kind)) {
+      this.#lanes.annotation.add(event, timeUs, node, this.#textId(text));
     }
   }
 
@@ -199,7 +199,7 @@ export class KeyEventIndex {
     if (kind === "commit") return `${name} commits ${value}`;
     if (kind === "operation") return formatCompletion(name, this.#operationAt(value));
     const text = this.#texts[value] ?? "";
-    if (kind === "told") return `${name}: ${text}`;
+    if (kind === "annotation") return `${name}: ${text}`;
     return kind === "leader" || kind === "role" ? `${name} ${text}` : text;
   }
 }

@@ -6,10 +6,10 @@ import type { RunData } from "../run-data.ts";
  * Returns the event at which to open a finished run: the first violation, or else the last role change or fault.
  * Returns −1 if there is none.
  */
-export function mostRelevantEvent({ moments, columns }: RunData, judgement: RunReport | undefined): number {
-  const violated = judgement?.checks.flatMap(({ verdict, event }) =>
+export function mostRelevantEvent({ keyEvents, columns }: RunData, report: RunReport | undefined): number {
+  const violated = report?.checks.flatMap(({ verdict, event }) =>
     verdict === "invalid" && event !== undefined ? [event] : [],
   );
   if (violated !== undefined && violated.length > 0) return Math.min(...violated);
-  return moments.last(columns.length, MAJOR_EVENT_KINDS)?.event ?? -1;
+  return keyEvents.last(columns.length, MAJOR_EVENT_KINDS)?.event ?? -1;
 }

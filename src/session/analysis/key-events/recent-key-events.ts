@@ -5,22 +5,24 @@ const MAX_LINES = 8;
 const MAX_NARRATED_PER_KIND = 60;
 
 /** Returns the kinds of key events to narrate for a run. */
-export function narratedKinds(moments: Pick<KeyEventIndex, "count">): readonly KeyEventKind[] {
-  const few = (["told", "operation"] as const).filter((kind) => moments.count(kind) <= MAX_NARRATED_PER_KIND);
+export function narratedKinds(keyEvents: Pick<KeyEventIndex, "count">): readonly KeyEventKind[] {
+  const few = (["annotation", "operation"] as const).filter(
+    (kind) => keyEvents.count(kind) <= MAX_NARRATED_PER_KIND,
+  );
   return [...MAJOR_EVENT_KINDS, ...few];
 }
 
 /** Returns the most recent key events at or before `event`, in chronological order. */
 export function recentKeyEvents(
-  moments: KeyEventIndex,
+  keyEvents: KeyEventIndex,
   event: number,
   kinds: readonly KeyEventKind[],
 ): readonly KeyEvent[] {
   const found: KeyEvent[] = [];
-  let keyEvent = moments.last(event, kinds);
+  let keyEvent = keyEvents.last(event, kinds);
   while (keyEvent !== undefined && found.length < MAX_LINES) {
     found.unshift(keyEvent);
-    keyEvent = moments.previous(keyEvent.event, kinds);
+    keyEvent = keyEvents.previous(keyEvent.event, kinds);
   }
   return found;
 }

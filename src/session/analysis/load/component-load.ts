@@ -10,7 +10,7 @@ export interface CacheLoad {
   readonly writes: number;
   readonly evicted: number;
   readonly entries: number;
-  readonly room: number;
+  readonly capacity: number;
   /** Acknowledged writes that have not yet reached the store. */
   readonly unwritten: number;
 }
@@ -30,7 +30,7 @@ export function cacheLoad(
     writes: rate("writes"),
     evicted: rate("evicted"),
     entries: level("entries"),
-    room: level("limit", Math.max(0, row)),
+    capacity: level("limit", Math.max(0, row)),
     unwritten: level("unwritten"),
   };
 }
@@ -49,7 +49,7 @@ export interface QueueLoad {
   readonly acknowledged: number;
   readonly redelivered: number;
   /** Rates of messages rejected or dropped because the queue was full or they expired. */
-  readonly refused: number;
+  readonly rejected: number;
   readonly dropped: number;
   readonly waiting: number;
   /** Messages in flight at consumers. */
@@ -62,9 +62,9 @@ export interface QueueLoad {
   /** Age of the oldest queued message. */
   readonly ageUs: number;
   /** Maximum queue length, or 0 if unbounded. */
-  readonly room: number;
+  readonly capacity: number;
   /** Maximum queue length of the largest replica. */
-  readonly replicaRoom: number;
+  readonly replicaCapacity: number;
 }
 
 export function queueLoad(
@@ -79,7 +79,7 @@ export function queueLoad(
     arrived: rate("offered"),
     acknowledged: rate("acknowledged"),
     redelivered: rate("redelivered"),
-    refused: rate("refused"),
+    rejected: rate("refused"),
     dropped: rate("dropped"),
     waiting: level("queued"),
     out: level("out"),
@@ -87,8 +87,8 @@ export function queueLoad(
     dead: level("dead-letters"),
     lost: level("lost"),
     ageUs: Math.max(0, ...load.levels("age", nodes, row)),
-    room: level("limit", Math.max(0, row)),
-    replicaRoom: Math.max(0, ...load.levels("limit", nodes, Math.max(0, row))),
+    capacity: level("limit", Math.max(0, row)),
+    replicaCapacity: Math.max(0, ...load.levels("limit", nodes, Math.max(0, row))),
   };
 }
 

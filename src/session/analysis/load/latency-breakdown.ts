@@ -41,19 +41,20 @@ export function residenceTimeBreakdown(
   { name, calls }: CallGroup,
   row: number,
 ): readonly LatencyComponent[] {
-  const { staysUs, isSteady, inside } = load.service(name, row);
-  if (staysUs === undefined || !isSteady) return [];
-  const usPerRequest = staysUs / inside;
+  const { residenceUs, isSteady, inFlight } = load.service(name, row);
+  if (residenceUs === undefined || !isSteady) return [];
+  const usPerRequest = residenceUs / inFlight;
   const slotRate =
     (load.rate(name, "time in slots", row) ?? 0) - (load.rate(name, "time in checks", row) ?? 0);
   const slotUs = (slotRate / 1e6) * usPerRequest;
   // The time spent in concurrency slots is measured exactly. Queue lengths are only sampled, so they are used just to
   // split the remaining time between queueing and non-blocking calls.
-  const restUs = staysUs - slotUs;
+  const restUs = residenceUs - slotUs;
   const [sampled, waiting] = [load.meanOf(name, "in flight", row), load.meanOf(name, "queue-length", row)];
   // Do not split the remaining time if the sampled mean of requests in flight is far from the exact mean. That can
   // happen with a periodic workload.
-  const isUnknown = calls.length > 0 && Math.max(sampled / inside, inside / sampled) > MAX_SAMPLING_FACTOR;
+  const isUnknown =
+    calls.length > 0 && Math.max(sampled / inFlight, inFlight / sampled) > MAX_SAMPLING_FACTOR;
   const hasFreeCalls =
     !isUnknown && calls.length > 0 && sampled > waiting + load.meanOf(name, "active", row) + 1e-9;
   const queueUs = hasFreeCalls ? Math.min(restUs, waiting * usPerRequest) : restUs;
@@ -61,7 +62,7 @@ export function residenceTimeBreakdown(
     { name: isUnknown ? "queue or calls" : "queue", us: queueUs },
     { name: "in service", us: slotUs },
     { name: "non-blocking calls", us: restUs - queueUs },
-  ].filter(({ us }) => us > MIN_FRACTION * staysUs);
+  ].filter(({ us }) => us > MIN_FRACTION * residenceUs);
 }
 
 /** Components below this fraction are treated as zero, because sample means are inexact. */

@@ -49,8 +49,8 @@ export interface ServiceLoad {
   /** The retries among `offered`. */
   readonly repeated: number;
   /** Requests rejected by a full queue, a rate limit, or load shedding. */
-  readonly refused: number;
-  /** The part of `refused` that found the queue full. */
+  readonly rejected: number;
+  /** The part of `rejected` that found the queue full. */
   readonly overflowed: number;
   readonly expired: number;
   readonly failed: number;
@@ -62,12 +62,12 @@ export interface ServiceLoad {
   readonly busy: number;
   readonly slots: number;
   /** Maximum number of requests in the system, or 0 if unbounded. */
-  readonly room: number;
+  readonly maxInFlight: number;
   /** Mean number of requests in the system over the window. */
-  readonly inside: number;
+  readonly inFlight: number;
   /** Mean time in the system of the requests that left during the window, or undefined if none left. */
-  readonly staysUs: number | undefined;
-  /** Whether Little's law relates `inside` to `staysUs`. It does not while a backlog grows or drains. */
+  readonly residenceUs: number | undefined;
+  /** Whether Little's law relates `inFlight` to `residenceUs`. It does not while a backlog grows or drains. */
   readonly isSteady: boolean;
   /**
    * Requests per second that the running replicas can complete at their current speed. Undefined if none is running,
@@ -78,7 +78,7 @@ export interface ServiceLoad {
 
 /** A client group's request and response rates, per second. */
 export interface ClientLoad {
-  readonly begun: number;
+  readonly started: number;
   readonly ok: number;
   readonly failed: number;
   /** Successful responses that arrived after their request had ended. */
@@ -114,10 +114,10 @@ export class RunLoad {
   readonly #longest = new Map<string, number[]>();
   /** Highest request rate to or from any group in the run so far, per second. */
   peak = 0;
-  readonly #mostLoad = new Map<string, number>();
+  readonly #maxLoads = new Map<string, number>();
   #rows = 0;
   #operations = 0;
-  #begun: { readonly system: string; readonly row: number; readonly perSecond: number } | undefined;
+  #requestRate: { readonly system: string; readonly row: number; readonly perSecond: number } | undefined;
   /** Total number of samples, history entries, and faults at the last call to `extend`. Used to detect new data. */
   #processed = -1;
 
@@ -279,12 +279,12 @@ export class RunLoad {
    * queried once per caller.
    */
   callerRequestRate(system: string, row: number): number {
-    if (this.#begun?.system !== system || this.#begun.row !== row) {
+    if (this.#requestRate?.system !== system || this.#requestRate.row !== row) {
       const rate = this.#ratesAt(row);
       const perSecond = sum(this.callersOf(system).map(({ name }) => rate(this.series(name), "begun")));
-      this.#begun = { system, row, perSecond };
+      this.#requestRate = { system, row, perSecond };
     }
-    return this.#begun.perSecond;
+    return this.#requestRate.perSecond;
   }
 
   service(group: string, row: number, meanUs = RATE_WINDOW_US): ServiceLoad {
@@ -294,14 +294,14 @@ export class RunLoad {
     const level = (measure: string, at = row): number => this.#series.get(group)?.at(measure, at) ?? 0;
     const [served, failed, slots] = [rate("served"), rate("failed"), level("slots", Math.max(0, row))];
     const expired = rate("expired");
-    const inside = rate("time inside") / 1e6;
-    const refused = rate("refused") + rate("throttled") + rate("shed");
+    const inFlight = rate("time inside") / 1e6;
+    const rejected = rate("refused") + rate("throttled") + rate("shed");
     const departed = rate("departed");
     const departedUs = rate("time of departed");
     return {
       offered: rate("offered"),
       repeated: rate("offered retries"),
-      refused,
+      rejected,
       overflowed: rate("refused"),
       expired,
       failed,
@@ -310,10 +310,10 @@ export class RunLoad {
       waiting: level("queued"),
       busy: level("active"),
       slots,
-      room: level("limit", Math.max(0, row)),
-      inside,
-      staysUs: departed > 0 ? departedUs / departed : undefined,
-      isSteady: Math.abs(departedUs / 1e6 - inside) < MAX_LITTLE_ERROR * inside,
+      maxInFlight: level("limit", Math.max(0, row)),
+      inFlight,
+      residenceUs: departed > 0 ? departedUs / departed : undefined,
+      isSteady: Math.abs(departedUs / 1e6 - inFlight) < MAX_LITTLE_ERROR * inFlight,
       capacity: this.#capacity(group, row, meanUs, !this.#callsOthers(group)),
     };
   }
@@ -331,7 +331,7 @@ export class RunLoad {
     const [series, rateOf] = [this.#series.get(group), this.#ratesAt(row, meanUs)];
     const rate = (measure: string): number => rateOf(series, measure);
     return {
-      begun: rate("begun"),
+      started: rate("begun"),
       ok: rate("ok"),
       failed: rate("failed") + rate("unknown"),
       late: rate("late"),
@@ -368,7 +368,7 @@ export class RunLoad {
 
   /** Returns a client group's highest target arrival rate in the run so far, per second. */
   maxLoad(group: string): number {
-    return this.#mostLoad.get(group) ?? 0;
+    return this.#maxLoads.get(group) ?? 0;
   }
 
   /** Returns each node's value of a measure at a row, in the order of `nodes`. */
@@ -407,7 +407,7 @@ export class RunLoad {
 
   /** Returns whether a load balancer has taken a node out of rotation at a row. */
   isEjected(node: number, row: number): boolean {
-    return this.#data.takenOut.isOut(this.#info.nodes[node]!.name, this.timeAt(row));
+    return this.#data.backendHealth.isOut(this.#info.nodes[node]!.name, this.timeAt(row));
   }
 
   /**
@@ -602,10 +602,10 @@ export class RunLoad {
   }
 
   #addLatencies(): void {
-    const { operations, moments, history } = this.#data;
-    for (const ended = moments.count("operation"); this.#operations < ended; this.#operations++) {
+    const { operations, keyEvents, history } = this.#data;
+    for (const ended = keyEvents.count("operation"); this.#operations < ended; this.#operations++) {
       const { node, invokeUs, completeUs, completeEntry } =
-        operations.all[moments.valueAt("operation", this.#operations)]!;
+        operations.all[keyEvents.valueAt("operation", this.#operations)]!;
       this.#latenciesByNode.get(node)?.add(invokeUs, completeUs, history[completeEntry]!);
     }
   }
@@ -615,7 +615,7 @@ export class RunLoad {
     for (const name of this.#latencies.keys()) {
       const series = this.series(name);
       const load = series.at("load", row) ?? 0;
-      if (load > this.maxLoad(name)) this.#mostLoad.set(name, load);
+      if (load > this.maxLoad(name)) this.#maxLoads.set(name, load);
       this.peak = Math.max(this.peak, rate(series, "begun") + rate(series, "resent"));
     }
     for (const [name, longest] of this.#longest) {

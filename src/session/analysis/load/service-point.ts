@@ -4,8 +4,8 @@ import type { RunLoad } from "./run-load.ts";
 
 /** Metrics of a service and its clients over one time span. Rates are per second. */
 export interface ServicePoint {
-  readonly asked: number;
-  readonly again: number;
+  readonly offered: number;
+  readonly retries: number;
   /** Estimated capacity, or undefined if there is no estimate. */
   readonly capacity: number | undefined;
   readonly done: number;
@@ -22,7 +22,7 @@ export interface ServicePoint {
    * Mean time that departing requests spent in the service. It is a fallback for the latency percentiles, set only if
    * the service completed requests but no client latency is known.
    */
-  readonly stays: number | undefined;
+  readonly residenceUs: number | undefined;
   /** Mean number of attempts per completed request. It never exceeds the policy's limit. */
   readonly attempts: number | undefined;
   /** The clients' error budget burn rate, or undefined if no request completed. */
@@ -55,8 +55,8 @@ export function servicePoint(load: RunLoad, service: string, row: number, meanUs
     one.failed === 0 ? 0 : one.failed / (one.ok + one.failed) / (1 - load.objectiveOf(groups[index]!)),
   );
   return {
-    asked: now.offered,
-    again: now.repeated,
+    offered: now.offered,
+    retries: now.repeated,
     capacity,
     done: now.served,
     inTime: load.callersOf(service).length === groups.length ? Math.min(now.served, ok) : undefined,
@@ -64,7 +64,7 @@ export function servicePoint(load: RunLoad, service: string, row: number, meanUs
     p50,
     p99: latencyAt(0.99),
     coverage: ok + failed > 0 ? ok / (ok + failed) : undefined,
-    stays: p50 === undefined && now.served + now.failed > 0 ? now.staysUs : undefined,
+    residenceUs: p50 === undefined && now.served + now.failed > 0 ? now.residenceUs : undefined,
     attempts: ok + failed > 0 ? sumOf("completedAttempts") / (ok + failed) : undefined,
     burn: ok + failed > 0 ? Math.max(...burnRates) : undefined,
   };

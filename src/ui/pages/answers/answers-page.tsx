@@ -93,7 +93,7 @@ function SubmitAnswers({ answers }: { readonly answers: Answers }): ReactNode {
         </label>
       </p>
       {text !== "" && (
-        <div className="answers-ways">
+        <div className="answers-actions">
           <div>
             <p>
               <CopyButton className="primary" text={text} what="your answers">

@@ -24,7 +24,7 @@ export function ClassPage({ added = "" }: { readonly added?: string }): ReactNod
     <>
       <PageHead title="Class answers" />
       <main className="answers-page">
-        <PasteForm onTaken={setImported} />
+        <PasteForm onImport={setImported} />
         {all.length === 0 && (
           <p className="quiet">
             Students find the text on the page <a href="#/answers">Your answers</a>, which each lesson links
@@ -64,12 +64,12 @@ export function ClassPage({ added = "" }: { readonly added?: string }): ReactNod
   );
 }
 
-function PasteForm({ onTaken }: { readonly onTaken: (taken: ImportResult) => void }): ReactNode {
+function PasteForm({ onImport }: { readonly onImport: (taken: ImportResult) => void }): ReactNode {
   const [text, setText] = useState("");
   const submit = (event: FormEvent): void => {
     event.preventDefault();
     void importSubmissions(text).then((imported) => {
-      onTaken(imported);
+      onImport(imported);
       if (imported.students > 0) setText("");
     });
   };
@@ -88,17 +88,17 @@ function PasteForm({ onTaken }: { readonly onTaken: (taken: ImportResult) => voi
   );
 }
 
-function ImportStatus({ taken: { students, refused } }: { readonly taken: ImportResult }): ReactNode {
+function ImportStatus({ taken: { students, errors } }: { readonly taken: ImportResult }): ReactNode {
   const uniqueKey = createUniqueKeys();
   return (
     <>
       <p>
-        {students === 0 && refused.length === 0
+        {students === 0 && errors.length === 0
           ? "No answers found in this text. A submission starts with LCA1."
           : `Imported the answers of ${pluralize(students, "student")}.`}
       </p>
-      {refused.map((problem) => (
-        <p key={uniqueKey(problem)} className="answers-refused">
+      {errors.map((problem) => (
+        <p key={uniqueKey(problem)} className="answers-error">
           {problem} Ask the student to resend it.
         </p>
       ))}

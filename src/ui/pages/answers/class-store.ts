@@ -11,24 +11,24 @@ export const useClass = createPersistedStore<{ readonly all: readonly Answers[] 
 export interface ImportResult {
   readonly students: number;
   /** One error message per submission code that could not be decoded. */
-  readonly refused: readonly string[];
+  readonly errors: readonly string[];
 }
 
 /** Imports every submission in `text`. A student's new submission replaces the previous one. */
 export async function importSubmissions(text: string): Promise<ImportResult> {
-  const refused: string[] = [];
+  const errors: string[] = [];
   const imported: Answers[] = [];
   for (const candidates of findSubmissionCodes(text)) {
     const read = await decodeFirstValid(candidates);
     if (read.ok) imported.push(read.value);
-    else refused.push(`${candidates[0]!.slice(0, 12)}… cannot be read: ${read.error}.`);
+    else errors.push(`${candidates[0]!.slice(0, 12)}… cannot be read: ${read.error}.`);
   }
   const isRetained = (old: Answers): boolean => !imported.some((one) => isSameStudent(one, old));
   const last = imported.filter(
     (one, index) => imported.findLastIndex((other) => isSameStudent(one, other)) === index,
   );
   useClass.setState({ all: [...useClass.getState().all.filter(isRetained), ...last] });
-  return { students: last.length, refused };
+  return { students: last.length, errors };
 }
 
 /** Compares names as well as IDs, because several students may use the same browser. */

@@ -21,37 +21,39 @@ const EMPTY: Omit<Course, "name"> = { title: "My course", steps: [] };
 
 /** Course editor. Opens a course from a link or creates a new one, and exports it as a link or a file. */
 export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
-  const [path, setPath] = useState(EMPTY);
+  const [course, setCourse] = useState(EMPTY);
   const [problem, setProblem] = useState("");
   useEffect(() => {
     if (packed === "") return;
     void unpackCourse(packed).then((read) => {
       if (!read.ok) return setProblem(read.error);
       saveCourse(read.value);
-      setPath(read.value);
+      setCourse(read.value);
     });
   }, [packed]);
-  const { steps } = path;
-  const setSteps = (changed: readonly CourseStep[]): void => setPath({ ...path, steps: changed });
-  const validated = parseCourseFile(serializeCourse(path));
-  const link = useLink(path);
+  const { steps } = course;
+  const setSteps = (changed: readonly CourseStep[]): void => setCourse({ ...course, steps: changed });
+  const validated = parseCourseFile(serializeCourse(course));
+  const link = useLink(course);
   return (
     <>
       <PageHead title="Course" />
-      <main className="path-page">
+      <main className="course-page">
         {problem !== "" && <p role="alert">This course cannot be read: {problem}.</p>}
-        {validated.ok && <CourseSection path={validated.value} onBegin={() => saveCourse(validated.value)} />}
+        {validated.ok && (
+          <CourseSection course={validated.value} onBegin={() => saveCourse(validated.value)} />
+        )}
         <h2>{packed === "" ? "Create a course" : "Edit course"}</h2>
         <label>
           Title{" "}
           <input
             type="text"
-            value={path.title}
+            value={course.title}
             maxLength={100}
-            onChange={(event) => setPath({ ...path, title: event.currentTarget.value })}
+            onChange={(event) => setCourse({ ...course, title: event.currentTarget.value })}
           />
         </label>
-        <ol className="path-steps">
+        <ol className="course-steps">
           {steps.map((step, index) => (
             <li key={step.lesson}>
               <StepEditor
@@ -74,19 +76,19 @@ export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
           <button
             type="button"
             className="textual"
-            onClick={() => setPath({ ...EMPTY, steps: START_COURSE?.steps ?? [] })}
+            onClick={() => setCourse({ ...EMPTY, steps: START_COURSE?.steps ?? [] })}
           >
             Start with the lessons of “{START_COURSE.title}”
           </button>
         )}
         {validated.ok && (
-          <p className="path-ways">
+          <p className="course-actions">
             {!isFile() && (
               <CopyButton className="primary" text={link} what="the link to this course">
                 Copy link
               </CopyButton>
             )}
-            <DownloadButton className="outline" text={serializeCourse(path)} fileName="path.yaml">
+            <DownloadButton className="outline" text={serializeCourse(course)} fileName="course.yaml">
               Download file
             </DownloadButton>
           </p>
@@ -142,7 +144,7 @@ function AddLesson({ onAdd }: { readonly onAdd: (lesson: string, title?: string)
   const [title, setTitle] = useState("");
   const own = /#\/(?:x|run)\/.+$/.exec(link)?.[0];
   return (
-    <div className="path-add">
+    <div className="course-add">
       <select aria-label="Add a lesson" value="" onChange={(event) => onAdd(event.currentTarget.value)}>
         <option value="">Add a lesson…</option>
         <ScenarioOptions />
@@ -170,14 +172,14 @@ function AddLesson({ onAdd }: { readonly onAdd: (lesson: string, title?: string)
   );
 }
 
-function useLink(path: Omit<Course, "name">): string {
+function useLink(course: Omit<Course, "name">): string {
   const [link, setLink] = useState("");
   useEffect(() => {
     let isCurrent = true;
-    void courseHash(path).then((hash) => isCurrent && setLink(toAbsoluteUrl(hash)));
+    void courseHash(course).then((hash) => isCurrent && setLink(toAbsoluteUrl(hash)));
     return () => {
       isCurrent = false;
     };
-  }, [path]);
+  }, [course]);
   return link;
 }

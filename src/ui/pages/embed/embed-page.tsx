@@ -20,19 +20,23 @@ import "./embed-page.css";
 /** Renders a run inside an iframe: topology view, diagram, playback controls, and a link to the full web app. */
 export function EmbedPage(): ReactNode {
   const visit = useVisit();
-  const refusal = useRouteError((state) => state.refusal);
+  const routeError = useRouteError((state) => state.routeError);
   useEffect(connectToHost, []);
   const route = parseRoute(visit.hash, firstScenario?.name ?? "");
   const isRun = isRunRoute(route);
-  const runExists = isRun && (route.page !== "lab" || findScenario(route.name) !== undefined);
+  const runExists = isRun && (route.page !== "run" || findScenario(route.name) !== undefined);
   const why =
-    refusal?.visit === visit.count ? refusal.why : runExists ? undefined : "There is no run at this URL";
+    routeError?.visit === visit.count
+      ? routeError.why
+      : runExists
+        ? undefined
+        : "There is no run at this URL";
   return (
     <div className="embed">
       {why === undefined && isRun ? (
         <Run route={route} visit={visit.count} />
       ) : (
-        <main className="centre">
+        <main className="center">
           <h1>{why}</h1>
           <LinkToApp />
         </main>
@@ -48,7 +52,7 @@ function Run({ route, visit }: { readonly route: RunRoute; readonly visit: numbe
   useOpenRoute(route, visit);
   return (
     <>
-      <main className="centre">
+      <main className="center">
         <h1 className="visually-hidden">{title}</h1>
         <p className="embed-result">
           <RunResult />

@@ -36,8 +36,8 @@ export function connectToHost(): () => void {
       scheduleStateReport();
     }),
     usePlayhead.subscribe(scheduleStateReport),
-    useRouteError.subscribe(({ refusal }) => {
-      if (refusal !== undefined) report({ type: "error", message: refusal.why });
+    useRouteError.subscribe(({ routeError }) => {
+      if (routeError !== undefined) report({ type: "error", message: routeError.why });
     }),
   ];
   return () => {

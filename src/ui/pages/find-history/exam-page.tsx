@@ -90,7 +90,7 @@ function Question({ wanted, hasKey, onReady }: QuestionProps): ReactNode {
       <p className="read">{formatExamQuestion(wanted.family, wanted.holds, wanted.broken)}</p>
       <WitnessDrawing witness={toPageWitness(found, hasKey)} callerOf={callerOf} />
       {hasKey && (
-        <div className="find-answer">
+        <div className="find-result">
           <HistoryExplanation found={found} {...wanted} />
         </div>
       )}

@@ -32,9 +32,9 @@ const DEFAULT_MODELS = {
 const familyOf = (name: string | undefined): Family => (name === "transactions" ? "transactions" : "objects");
 
 /** Finds the smallest history that satisfies one model and violates another, and can present it as an exam question. */
-export function FindPage(address: FindUrlParams): ReactNode {
-  const props = decodeExamQuestion(address);
-  const isQuestion = address.question !== undefined;
+export function FindPage(urlParams: FindUrlParams): ReactNode {
+  const props = decodeExamQuestion(urlParams);
+  const isQuestion = urlParams.question !== undefined;
   const family = familyOf(props.family);
   const names = levelsOf(family).map(({ name }) => name);
   const known = (name: string | undefined, fallback: string): string =>
@@ -188,7 +188,7 @@ interface FoundProps {
 }
 
 function FoundHistory({ found, family, holds, broken, isQuestion }: FoundProps & Models): ReactNode {
-  const address = { family, holds, broken };
+  const urlParams = { family, holds, broken };
   const question = formatExamQuestion(family, holds, broken);
   return (
     <section className="find-found" aria-label="The history">
@@ -201,11 +201,11 @@ function FoundHistory({ found, family, holds, broken, isQuestion }: FoundProps &
         )}
         <div className="find-actions">
           {isQuestion ? (
-            <a className="button outline" href={findHash(address)}>
+            <a className="button outline" href={findHash(urlParams)}>
               Show the answer
             </a>
           ) : (
-            <a className="button outline" href={questionHash(address)}>
+            <a className="button outline" href={questionHash(urlParams)}>
               As an exam question
             </a>
           )}
@@ -221,7 +221,7 @@ function FoundHistory({ found, family, holds, broken, isQuestion }: FoundProps &
           </CopyButton>
         </div>
       </div>
-      <div className="find-answer">
+      <div className="find-result">
         {isQuestion ? (
           <p className="read">{question}</p>
         ) : (

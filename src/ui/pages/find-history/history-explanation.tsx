@@ -17,11 +17,11 @@ export function HistoryExplanation({ found, family, holds, broken }: Props): Rea
   return (
     <>
       <h2>
-        <VerdictMark verdict="invalid" word="violates" /> {modelTitleIn(family, broken)}
+        <VerdictMark verdict="invalid" label="violates" /> {modelTitleIn(family, broken)}
       </h2>
       <p className="read">{found.broken.why}</p>
       <h2>
-        <VerdictMark verdict="valid" word="satisfies" /> {modelTitleIn(family, holds)}
+        <VerdictMark verdict="valid" label="satisfies" /> {modelTitleIn(family, holds)}
       </h2>
       <p className="read">{found.holds.why}</p>
       {weaker.length > 0 && (

@@ -23,7 +23,7 @@ export function FailureList({ failures, engine }: Props): ReactNode {
           </h3>
           <p>{failure.why}</p>
           <pre className="mono">{formatScenarioYaml(failure.data)}</pre>
-          <p className="failure-ways">
+          <p className="failure-actions">
             <button
               type="button"
               className="outline"
@@ -56,7 +56,7 @@ function failureHash({ data, atUs }: Failure, engine: string): Promise<string> {
     shown: 0,
   } as const;
   return linkHash(
-    { run, place: { timeUs: atUs, selection: { kind: "none" }, view: DEFAULT_SAVED_VIEW } },
+    { run, position: { timeUs: atUs, selection: { kind: "none" }, view: DEFAULT_SAVED_VIEW } },
     undefined,
   );
 }

@@ -13,16 +13,16 @@ import "./fuzz.css";
 
 /** Fuzzes faults, operations, and seeds to find a run that violates one of the scenario's properties. */
 export function FuzzPage({ of, query }: { readonly of: string; readonly query: string }): ReactNode {
-  const [address] = useState(() => parseFuzzUrl(of, query));
-  const search = useFailures(address);
+  const [urlParams] = useState(() => parseFuzzUrl(of, query));
+  const search = useFailures(urlParams);
   const { document, found, phase, error } = search;
   const hasNoProperties = document !== undefined && checkedProperties(document.subject).length === 0;
   if (phase === "failed")
     return (
       <>
         <PageHead title="Fuzzing" />
-        <main className="boundary-refused">
-          <p className="boundary-answer">There is nothing to fuzz.</p>
+        <main className="threshold-error">
+          <p className="threshold-result">There is nothing to fuzz.</p>
           <p role="alert">{error}</p>
         </main>
       </>
@@ -30,12 +30,12 @@ export function FuzzPage({ of, query }: { readonly of: string; readonly query: s
   return (
     <>
       <PageHead title="Fuzzing" />
-      <div className="boundary-page">
-        <aside className="boundary-facts" aria-label="Fuzzing details">
+      <div className="threshold-page">
+        <aside className="threshold-facts" aria-label="Fuzzing details">
           <SearchDetails search={search} seed={String(search.round)} />
         </aside>
         <main>
-          <h2 className="boundary-answer">
+          <h2 className="threshold-result">
             {hasNoProperties ? "This scenario has no checks that could fail." : formatHeadline(search)}
           </h2>
           {!hasNoProperties && <Progress search={search} />}
@@ -56,11 +56,11 @@ function formatHeadline({ phase, found }: FailureSearch): string {
 }
 
 function Progress({ search }: { readonly search: ReturnType<typeof useFailures> }): ReactNode {
-  const { phase, found, spentMs, stop, again } = search;
+  const { phase, found, spentMs, stop, searchAgain } = search;
   const runs = pluralize(found?.runs ?? 0, "run");
   if (phase === "running")
     return (
-      <p className="boundary-progress">
+      <p className="threshold-progress">
         <progress max={SEARCH_MS} value={spentMs} aria-label="Time searched" />
         {runs}, {Math.max(0, Math.ceil((SEARCH_MS - spentMs) / 1_000))} s left
         <button type="button" className="textual" onClick={stop}>
@@ -69,9 +69,9 @@ function Progress({ search }: { readonly search: ReturnType<typeof useFailures> 
       </p>
     );
   return (
-    <p className="boundary-progress">
+    <p className="threshold-progress">
       {runs} in {Math.round(spentMs / 1_000)} s
-      <button type="button" className="textual" onClick={again}>
+      <button type="button" className="textual" onClick={searchAgain}>
         Try another seed
       </button>
     </p>

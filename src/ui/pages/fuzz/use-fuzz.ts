@@ -37,7 +37,7 @@ interface Failures extends FailureSearch {
   readonly round: number;
   readonly stop: () => void;
   /** Starts the next search. */
-  readonly again: () => void;
+  readonly searchAgain: () => void;
 }
 
 /** Lists the properties that the fuzzer checks in every run, for display. */
@@ -46,8 +46,8 @@ export function checkedProperties({ demanded, workload }: FuzzTarget): readonly 
 }
 
 /** Fuzzes the scenario identified by the URL for one minute, with the same runs as `lightcone fuzz --keep-going`. */
-export function useFailures(address: ScenarioRef): Failures {
-  const of = JSON.stringify(address);
+export function useFailures(urlParams: ScenarioRef): Failures {
+  const of = JSON.stringify(urlParams);
   const [known] = useState(() => (last?.of === of ? last : undefined));
   const [round, setRound] = useState(known?.round ?? 1);
   const [search, setSearch] = useState(known?.search ?? START);
@@ -75,7 +75,7 @@ export function useFailures(address: ScenarioRef): Failures {
     }, 500);
     stop.current = () => end("done");
     const run = async (): Promise<void> => {
-      const from = await loadRunSource(address);
+      const from = await loadRunSource(urlParams);
       if (!from.ok) throw new Error(from.error);
       update({ from: from.value });
       const read = await pool.call((api) => api.readFuzzTarget(from.value.source));
@@ -93,9 +93,9 @@ export function useFailures(address: ScenarioRef): Failures {
     // The URL is not a dependency, because the page is remounted whenever the URL changes.
     // oxlint-disable-next-line react/exhaustive-deps
   }, [round]);
-  const again = (): void => {
+  const searchAgain = (): void => {
     setSearch(START);
     setRound(round + 1);
   };
-  return { ...search, round, stop: () => stop.current(), again };
+  return { ...search, round, stop: () => stop.current(), searchAgain };
 }

@@ -6,23 +6,23 @@ import "./gallery.css";
 import "../../views/courses/courses.css";
 
 interface Props {
-  readonly path: Course;
+  readonly course: Course;
   /** Called before navigating to a lesson. */
   readonly onBegin?: () => void;
 }
 
 /** Renders a course in the gallery: its numbered lessons and a link to the first unread one. */
-export function CourseSection({ path, onBegin }: Props): ReactNode {
+export function CourseSection({ course, onBegin }: Props): ReactNode {
   const read = useCompletedLessons((state) => state.names);
-  const { name, title, says, steps } = path;
-  const at = steps.findIndex((step) => stepOf(path, step) !== undefined && !read.includes(step.lesson));
+  const { name, title, description, steps } = course;
+  const at = steps.findIndex((step) => stepOf(course, step) !== undefined && !read.includes(step.lesson));
   const first = steps[Math.max(0, at)];
-  const begin = first && stepOf(path, first);
+  const begin = first && stepOf(course, first);
   return (
-    <section className="topic path" aria-label={title}>
+    <section className="topic course" aria-label={title}>
       <header>
         <h2>{title}</h2>
-        {says !== undefined && <p>{says}</p>}
+        {description !== undefined && <p>{description}</p>}
         <a className="button" href={`#/handout/${name}`}>
           Handout
         </a>
@@ -36,7 +36,7 @@ export function CourseSection({ path, onBegin }: Props): ReactNode {
         {steps.map((step, index) => (
           <li key={step.lesson}>
             <Step
-              path={path}
+              course={course}
               step={step}
               number={index + 1}
               isRead={read.includes(step.lesson)}
@@ -50,21 +50,21 @@ export function CourseSection({ path, onBegin }: Props): ReactNode {
 }
 
 interface StepProps {
-  readonly path: Course;
+  readonly course: Course;
   readonly step: CourseStep;
   readonly number: number;
   readonly isRead: boolean;
   readonly onOpen: (() => void) | undefined;
 }
 
-function Step({ path, step, number, isRead, onOpen }: StepProps): ReactNode {
+function Step({ course, step, number, isRead, onOpen }: StepProps): ReactNode {
   const mark = (
-    <span className="path-number">
+    <span className="course-number">
       {isRead ? <CheckIcon /> : number}
       {isRead && <span className="visually-hidden">Read: </span>}
     </span>
   );
-  const found = stepOf(path, step);
+  const found = stepOf(course, step);
   if (found === undefined)
     return (
       <span className="quiet">

@@ -31,14 +31,14 @@ const SavedRunsSection = onDemand(async () => (await import("./saved-runs-sectio
 
 const SideBySide = onDemand(async () => (await import("./side-by-side.tsx")).SideBySide);
 
-const MISTAKES = "mistakes";
+const EXERCISES = "exercises";
 
 /** Lists all scenarios by topic. Each preview is drawn from a run simulated in the browser. */
 export function GalleryPage(): ReactNode {
   const [search, setSearch] = useState(savedState.search);
   useRestoredState(search);
   const found = shownEntries.filter((entry) => matches(entry, search));
-  const mistakes = knownBad.filter((entry) => matches(entry, search));
+  const bugs = knownBad.filter((entry) => matches(entry, search));
   const isPairFound = findPairs(search).length > 0;
   return (
     <>
@@ -73,7 +73,7 @@ export function GalleryPage(): ReactNode {
       </header>
       <main className="gallery">
         {search === "" && (
-          <p className="gallery-says">
+          <p className="gallery-description">
             A simulator of distributed systems: break the network, rewind, and see why.
           </p>
         )}
@@ -82,7 +82,7 @@ export function GalleryPage(): ReactNode {
           <TopicList
             topics={[
               ...groupByTopic(shownEntries).map(([topic]) => [topic, describeTopic(topic).title] as const),
-              [MISTAKES, "Find the bug"],
+              [EXERCISES, "Find the bug"],
             ]}
           />
         )}
@@ -94,8 +94,8 @@ export function GalleryPage(): ReactNode {
         {groupByTopic(found).map(([topic, entries]) => (
           <Topic key={topic} topic={topic} entries={entries} />
         ))}
-        {mistakes.length > 0 && <KnownBad entries={mistakes} isSearched={search !== ""} />}
-        {found.length + mistakes.length === 0 && (search === "" || !isPairFound) && (
+        {bugs.length > 0 && <KnownBad entries={bugs} isSearched={search !== ""} />}
+        {found.length + bugs.length === 0 && (search === "" || !isPairFound) && (
           <p className="gallery-empty">
             {search === ""
               ? "This build includes no scenarios."
@@ -110,22 +110,22 @@ export function GalleryPage(): ReactNode {
 
 /** Shows the introductory course, followed by the courses that the user created or imported. */
 function Courses(): ReactNode {
-  const own = useSavedCourses((state) => state.paths);
+  const own = useSavedCourses((state) => state.courses);
   return (
     <>
-      {START_COURSE !== undefined && <CourseSection path={START_COURSE} />}
-      {own.map((path) => (
-        <div key={path.name}>
-          <CourseSection path={path} />
+      {START_COURSE !== undefined && <CourseSection course={START_COURSE} />}
+      {own.map((course) => (
+        <div key={course.name}>
+          <CourseSection course={course} />
           <p className="gallery-own">
-            <button type="button" className="textual" onClick={() => deleteCourse(path.name)}>
-              Remove “{path.title}”
+            <button type="button" className="textual" onClick={() => deleteCourse(course.name)}>
+              Remove “{course.title}”
             </button>
           </p>
         </div>
       ))}
       <p className="gallery-own">
-        <a href="#/path">Create your own course</a> <a href="#/class">Collect a class’s answers</a>
+        <a href="#/course">Create your own course</a> <a href="#/class">Collect a class’s answers</a>
       </p>
     </>
   );
@@ -153,7 +153,7 @@ function KnownBad({ entries, isSearched }: KnownBadProps): ReactNode {
   return (
     <section className="topic" aria-label="Find the bug">
       <header>
-        <h2 id={topicHeading(MISTAKES)} tabIndex={-1}>
+        <h2 id={topicHeading(EXERCISES)} tabIndex={-1}>
           Find the bug
         </h2>
         <p>
@@ -219,7 +219,7 @@ function Topic({
   readonly topic: string;
   readonly entries: readonly GalleryEntry[];
 }): ReactNode {
-  const { title, says } = describeTopic(topic);
+  const { title, description } = describeTopic(topic);
   const read = useCompletedLessons((state) => state.names);
   return (
     <section className="topic" aria-label={title}>
@@ -227,7 +227,7 @@ function Topic({
         <h2 id={topicHeading(topic)} tabIndex={-1}>
           {title}
         </h2>
-        {says !== undefined && <p>{says}</p>}
+        {description !== undefined && <p>{description}</p>}
       </header>
       <ul>
         {entries.map((entry) => (

@@ -11,7 +11,7 @@ export interface Side {
 /** Two runs to compare side by side. */
 export interface Pair {
   readonly title: string;
-  readonly says: string;
+  readonly description: string;
   readonly sides: readonly [Side, Side];
   /** Time at which the difference is visible. */
   readonly atUs: number;
@@ -24,7 +24,7 @@ const SPANNER = "transactions/without-commit-wait";
 export const pairs: readonly Pair[] = [
   {
     title: "CAP",
-    says: "Two stores under one partition: one rejects requests, the other stays available",
+    description: "Two stores under one partition: one rejects requests, the other stays available",
     sides: [
       { scenario: "consistency/cp-partition", name: "refuses" },
       { scenario: "consistency/ap-partition", name: "answers" },
@@ -33,7 +33,7 @@ export const pairs: readonly Pair[] = [
   },
   {
     title: "Fencing",
-    says: "Two primaries after a partition: both accept writes without fencing, only one with it",
+    description: "Two primaries after a partition: both accept writes without fencing, only one with it",
     sides: [
       { scenario: PRIMARIES, name: "without fencing" },
       { scenario: PRIMARIES, name: "with fencing", set: [["cluster.options.fencing", "true"]] },
@@ -42,7 +42,7 @@ export const pairs: readonly Pair[] = [
   },
   {
     title: "Last write wins, or a merge",
-    says: "A shopping cart under one fast clock: one store drops updates, the other keeps them all",
+    description: "A shopping cart under one fast clock: one store drops updates, the other keeps them all",
     sides: [
       { scenario: "consistency/lww-clock-skew", name: "last write wins" },
       { scenario: "consistency/or-set", name: "merges" },
@@ -51,7 +51,8 @@ export const pairs: readonly Pair[] = [
   },
   {
     title: "Leases and clock drift",
-    says: "A leader serves reads under a lease: one read is stale with a slow clock, none with a good clock",
+    description:
+      "A leader serves reads under a lease: one read is stale with a slow clock, none with a good clock",
     sides: [
       { scenario: LEASE, name: "slow clock" },
       { scenario: LEASE, name: "good clock", set: [["faults[0].by", "0ppm"]] },
@@ -60,7 +61,7 @@ export const pairs: readonly Pair[] = [
   },
   {
     title: "PreVote",
-    says: "A flapping link: it deposes every leader without PreVote, and none with it",
+    description: "A flapping link: it deposes every leader without PreVote, and none with it",
     sides: [
       { scenario: "consensus/flapping-link", name: "without PreVote" },
       { scenario: "consensus/flapping-link-with-prevote", name: "with PreVote" },
@@ -69,7 +70,7 @@ export const pairs: readonly Pair[] = [
   },
   {
     title: "Commit wait",
-    says: "Ann's post is acknowledged before others can see it, or only once they all can",
+    description: "Ann's post is acknowledged before others can see it, or only once they all can",
     sides: [
       { scenario: SPANNER, name: "without commit wait" },
       { scenario: SPANNER, name: "with commit wait", set: [["cluster.options.commitWait", "true"]] },
@@ -79,7 +80,7 @@ export const pairs: readonly Pair[] = [
 ];
 
 export function findPairs(search: string): readonly Pair[] {
-  return pairs.filter(({ title, says, sides }) =>
-    matchesSearch([title, says, "side by side compare", ...sides.map(({ name }) => name)], search),
+  return pairs.filter(({ title, description, sides }) =>
+    matchesSearch([title, description, "side by side compare", ...sides.map(({ name }) => name)], search),
   );
 }

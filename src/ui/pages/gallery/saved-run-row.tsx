@@ -45,7 +45,7 @@ export function SavedRunRow({ run, isDeleted, onDelete, onUndo, onRename }: Prop
       )}
       <span className="second">{formatDetails(run)}</span>
       {!isNaming && (
-        <span className="kept-tools">
+        <span className="saved-runs-tools">
           <button
             type="button"
             className="textual"
@@ -84,7 +84,7 @@ function NameForm({
     onName(typed.trim());
   };
   return (
-    <form className="kept-name" onSubmit={onSubmit}>
+    <form className="saved-runs-name" onSubmit={onSubmit}>
       <input
         type="text"
         value={typed}

@@ -7,13 +7,13 @@ import "./saved-runs-section.css";
 
 /** Lists the runs saved in this browser: named runs, and autosaved runs from closed tabs. Hidden if there are none. */
 export function KeptSection(): ReactNode {
-  const { runs, trouble, remove, rename, restore } = useSavedRunList();
+  const { runs, error, remove, rename, restore } = useSavedRunList();
   const named = runs.filter(({ run }) => run.name !== undefined);
   const unsaved = runs.filter(({ run }) => run.name === undefined);
-  if (runs.length === 0 && trouble === undefined) return null;
+  if (runs.length === 0 && error === undefined) return null;
   const list = (title: string, subtitle: string, rows: readonly Row[]): ReactNode =>
     rows.length === 0 ? null : (
-      <section className="topic kept" aria-label={title}>
+      <section className="topic saved-runs" aria-label={title}>
         <header>
           <h2>{title}</h2>
           <p>{subtitle}</p>
@@ -34,9 +34,9 @@ export function KeptSection(): ReactNode {
     );
   return (
     <>
-      {trouble !== undefined && (
-        <p className="kept-trouble" role="alert">
-          {trouble}
+      {error !== undefined && (
+        <p className="saved-runs-error" role="alert">
+          {error}
         </p>
       )}
       {list("Continue where you left off", "Edited, but not saved under a name", unsaved)}
@@ -53,7 +53,7 @@ interface Row {
 
 interface SavedRunList {
   readonly runs: readonly Row[];
-  readonly trouble: string | undefined;
+  readonly error: string | undefined;
   remove(run: StoredRun): Promise<void>;
   restore(run: StoredRun): Promise<void>;
   rename(run: StoredRun, name: string): Promise<void>;
@@ -61,7 +61,7 @@ interface SavedRunList {
 
 function useSavedRunList(): SavedRunList {
   const [runs, setRuns] = useState<readonly Row[]>([]);
-  const [trouble, setErrorMessage] = useState<string>();
+  const [error, setErrorMessage] = useState<string>();
   useEffect(() => {
     void listStoredRuns().then((kept) => {
       if (kept.ok) setRuns(kept.value.map((run) => ({ run, isDeleted: false })));
@@ -81,7 +81,7 @@ function useSavedRunList(): SavedRunList {
   };
   return {
     runs,
-    trouble,
+    error,
     remove: (run) => change(deleteStoredRun(run.id), { run, isDeleted: true }, `Deleted ${nameOf(run)}`),
     restore: (run) => change(putStoredRun(run), { run, isDeleted: false }, `Restored ${nameOf(run)}`),
     rename: (run, name) => {

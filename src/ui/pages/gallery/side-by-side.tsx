@@ -21,7 +21,7 @@ export function SideBySide({ search }: { readonly search: string }): ReactNode {
           <li key={pair.title}>
             <button type="button" onClick={() => void openPair(pair)}>
               <b>{pair.title}</b>
-              <span className="second">{pair.says}</span>
+              <span className="second">{pair.description}</span>
             </button>
           </li>
         ))}
@@ -39,11 +39,11 @@ async function openPair(pair: Pair): Promise<void> {
 async function pairHash(pair: Pair): Promise<string | undefined> {
   const [first, second] = await Promise.all(pair.sides.map(({ scenario }) => scenarioFile(scenario)));
   if (first === undefined || second === undefined) return undefined;
-  const place = {
+  const position = {
     timeUs: pair.atUs,
     selection: { kind: "node", node: 0 },
     view: { ...DEFAULT_SAVED_VIEW, isLessonOpen: false },
     compared: PAIR.compared,
   } as const;
-  return linkHash({ run: pairRun(pair, first, second.text), place }, first.text);
+  return linkHash({ run: pairRun(pair, first, second.text), position }, first.text);
 }

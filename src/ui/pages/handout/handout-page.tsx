@@ -25,7 +25,7 @@ export function HandoutPage({ of }: Props): ReactNode {
   const [hasAnswers, setAnswers] = useState(false);
   const [sheets] = useState(() => sheetsOf(of));
   const [drawnCount, setDrawnCount] = useState(0);
-  const onMade = useCallback(() => setDrawnCount((before) => before + 1), []);
+  const onReady = useCallback(() => setDrawnCount((before) => before + 1), []);
   const previewCount = sheets.filter(({ entry }) => entry !== undefined).length;
   const summaries = useSummaries(sheets, hasAnswers);
   const isComputing = hasAnswers && summaries === undefined;
@@ -62,7 +62,7 @@ export function HandoutPage({ of }: Props): ReactNode {
               entry={entry}
               hasAnswers={hasAnswers}
               summary={summaries?.[index]}
-              onMade={onMade}
+              onReady={onReady}
             />
           ),
         )}
@@ -108,11 +108,11 @@ interface SheetProps {
   readonly entry: GalleryEntry;
   readonly hasAnswers: boolean;
   /** Called when the preview has been drawn. */
-  readonly onMade: () => void;
+  readonly onReady: () => void;
 }
 
 /** Renders one lesson. The summary and the lesson text reveal the answer, so they are hidden whenever the answer is. */
-function Sheet({ entry, hasAnswers, summary, onMade }: SheetProps): ReactNode {
+function Sheet({ entry, hasAnswers, summary, onReady }: SheetProps): ReactNode {
   const { predict } = entry;
   const showsText = hasAnswers || predict === undefined;
   const text = useText(entry.name);
@@ -121,7 +121,7 @@ function Sheet({ entry, hasAnswers, summary, onMade }: SheetProps): ReactNode {
     <article className="sheet">
       <h1>{entry.title}</h1>
       {showsText && <p className="read">{entry.summary}</p>}
-      <Preview entry={entry} isLarge beforeQuestion onMade={onMade} />
+      <Preview entry={entry} isLarge beforeQuestion onReady={onReady} />
       {predict !== undefined && (
         <section aria-label="Question">
           <p className="read">{predict.question}</p>

@@ -7,7 +7,7 @@ import { useIsPhone } from "../../shared/browser/use-media.ts";
 interface Props {
   readonly question: HistoryCheckOptions;
   /** The latest report. The history's operations determine which levels are available. */
-  readonly judgement: CheckReport | undefined;
+  readonly report: CheckReport | undefined;
   readonly onChange: (question: HistoryCheckOptions) => void;
 }
 
@@ -18,13 +18,13 @@ const TIME_LIMITS = [
 ] as const;
 
 /** Form for the check options. Every change reruns the check. */
-export function CheckOptionsForm({ question, judgement, onChange }: Props): ReactNode {
+export function CheckOptionsForm({ question, report, onChange }: Props): ReactNode {
   const { model = "", level, initial, independent, timeUs } = question;
   const change = (more: { [K in keyof HistoryCheckOptions]?: HistoryCheckOptions[K] | undefined }): void => {
     const entries = Object.entries({ ...question, ...more }).filter(([, value]) => value !== undefined);
     onChange(Object.fromEntries(entries));
   };
-  const guessed = judgement?.guess === undefined ? "" : `: ${judgement.model}`;
+  const guessed = report?.guess === undefined ? "" : `: ${report.model}`;
   const [initialError, setInitialError] = useState<string>();
   const setInitial = (input: HTMLInputElement): void => {
     const parsed = input.value.trim() === "" ? undefined : parseInitial(input.value);
@@ -49,7 +49,7 @@ export function CheckOptionsForm({ question, judgement, onChange }: Props): Reac
         Levels
         <select value={level ?? "all"} onChange={(event) => change({ level: event.currentTarget.value })}>
           <option value="all">all</option>
-          {levelsOf(judgement?.family ?? "objects").map(({ name }) => (
+          {levelsOf(report?.family ?? "objects").map(({ name }) => (
             <option key={name}>{name}</option>
           ))}
         </select>
@@ -99,7 +99,7 @@ export function CheckOptionsForm({ question, judgement, onChange }: Props): Reac
   return (
     <details className="question-folded">
       <summary>
-        As {judgement?.model ?? (model || "guessed")},{" "}
+        As {report?.model ?? (model || "guessed")},{" "}
         {level === undefined || level === "all" ? "all levels" : level}
       </summary>
       {form}

@@ -14,19 +14,19 @@ import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 /** Shows the check options and results for one history. */
 export function CheckResultPage({ opened }: { readonly opened: LinkedHistory }): ReactNode {
   const [request, setRequest] = useState(opened);
-  const { judgement, errors, phase, cancel } = useHistoryCheck(request);
+  const { report, errors, phase, cancel } = useHistoryCheck(request);
   const hash = useHash(request);
   const form = (
     <CheckOptionsForm
       question={request.question}
-      judgement={judgement}
+      report={report}
       onChange={(question) => setRequest({ ...request, question })}
     />
   );
   const status = (
-    <CheckStatus phase={phase} asked={request} cancel={cancel} again={() => setRequest({ ...request })} />
+    <CheckStatus phase={phase} request={request} cancel={cancel} retry={() => setRequest({ ...request })} />
   );
-  if (judgement === undefined)
+  if (report === undefined)
     return (
       <>
         <h1 className="history-name">{request.source.name}</h1>
@@ -37,7 +37,7 @@ export function CheckResultPage({ opened }: { readonly opened: LinkedHistory }):
     );
   return (
     <CheckedHistory
-      judgement={judgement}
+      report={report}
       question={
         <>
           {form}
@@ -45,7 +45,7 @@ export function CheckResultPage({ opened }: { readonly opened: LinkedHistory }):
         </>
       }
     >
-      <button type="button" className="outline" onClick={() => void saveReport(judgement)}>
+      <button type="button" className="outline" onClick={() => void saveReport(report)}>
         Save report
       </button>
       {hash === undefined || isFile() ? (
@@ -81,16 +81,16 @@ function useHash(request: LinkedHistory): string | undefined {
   return hash;
 }
 
-async function saveReport(judgement: CheckReport): Promise<void> {
+async function saveReport(report: CheckReport): Promise<void> {
   const { default: template } = await import("virtual:report");
-  const name = judgement.file.replace(/\.\w+$/, "").replace(/\s+/g, "-");
-  saveFile(`${name}.report.html`, new Blob([writeReport(template, [judgement])], { type: "text/html" }));
+  const name = report.file.replace(/\.\w+$/, "").replace(/\s+/g, "-");
+  saveFile(`${name}.report.html`, new Blob([writeReport(template, [report])], { type: "text/html" }));
 }
 
 function HistoryErrors({ errors }: Pick<ReturnType<typeof useHistoryCheck>, "errors">): ReactNode {
   const uniqueKey = createUniqueKeys();
   return (
-    <section className="history-mistakes" role="alert">
+    <section className="history-errors" role="alert">
       <h2>This history has {errors.length === 1 ? "1 error" : `${errors.length} errors`}</h2>
       <ol>
         {errors.slice(0, 20).map((error) => (
@@ -106,39 +106,39 @@ function HistoryErrors({ errors }: Pick<ReturnType<typeof useHistoryCheck>, "err
 
 interface Props {
   readonly phase: HistoryCheckState["phase"];
-  readonly asked: LinkedHistory;
+  readonly request: LinkedHistory;
   readonly cancel: () => void;
-  readonly again: () => void;
+  readonly retry: () => void;
 }
 
 /** Shows the elapsed time with a button to cancel or retry. Renders nothing once the check is done. */
-function CheckStatus({ phase, asked, cancel, again }: Props): ReactNode {
+function CheckStatus({ phase, request, cancel, retry }: Props): ReactNode {
   if (phase === "done") return null;
-  if (phase === "judging")
-    return <CheckProgress key={JSON.stringify(asked.question)} asked={asked} cancel={cancel} />;
+  if (phase === "checking")
+    return <CheckProgress key={JSON.stringify(request.question)} request={request} cancel={cancel} />;
   return (
-    <p className="judging-status" role={phase === "failed" ? "alert" : undefined}>
+    <p className="check-status" role={phase === "failed" ? "alert" : undefined}>
       {phase === "canceled"
         ? "Canceled."
         : "This browser could not check the history, most likely because it ran out of memory. Use the command line: lightcone check FILE."}{" "}
-      <button type="button" className="textual" onClick={again}>
+      <button type="button" className="textual" onClick={retry}>
         Check again
       </button>
     </p>
   );
 }
 
-function CheckProgress({ asked, cancel }: Pick<Props, "asked" | "cancel">): ReactNode {
+function CheckProgress({ request, cancel }: Pick<Props, "request" | "cancel">): ReactNode {
   const [seconds, setSeconds] = useState(0);
   useEffect(() => {
     const timer = setInterval(() => setSeconds((before) => before + 1), 1_000);
     return () => clearInterval(timer);
   }, []);
-  const megabytes = asked.source.content.size / 1e6;
+  const megabytes = request.source.content.size / 1e6;
   // Show no progress during the first second.
-  if (seconds === 0) return <p className="judging-status" />;
+  if (seconds === 0) return <p className="check-status" />;
   return (
-    <p className="judging-status">
+    <p className="check-status">
       <progress aria-label="Checking" /> Checking{megabytes >= 1 && ` ${Math.round(megabytes)} MB`} for{" "}
       {seconds} s{" "}
       <button type="button" className="textual" onClick={cancel}>

@@ -28,7 +28,7 @@ export function ChooseHistory({ problem }: { readonly problem: string | undefine
         this browser.
       </p>
       {problem !== undefined && <p role="alert">{problem}</p>}
-      <p className="choose-ways">
+      <p className="choose-actions">
         <OpenFile className="primary" />
         <button type="button" className="outline" onClick={() => checkText("example.jsonl", EXAMPLE)}>
           Try an example

@@ -10,9 +10,9 @@ import type { LinkedHistory } from "./history-link.ts";
 
 export interface HistoryCheckState {
   /** Report from the last completed check. It remains available while the next check runs. */
-  readonly judgement: CheckReport | undefined;
+  readonly report: CheckReport | undefined;
   readonly errors: readonly InputError[];
-  readonly phase: "judging" | "done" | "canceled" | "failed";
+  readonly phase: "checking" | "done" | "canceled" | "failed";
   readonly cancel: () => void;
 }
 
@@ -20,29 +20,29 @@ export interface HistoryCheckState {
 const MAX_DRAWN_OPERATIONS = 5_000;
 
 interface CheckOutcome extends Omit<HistoryCheckState, "cancel"> {
-  readonly asked?: LinkedHistory;
+  readonly request?: LinkedHistory;
 }
 
 /**
  * Checks a history in a new worker for each request. Changing the request or leaving the page terminates the worker
  * immediately.
  */
-export function useHistoryCheck(asked: LinkedHistory): HistoryCheckState {
+export function useHistoryCheck(request: LinkedHistory): HistoryCheckState {
   const [outcome, setOutcome] = useState<CheckOutcome>({
-    judgement: undefined,
+    report: undefined,
     errors: [],
-    phase: "judging",
+    phase: "checking",
   });
   const [canceled, setCanceled] = useState<LinkedHistory>();
-  const isCanceled = canceled === asked;
+  const isCanceled = canceled === request;
   useEffect(() => {
     if (isCanceled) return;
     const worker = startRemote<HistoryWorkerApi>(workerAddress, "judge");
-    const { source, question } = asked;
+    const { source, question } = request;
     let isCurrent = true;
     const finish = (patch: Partial<CheckOutcome>): void => {
       worker.stop();
-      if (isCurrent) setOutcome((before) => ({ ...before, ...patch, asked }));
+      if (isCurrent) setOutcome((before) => ({ ...before, ...patch, request }));
     };
     Promise.race([
       worker.api(source.files ?? source.content, source.name, {
@@ -54,8 +54,8 @@ export function useHistoryCheck(asked: LinkedHistory): HistoryCheckState {
       (result) =>
         finish(
           result.ok
-            ? { judgement: result.value, errors: [], phase: "done" }
-            : { judgement: undefined, errors: result.error, phase: "done" },
+            ? { report: result.value, errors: [], phase: "done" }
+            : { report: undefined, errors: result.error, phase: "done" },
         ),
       () => finish({ phase: "failed" }),
     );
@@ -63,7 +63,7 @@ export function useHistoryCheck(asked: LinkedHistory): HistoryCheckState {
       isCurrent = false;
       worker.stop();
     };
-  }, [asked, isCanceled]);
-  const phase = isCanceled ? "canceled" : outcome.asked === asked ? outcome.phase : "judging";
-  return { ...outcome, phase, cancel: () => setCanceled(asked) };
+  }, [request, isCanceled]);
+  const phase = isCanceled ? "canceled" : outcome.request === request ? outcome.phase : "checking";
+  return { ...outcome, phase, cancel: () => setCanceled(request) };
 }

@@ -12,7 +12,7 @@ export interface CellLabels {
   readonly strongest: string;
   /** Shading intensity, from 0 (no model satisfied) to 1 (linearizable). The labels convey the same information. */
   readonly strength: number;
-  readonly answered: string;
+  readonly availability: string;
   readonly p99: string;
   readonly lost: string;
   /** The whole cell in one sentence, for screen readers. */
@@ -25,7 +25,7 @@ export function formatCellLabels(cell: MatrixCell): CellLabels {
   const first = titles[0] ?? (hasUnknownVerdict ? "unknown" : "none of them");
   const strongest =
     abbreviateModels(cell.strongest) ?? (titles.length > 1 ? `${first} + ${titles.length - 1}` : first);
-  const answered = `${formatPercent(cell.answeredDuring, 0, Math.floor)} available`;
+  const availability = `${formatPercent(cell.answeredDuring, 0, Math.floor)} available`;
   const p99 =
     cell.latencyP99Ms === null
       ? "no response"
@@ -35,12 +35,15 @@ export function formatCellLabels(cell: MatrixCell): CellLabels {
   return {
     strongest,
     strength: strengthOf(cell.strongest),
-    answered,
+    availability,
     p99,
     lost,
-    sentence: [`strongest model that held: ${models}`, answered, p99, ...(lost === "" ? [] : [lost])].join(
-      "; ",
-    ),
+    sentence: [
+      `strongest model that held: ${models}`,
+      availability,
+      p99,
+      ...(lost === "" ? [] : [lost]),
+    ].join("; "),
   };
 }
 

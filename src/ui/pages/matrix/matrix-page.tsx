@@ -160,7 +160,7 @@ function Cell({ cell, of }: { readonly cell: MatrixCell | undefined; readonly of
     >
       <span className="visually-hidden">{of}: </span>
       <b>{labels.strongest}</b>
-      <span>{labels.answered}</span>
+      <span>{labels.availability}</span>
       <span>{labels.p99}</span>
       <span className={cell.lost === 0 ? undefined : "matrix-lost"}>{labels.lost}</span>
     </button>
@@ -230,7 +230,7 @@ function cellHash({ store, fault, engine, text, seed, fingerprint, momentUs }: M
         shown: 0,
         fingerprint,
       },
-      place: { timeUs: momentUs, selection: { kind: "none" }, view: DEFAULT_SAVED_VIEW },
+      position: { timeUs: momentUs, selection: { kind: "none" }, view: DEFAULT_SAVED_VIEW },
     },
     undefined,
   );

@@ -13,7 +13,7 @@ interface Props {
 }
 
 /** Error page for an invalid URL. */
-export function UnknownPage({ what, name }: Props): ReactNode {
+export function NotFoundPage({ what, name }: Props): ReactNode {
   const nearest =
     name === undefined
       ? undefined
@@ -36,7 +36,7 @@ export function UnknownPage({ what, name }: Props): ReactNode {
             Did you mean <a href={runHash({ name: nearest })}>{nearest}</a>?
           </p>
         )}
-        <p className="unknown-ways">
+        <p className="unknown-actions">
           <a className="button primary" href="#/gallery">
             See all scenarios
           </a>

@@ -32,7 +32,7 @@ export async function openRoute(route: RunRoute, isCanceled: () => boolean): Pro
   // Load the engine in parallel with the scenario. Also load the scenario parser, unless this is an unmodified gallery
   // scenario, which does not need parsing.
   void sendToEngine((api) =>
-    route.page === "lab" && route.set === undefined ? Promise.resolve() : api.prepare(),
+    route.page === "run" && route.set === undefined ? Promise.resolve() : api.prepare(),
   );
   const found = await resolveRoute(route);
   if (isCanceled()) return false;
@@ -48,9 +48,9 @@ export async function openRoute(route: RunRoute, isCanceled: () => boolean): Pro
   const view = {
     ...DEFAULT_SAVED_VIEW,
     isBuilding: route.page === "build",
-    ...classOptionsOf(opening.address ?? {}),
+    ...classOptionsOf(opening.urlParams ?? {}),
   };
-  const hide = opening.place?.view.hide ?? view.hide;
+  const hide = opening.position?.view.hide ?? view.hide;
   const hidesLesson = hide?.includes("lesson") === true;
   // Load the question before the run so that the run cannot reveal the answer.
   const isMainUnmodified = entry !== undefined && !isEmbedded && hasOriginalSettings(run, entry);
@@ -62,14 +62,14 @@ export async function openRoute(route: RunRoute, isCanceled: () => boolean): Pro
   // Show the lesson early, because the engine takes seconds to start on a slow machine. An edited run may define its
   // own question, which is not known until the engine has opened the run.
   const isEarly =
-    isFirst && entry !== undefined && !isEmbedded && !hidesLesson && (isUnmodified || route.page === "lab");
+    isFirst && entry !== undefined && !isEmbedded && !hidesLesson && (isUnmodified || route.page === "run");
   if (isEarly) {
     setRunOrigin(opening);
     openLesson(opening, predict);
     if (isUnmodified && !hasStartPosition(opening)) showOpeningLine(entry.view);
   }
   const isOpen =
-    "saved" in run ? await openSaved(run.saved, opening.place?.timeUs) : await openRun(run.source);
+    "saved" in run ? await openSaved(run.saved, opening.position?.timeUs) : await openRun(run.source);
   if (!isOpen || isCanceled()) return false;
   setRunOrigin(opening);
   const { info } = runNow();
@@ -114,11 +114,11 @@ function openLesson({ entry, lesson }: OpenRequest, predict: Prediction | undefi
 }
 
 /** Returns whether the URL or history entry specifies a starting position in the run. */
-function hasStartPosition({ place, address }: OpenRequest): boolean {
+function hasStartPosition({ position, urlParams }: OpenRequest): boolean {
   return (
-    place !== undefined ||
+    position !== undefined ||
     historyEntryState().atUs !== undefined ||
-    (address !== undefined && specifiesPosition(address))
+    (urlParams !== undefined && specifiesPosition(urlParams))
   );
 }
 
@@ -157,24 +157,24 @@ function overrideTime(
   return { ...rest, timeUs: atUs };
 }
 
-function resolvePosition({ place, address }: OpenRequest): RunPosition | undefined {
-  if (address === undefined || !specifiesPosition(address)) return place;
+function resolvePosition({ position, urlParams }: OpenRequest): RunPosition | undefined {
+  if (urlParams === undefined || !specifiesPosition(urlParams)) return position;
   const nodes = runNow().info?.nodes.map(({ name }) => name) ?? [];
-  const read = fromReadable(address, { nodes, selection: defaultSelection() });
+  const read = fromReadable(urlParams, { nodes, selection: defaultSelection() });
   if (read.ok) return read.value;
   notify({ subject: "link", text: `Part of this link cannot be used: ${read.error}.` });
-  return place;
+  return position;
 }
 
 /** Shows the notices from opening this run and dismisses those from the previous run. */
-function showNotices({ notice, address }: OpenRequest): void {
+function showNotices({ notice, urlParams }: OpenRequest): void {
   for (const subject of ["link", "engine", "result"]) dismiss(subject);
   const { info } = runNow();
   if (notice !== undefined) notify({ subject: "link", text: notice });
   const here = versionOf(info?.engine ?? "");
   const otherEngine =
-    address?.v === undefined || address.v === here
+    urlParams?.v === undefined || urlParams.v === here
       ? info?.notice
-      : `This link was created with engine ${address.v}. This page uses engine ${here}, so the run may differ.`;
+      : `This link was created with engine ${urlParams.v}. This page uses engine ${here}, so the run may differ.`;
   if (otherEngine !== undefined) notify({ subject: "engine", text: otherEngine });
 }

@@ -14,7 +14,7 @@ export async function resolveRoute(
   route: RunRoute,
 ): Promise<Result<OpenRequest, string | readonly InputError[]>> {
   switch (route.page) {
-    case "lab":
+    case "run":
       return fromGallery(route);
     case "file":
       return fromOpenedFile();
@@ -30,11 +30,11 @@ export async function resolveRoute(
       const { readLink } = await import("../../run/link/read-link.ts");
       return fromLinkState(await readLink(route.packed, galleryText));
     }
-    case "kept": {
+    case "saved": {
       const { loadStoredRun } = await import("../../run/saved-runs/load-stored-run.ts");
       return fromLinkState(await loadStoredRun(route.id), route.id);
     }
-    case "mistake":
+    case "exercise":
       return (await import("../../views/exercises/open-exercise.ts")).resolveExercise(route.id);
   }
 }
@@ -46,7 +46,7 @@ async function fromGallery(route: RunUrlParams): Promise<Result<OpenRequest, str
   const settings = { ...(seed === undefined ? {} : { seed }), ...(set === undefined ? {} : { set }) };
   return ok({
     run: { source: { ...file, ...settings } },
-    address: route,
+    urlParams: route,
     entry: findScenario(route.name),
     lesson: undefined,
   });
@@ -62,14 +62,14 @@ async function fromOpenedFile(): Promise<Result<OpenRequest, string | readonly I
   return read.ok ? ok({ lesson, ...fromSavedRun(read.value) }) : read;
 }
 
-function fromLinkState(read: Result<DecodedLink, string>, keptId?: string): Result<OpenRequest, string> {
+function fromLinkState(read: Result<DecodedLink, string>, savedId?: string): Result<OpenRequest, string> {
   if (!read.ok) return read;
   const { state, notice } = read.value;
   return ok({
     lesson: undefined,
     ...fromSavedRun(state),
     ...(notice === undefined ? {} : { notice }),
-    ...(keptId === undefined ? {} : { keptId }),
+    ...(savedId === undefined ? {} : { savedId }),
   });
 }
 

@@ -137,7 +137,7 @@ async function buildHistoryEntry(
 /** Returns the canonical form of a URL fragment that names a run. */
 function canonicalHash(hash: string): string {
   const route = parseRoute(hash, firstScenario?.name ?? "");
-  return route.page === "lab" ? runHash(route) : hash;
+  return route.page === "run" ? runHash(route) : hash;
 }
 
 /** Serializes the branch tree so that edits can be detected by comparison. */

@@ -18,7 +18,7 @@ export function useOpenRoute(route: RunRoute, visit: number): void {
       // If this module fails to load, the UI still works but the URL is not updated.
       const follow = await import("./sync-url.ts").catch(() => undefined);
       if (!isCanceled && follow !== undefined) unfollow = follow.syncUrl();
-      if (route.page === "lab" && route.isFirst) void offerUnsaved();
+      if (route.page === "run" && route.isFirst) void offerUnsaved();
     });
     return () => {
       isCanceled = true;

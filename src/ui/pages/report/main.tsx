@@ -8,12 +8,12 @@ import "../../shared/theme/tokens.css";
 import "../../shared/theme/base.css";
 
 followTheme();
-const judgements: readonly CheckReport[] = JSON.parse(document.getElementById("judgements")!.textContent);
-document.title = `${judgements.map(({ file }) => file).join(", ")}: checked by Lightcone`;
+const reports: readonly CheckReport[] = JSON.parse(document.getElementById("reports")!.textContent);
+document.title = `${reports.map(({ file }) => file).join(", ")}: checked by Lightcone`;
 createRoot(document.getElementById("root")!).render(
   <StrictMode>
     <LucideProvider size={16}>
-      <ReportPage judgements={judgements} />
+      <ReportPage reports={reports} />
     </LucideProvider>
   </StrictMode>,
 );

@@ -1,24 +1,24 @@
 import { useState, type ReactNode } from "react";
 import type { CheckReport } from "../../../checkers/report/index.ts";
 import { CheckedHistory } from "../../views/check-report/checked-history.tsx";
-import { CopyByHand } from "../../shared/components/manual-copy-dialog.tsx";
+import { ManualCopyDialog } from "../../shared/components/manual-copy-dialog.tsx";
 import { useDeniedCopy } from "../../shared/browser/copy-text.ts";
 import { Hatches } from "../../shared/components/hatches.tsx";
 import { VerdictShape } from "../../shared/components/verdict-mark.tsx";
 import "./report.css";
 
 /** Renders a report for one or more histories. The first invalid history is selected initially. */
-export function ReportPage({ judgements }: { readonly judgements: readonly CheckReport[] }): ReactNode {
-  const firstInvalid = judgements.findIndex(({ verdict }) => verdict === "invalid");
+export function ReportPage({ reports }: { readonly reports: readonly CheckReport[] }): ReactNode {
+  const firstInvalid = reports.findIndex(({ verdict }) => verdict === "invalid");
   const [selectedIndex, setSelectedIndex] = useState(Math.max(0, firstInvalid));
-  const isCopyRefused = useDeniedCopy((state) => state.refused !== undefined);
-  const judgement = judgements[selectedIndex];
-  const common = commonFolder(judgements.map(({ file }) => file));
+  const isCopyRefused = useDeniedCopy((state) => state.denied !== undefined);
+  const report = reports[selectedIndex];
+  const common = commonFolder(reports.map(({ file }) => file));
   return (
     <main className="report-page">
-      {judgements.length > 1 && (
+      {reports.length > 1 && (
         <nav className="report-files" aria-label="Histories">
-          {judgements.map(({ file, verdict }, index) => (
+          {reports.map(({ file, verdict }, index) => (
             <button
               // File names are not unique, because the same file may be checked twice.
               // oxlint-disable-next-line react/no-array-index-key
@@ -34,12 +34,12 @@ export function ReportPage({ judgements }: { readonly judgements: readonly Check
           ))}
         </nav>
       )}
-      {judgement === undefined ? (
+      {report === undefined ? (
         <p>This report has no histories.</p>
       ) : (
-        <CheckedHistory key={selectedIndex} judgement={judgement} />
+        <CheckedHistory key={selectedIndex} report={report} />
       )}
-      {isCopyRefused && <CopyByHand />}
+      {isCopyRefused && <ManualCopyDialog />}
       <Hatches />
     </main>
   );

@@ -11,11 +11,11 @@ export function EngineStopped(): ReactNode {
   const info = useRun((state) => state.info);
   const source = useRun((state) => state.source);
   return (
-    <section className="trouble alone" role="alert" aria-label="The engine stopped">
+    <section className="error-panel alone" role="alert" aria-label="The engine stopped">
       <header>
         <h2>The engine stopped. This is a bug in Lightcone, not in your scenario.</h2>
       </header>
-      <p className="trouble-message">
+      <p className="error-panel-message">
         <code>{bug?.message}</code>
       </p>
       {info !== undefined && (

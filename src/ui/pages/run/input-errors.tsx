@@ -12,13 +12,13 @@ import "./trouble.css";
 export function InputErrors(): ReactNode {
   const errors = useRun((state) => state.errors);
   const hasRun = useRun((state) => state.info !== undefined);
-  const refused = useRun((state) => state.refused);
+  const refused = useRun((state) => state.rejectedSource);
   if (errors.length === 0) return null;
   const uniqueKey = createUniqueKeys();
   return (
     <>
       <section
-        className={`trouble ${hasRun ? "" : "alone"}`}
+        className={`error-panel ${hasRun ? "" : "alone"}`}
         role="alert"
         aria-label="The scenario is invalid"
       >

@@ -24,7 +24,7 @@ export function narratePlayback(onLine: (line: string) => void): () => void {
       return;
     const { data } = runNow();
     if (data === undefined) return;
-    const found = recentKeyEvents(data.moments, event, narratedKinds(data.moments)).filter(
+    const found = recentKeyEvents(data.keyEvents, event, narratedKinds(data.keyEvents)).filter(
       (one) => one.event > lastNarratedEvent,
     );
     lastNarratedEvent = event;

@@ -85,7 +85,7 @@ function PageTools(): ReactNode {
       <ThemeToggles />
       <button type="button" aria-label="Help" onClick={() => setView({ isHelpOpen: true })}>
         <CircleQuestionMarkIcon />
-        <span className="word">Help</span>
+        <span className="button-label">Help</span>
       </button>
     </>
   );
@@ -118,7 +118,7 @@ function BuildButton(): ReactNode {
       onClick={() => (hasServices ? setView({ isBuilding: !isBuilding }) : goTo("#/build"))}
     >
       <WorkflowIcon />
-      <span className="word">Build</span>
+      <span className="button-label">Build</span>
     </button>
   );
 }
@@ -129,14 +129,14 @@ function SweepButton(): ReactNode {
   return (
     <button type="button" disabled={!isOpen} onClick={() => openSweep()}>
       <Grid3x3Icon />
-      <span className="word">Sweep</span>
+      <span className="button-label">Sweep</span>
     </button>
   );
 }
 
 /** Shows the run's main result, with a link to the inspector if it is visible. */
 function Result(): ReactNode {
-  const hasReport = useRun((state) => state.judgement !== undefined);
+  const hasReport = useRun((state) => state.report !== undefined);
   const isCompared = useCompared((state) => state.info !== undefined);
   const isProjector = useTheme((state) => state.isProjector);
   const isNarrow = useIsNarrow();
@@ -187,7 +187,7 @@ function LessonToggle(): ReactNode {
   return (
     <button type="button" className="wide" onClick={() => setView({ isLessonOpen: true })}>
       <PanelLeftIcon />
-      <span className="word">Lesson</span>
+      <span className="button-label">Lesson</span>
     </button>
   );
 }
@@ -205,7 +205,7 @@ function ModelsButton({ className = "" }: { readonly className?: string }): Reac
       onClick={() => (isOpen ? closeMap() : openMap())}
     >
       <NetworkIcon />
-      <span className="word">Models</span>
+      <span className="button-label">Models</span>
     </button>
   );
 }
@@ -224,7 +224,7 @@ function DiagramToggle(): ReactNode {
       onClick={() => setView({ isDiagramOpen: !isOpen })}
     >
       <ChartGanttIcon />
-      <span className="word">Diagram</span>
+      <span className="button-label">Diagram</span>
     </button>
   );
 }

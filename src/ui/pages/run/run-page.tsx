@@ -33,12 +33,12 @@ const MAX_SHOWN = 3;
 
 /** Shows the warnings of the current run in a notice, until the run changes or the user closes it. */
 function useWarnings(): void {
-  const warnings = useRun((state) => state.judgement?.warnings);
+  const warnings = useRun((state) => state.report?.warnings);
   useEffect(() => {
     if (warnings === undefined) return undefined;
     const show = (count: number): void => {
       const text = `Warning: ${warnings.slice(0, count).join(" ").replaceAll("`", "")}`;
-      const action = { word: `Show all ${warnings.length}`, run: () => show(Infinity) };
+      const action = { label: `Show all ${warnings.length}`, run: () => show(Infinity) };
       notify({ subject: "warnings", text, ...(warnings.length > count ? { action } : {}) });
     };
     show(MAX_SHOWN);
@@ -85,7 +85,7 @@ export function RunPage({ route, visit }: Props): ReactNode {
   const isMap = useView((state) => state.models !== undefined) && phase === "ready" && !failedToOpen;
   if (isMap)
     return (
-      <div className="lab on-map" data-hide={hide}>
+      <div className="run-page on-map" data-hide={hide}>
         <RunHeader />
         <Suspense fallback={<main className="map-page" />}>
           <MapPage />
@@ -97,13 +97,13 @@ export function RunPage({ route, visit }: Props): ReactNode {
     );
   return (
     <div
-      className={`lab ${showsIntro ? "no-lesson opened-alone" : showsLesson || isBuilding ? "" : "no-lesson"}`}
+      className={`run-page ${showsIntro ? "no-lesson opened-alone" : showsLesson || isBuilding ? "" : "no-lesson"}`}
       data-hide={hide}
     >
       <RunHeader />
       {showsLesson && <LessonPanel />}
       {isBuilding && <BuildPanel />}
-      <main className={`centre ${isViewTall ? "tall" : ""}`}>
+      <main className={`center ${isViewTall ? "tall" : ""}`}>
         <InputErrors />
         {showsIntro && <Opening />}
         {phase === "bug" ? (

@@ -8,17 +8,21 @@ interface Props {
   readonly against: Measure | undefined;
   /** Whether there is more than one combination to compare. */
   readonly hasSeveral: boolean;
-  readonly onLook: (news: Pick<SweepUrl, "show" | "against">) => void;
+  readonly onViewChange: (news: Pick<SweepUrl, "show" | "against">) => void;
 }
 
 /** Selects the measure to plot and, optionally, a second measure for a trade-off chart. */
-export function MeasureChoice({ results, measure, against, hasSeveral, onLook }: Props): ReactNode {
+export function MeasureChoice({ results, measure, against, hasSeveral, onViewChange }: Props): ReactNode {
   const id = useId();
   const others = results.filter(({ name }) => name !== measure.name);
   return (
     <p className="sweep-choice">
       <label htmlFor={id}>Show</label>
-      <select id={id} value={measure.name} onChange={(event) => onLook({ show: event.currentTarget.value })}>
+      <select
+        id={id}
+        value={measure.name}
+        onChange={(event) => onViewChange({ show: event.currentTarget.value })}
+      >
         <Measures results={results} />
       </select>
       {hasSeveral && others.length > 0 && (
@@ -27,7 +31,7 @@ export function MeasureChoice({ results, measure, against, hasSeveral, onLook }:
           <select
             id={`${id}-against`}
             value={against?.name ?? ""}
-            onChange={(event) => onLook({ against: event.currentTarget.value })}
+            onChange={(event) => onViewChange({ against: event.currentTarget.value })}
           >
             <option value="">nothing</option>
             <Measures results={others} />

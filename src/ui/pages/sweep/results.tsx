@@ -34,14 +34,22 @@ interface Props {
   readonly vary: Variations;
   readonly runs: SweepRuns;
   readonly prepared: PreparedSweep;
-  readonly isStill: boolean;
-  readonly address: SweepUrl;
-  readonly onLook: (news: Pick<SweepUrl, "show" | "cell" | "against">) => void;
+  readonly isIdle: boolean;
+  readonly urlParams: SweepUrl;
+  readonly onViewChange: (news: Pick<SweepUrl, "show" | "cell" | "against">) => void;
 }
 
 /** Shows the charts that suit the number of varied parameters, and the runs of the selected combination. */
-export function Results({ document, vary, runs, prepared, isStill, address, onLook }: Props): ReactNode {
-  const select = useCallback((cell: number) => onLook({ cell }), [onLook]);
+export function Results({
+  document,
+  vary,
+  runs,
+  prepared,
+  isIdle,
+  urlParams,
+  onViewChange,
+}: Props): ReactNode {
+  const select = useCallback((cell: number) => onViewChange({ cell }), [onViewChange]);
   const { units } = prepared;
   const summaries = runs.points.map((_, index) => runs.summaryOf(index));
   const results = runs.columns.results.filter(
@@ -51,7 +59,7 @@ export function Results({ document, vary, runs, prepared, isStill, address, onLo
         summaries.flatMap(({ checks }) => checks[name] ?? []),
       ),
   );
-  const measure = results.find(({ name }) => name === address.show) ?? results[0];
+  const measure = results.find(({ name }) => name === urlParams.show) ?? results[0];
   if (measure === undefined)
     return (
       <p className="sweep-empty">
@@ -59,8 +67,8 @@ export function Results({ document, vary, runs, prepared, isStill, address, onLo
         <code>metrics</code> to it.
       </p>
     );
-  const against = results.find(({ name }) => name === address.against && name !== measure.name);
-  const { cell } = address;
+  const against = results.find(({ name }) => name === urlParams.against && name !== measure.name);
+  const { cell } = urlParams;
   const isSample = vary.some(([, , together]) => together !== undefined);
   const selected = cell !== undefined && cell < runs.points.length ? cell : worstCell(summaries, measure);
   const common = { vary, runs, measure, units, selected, onSelect: select };
@@ -70,7 +78,7 @@ export function Results({ document, vary, runs, prepared, isStill, address, onLo
   const hasDeciles = measure.kind === "metric" && !isProportionMeasure(measure, units) && runs.seeds >= 10;
   return (
     <>
-      <MeasureChoice {...{ results, measure, against, onLook }} hasSeveral={runs.points.length > 1} />
+      <MeasureChoice {...{ results, measure, against, onViewChange }} hasSeveral={runs.points.length > 1} />
       {stoppedEarly > 0 && (
         <p className="sweep-warning">
           <b>Warning:</b> {formatInteger(stoppedEarly)} of {formatInteger(runs.done)} runs stopped early and
@@ -93,7 +101,7 @@ export function Results({ document, vary, runs, prepared, isStill, address, onLo
         {isSample && (
           <Scatters
             {...common}
-            logarithmic={address.vary.map(([, text]) => toValuesForm(text).kind === "log")}
+            logarithmic={urlParams.vary.map(([, text]) => toValuesForm(text).kind === "log")}
           />
         )}
         {vary.length >= 2 && !isSample && <HeatMaps {...common} />}
@@ -114,14 +122,11 @@ export function Results({ document, vary, runs, prepared, isStill, address, onLo
           </figure>
         )}
       </div>
-      <p className="sweep-told" aria-live="polite">
+      <p className="sweep-estimate" aria-live="polite">
         <b>{formatCombination(runs.points[selected]!) || measureTitle(measure, units)}</b>{" "}
         {formatCellEstimate(getCellEstimate(summary, measure), measure, units, summary.runs)}
       </p>
-      <RunTable
-        {...{ runs, results, measure, units, selected, isStill, document }}
-        source={prepared.source}
-      />
+      <RunTable {...{ runs, results, measure, units, selected, isIdle, document }} source={prepared.source} />
     </>
   );
 }

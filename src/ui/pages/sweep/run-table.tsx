@@ -23,7 +23,7 @@ interface Props extends SweepRunContext {
   readonly units: PreparedSweep["units"];
   readonly selected: number;
   /** Whether the sweep has stopped producing runs. */
-  readonly isStill: boolean;
+  readonly isIdle: boolean;
 }
 
 /** Number of runs shown initially. */
@@ -35,13 +35,13 @@ const MAX_CHECK_COLUMNS = 2;
  * relevant to the displayed measure.
  */
 export function RunTable(props: Props): ReactNode {
-  const { runs, results, measure, units, selected, isStill, document, source } = props;
+  const { runs, results, measure, units, selected, isIdle, document, source } = props;
   const [isLong, setLong] = useState(false);
   const all = worstFirst(runs.rowsOf(selected), measure);
   const shown = isLong ? all : all.slice(0, INITIAL_ROWS);
-  const { moments, open } = useRunOpener(
+  const { openingTimes, open } = useRunOpener(
     { document, source },
-    isStill ? shown.slice(0, INITIAL_ROWS) : [],
+    isIdle ? shown.slice(0, INITIAL_ROWS) : [],
     measure.name,
   );
   const maxValue = Math.max(...all.map((row) => observedValue(row, measure) ?? 0));
@@ -128,8 +128,8 @@ export function RunTable(props: Props): ReactNode {
                 ))}
                 <td>
                   <button type="button" className="textual" onClick={() => open(row)}>
-                    {moments.has(row.index)
-                      ? `Open at ${formatSeconds(moments.get(row.index)!.atUs)} s`
+                    {openingTimes.has(row.index)
+                      ? `Open at ${formatSeconds(openingTimes.get(row.index)!.atUs)} s`
                       : "Open"}
                     <span className="visually-hidden">, the run with seed {row.seed}</span>
                   </button>
@@ -155,7 +155,7 @@ function CheckVerdict({ row, name }: { readonly row: SweepRow; readonly name: st
   return label === undefined ? (
     <CheckMark check={check} />
   ) : (
-    <VerdictMark verdict={check.verdict} word={label} />
+    <VerdictMark verdict={check.verdict} label={label} />
   );
 }
 
@@ -172,8 +172,8 @@ function RunValue({
     if (verdict === undefined) return "–";
     // A claim's description assumes the original settings, which a sweep varies, so report only whether its condition
     // is met.
-    const word = { valid: "met", invalid: "not met" }[verdict as string];
-    return <VerdictMark verdict={verdict} {...(word === undefined ? {} : { word })} />;
+    const label = { valid: "met", invalid: "not met" }[verdict as string];
+    return <VerdictMark verdict={verdict} {...(label === undefined ? {} : { label })} />;
   }
   if (value === null) {
     const why = row.whyUnknown?.[measure.name]?.replaceAll("`", "");

@@ -16,14 +16,14 @@ import type { Sweep } from "./use-sweep.ts";
 
 interface Props {
   readonly document: SweepScenario;
-  readonly address: SweepUrl;
+  readonly urlParams: SweepUrl;
   readonly sweep: Sweep;
   readonly onChange: () => void;
 }
 
 /** Shows a sweep's configuration, its progress, and how to reproduce it. */
-export function SweepDetails({ document, address, sweep, onChange }: Props): ReactNode {
-  const { vary, sample, seeds = 1 } = address;
+export function SweepDetails({ document, urlParams, sweep, onChange }: Props): ReactNode {
+  const { vary, sample, seeds = 1 } = urlParams;
   const plan = parseSamplePlan(sample ?? "");
   const { params, faults, from } = document;
   const pathOf = (name: string): string => params.find((one) => one.name === name)?.path ?? name;
@@ -38,7 +38,7 @@ export function SweepDetails({ document, address, sweep, onChange }: Props): Rea
   const lists = (plan === undefined ? vary : toFactorTexts(vary)).map(
     ([name, values]) => [name, values.replace(/,\s*/g, ", ")] as const,
   );
-  const command = sweepCommand(from.source, address, params);
+  const command = sweepCommand(from.source, urlParams, params);
   return (
     <>
       {vary.length > 0 && <h3>Varied</h3>}
@@ -66,7 +66,7 @@ export function SweepDetails({ document, address, sweep, onChange }: Props): Rea
       {sweep.prepared !== undefined && (
         <>
           <h3>Download, with provenance</h3>
-          <Downloads {...{ document, sweep, command }} record={sweepRecord(from.source, address, params)} />
+          <Downloads {...{ document, sweep, command }} record={sweepRecord(from.source, urlParams, params)} />
         </>
       )}
       <h3>Same result from a terminal</h3>
@@ -102,7 +102,7 @@ function DefinitionList({ facts }: { readonly facts: Settings }): ReactNode {
 }
 
 function Progress({ sweep }: Pick<Props, "sweep">): ReactNode {
-  const { phase, runs, error, pause, goOn } = sweep;
+  const { phase, runs, error, pause, resume } = sweep;
   const [done, total] = [runs?.done ?? 0, runs?.total ?? 1];
   const isOver = phase === "done";
   return (
@@ -122,7 +122,7 @@ function Progress({ sweep }: Pick<Props, "sweep">): ReactNode {
         </button>
       )}
       {(phase === "paused" || phase === "failed") && (
-        <button type="button" className="textual" onClick={goOn}>
+        <button type="button" className="textual" onClick={resume}>
           Resume
         </button>
       )}

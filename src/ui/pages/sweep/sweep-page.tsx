@@ -24,22 +24,22 @@ import "./sweep.css";
 
 /** Runs a parameter sweep: every combination of values, each with many seeds. */
 export function SweepPage({ of, query }: { readonly of: string; readonly query: string }): ReactNode {
-  const [address] = useState(() => parseSweepUrl(of, query));
-  const document = useSweepScenario(address);
+  const [urlParams] = useState(() => parseSweepUrl(of, query));
+  const document = useSweepScenario(urlParams);
   return (
     <>
       <PageHead title="Parameter sweep" />
       {typeof document === "string" ? (
-        <main className="sweep-refused">
-          <p className="sweep-answer">There is nothing to sweep.</p>
+        <main className="sweep-error">
+          <p className="sweep-result">There is nothing to sweep.</p>
           <p role="alert">{document}</p>
         </main>
       ) : document === undefined ? (
-        <main className="sweep-refused">
+        <main className="sweep-error">
           <p className="quiet">Reading the scenario…</p>
         </main>
       ) : (
-        <Experiment document={document} first={address} />
+        <Experiment document={document} first={urlParams} />
       )}
     </>
   );
@@ -54,48 +54,51 @@ interface ExperimentProps {
 }
 
 function Experiment({ document, first }: ExperimentProps): ReactNode {
-  const [address, setAddress] = useState(first);
+  const [urlParams, setUrlParams] = useState(first);
   /** The previous optimization constraint and cost, used to prefill the form. */
-  const [asked, setAsked] = useState<OptimizeQuery>({});
-  useEffect(() => replaceUrl(sweepHash(address), historyEntryState()), [address]);
-  const { seeds: _, matter, keep, cost, ...rest } = address;
-  const plan = keep === undefined ? undefined : parseSweepPlan(address.vary, 1);
+  const [query, setAsked] = useState<OptimizeQuery>({});
+  useEffect(() => replaceUrl(sweepHash(urlParams), historyEntryState()), [urlParams]);
+  const { seeds: _, sensitivity, constraint, cost, ...rest } = urlParams;
+  const plan = constraint === undefined ? undefined : parseSweepPlan(urlParams.vary, 1);
   if (plan !== undefined)
     return (
       <div className="sweep-page">
         <OptimizeView
-          {...{ document, address }}
+          {...{ document, urlParams }}
           vary={plan}
           onChange={() => {
-            setAsked({ ...(keep === undefined ? {} : { keep }), ...(cost === undefined ? {} : { cost }) });
-            setAddress(rest);
+            setAsked({
+              ...(constraint === undefined ? {} : { constraint }),
+              ...(cost === undefined ? {} : { cost }),
+            });
+            setUrlParams(rest);
           }}
         />
       </div>
     );
   return (
     <div className="sweep-page">
-      {matter === true ? (
-        <SensitivityView {...{ document, address }} onVary={(vary) => setAddress({ ...rest, vary })} />
+      {sensitivity === true ? (
+        <SensitivityView {...{ document, urlParams }} onVary={(vary) => setUrlParams({ ...rest, vary })} />
       ) : (
-        <SweepView {...{ document, address, asked, setAddress }} />
+        <SweepView {...{ document, urlParams, query, setUrlParams }} />
       )}
     </div>
   );
 }
 
-type OptimizeQuery = Pick<SweepUrl, "keep" | "cost">;
+type OptimizeQuery = Pick<SweepUrl, "constraint" | "cost">;
 
 interface SweepProps {
-  readonly asked: OptimizeQuery;
+  readonly query: OptimizeQuery;
   readonly document: SweepScenario;
-  readonly address: SweepUrl;
-  readonly setAddress: Dispatch<SetStateAction<SweepUrl>>;
+  readonly urlParams: SweepUrl;
+  readonly setUrlParams: Dispatch<SetStateAction<SweepUrl>>;
 }
 
-function SweepView({ document, address, asked, setAddress }: SweepProps): ReactNode {
-  const [draft, setDraft] = useState<Draft>(() => initialDraft(document, address));
-  const { vary, seeds, metrics, sample } = address;
+function SweepView({ document, urlParams, query, setUrlParams }: SweepProps): ReactNode {
+  const [draft, setDraft] = useState<Draft>(() => initialDraft(document, urlParams));
+  const { vary, seeds, metrics, sample } = urlParams;
   const { variations, isPending, accept } = useVariations(document.from.source, vary, seeds ?? 1, sample);
   const plan = useMemo(() => {
     if (variations === undefined || seeds === undefined) return undefined;
@@ -106,9 +109,9 @@ function SweepView({ document, address, asked, setAddress }: SweepProps): ReactN
   );
   const sweep = useSweep(document, plan);
   const begin = (patch: Partial<SweepUrl>): void => {
-    const { cell: _, sample: __, ...rest } = address;
+    const { cell: _, sample: __, ...rest } = urlParams;
     const more = metricsOf(draft);
-    setAddress({
+    setUrlParams({
       ...rest,
       vary: draft.vary,
       metrics: more,
@@ -119,8 +122,8 @@ function SweepView({ document, address, asked, setAddress }: SweepProps): ReactN
     setEditing(false);
   };
   const updateView = useCallback(
-    (patch: Partial<SweepUrl>) => setAddress((before) => ({ ...before, ...patch })),
-    [setAddress],
+    (patch: Partial<SweepUrl>) => setUrlParams((before) => ({ ...before, ...patch })),
+    [setUrlParams],
   );
   const openDocument = (): void => void document.from.hashOf([]).then(goTo);
   return (
@@ -135,19 +138,19 @@ function SweepView({ document, address, asked, setAddress }: SweepProps): ReactN
           <p className="quiet">Reading the combinations…</p>
         ) : isEditing || sweep === undefined || sweep.phase === "refused" ? (
           <SweepForm
-            {...{ document, draft, asked }}
+            {...{ document, draft, query }}
             onChange={setDraft}
             onRun={(known) => {
               accept(draft.vary, draft.sample, known);
               begin({ seeds: draft.seeds });
             }}
-            onScreen={() => begin({ matter: true })}
-            onCheapest={begin}
+            onScreen={() => begin({ sensitivity: true })}
+            onOptimize={begin}
             onLeave={sweep?.runs === undefined ? undefined : () => setEditing(false)}
           />
         ) : (
           <SweepDetails
-            {...{ document, address, sweep }}
+            {...{ document, urlParams, sweep }}
             onChange={() => {
               sweep.pause();
               setEditing(true);
@@ -163,12 +166,12 @@ function SweepView({ document, address, asked, setAddress }: SweepProps): ReactN
           </p>
         ) : (
           <Results
-            {...{ document, address }}
+            {...{ document, urlParams }}
             vary={plan.vary}
             runs={sweep.runs}
             prepared={sweep.prepared}
-            isStill={sweep.phase !== "running"}
-            onLook={updateView}
+            isIdle={sweep.phase !== "running"}
+            onViewChange={updateView}
           />
         )}
       </main>
@@ -177,8 +180,8 @@ function SweepView({ document, address, asked, setAddress }: SweepProps): ReactN
 }
 
 /** Initializes the form from the URL, or from the scenario's first parameter if the URL varies none. */
-function initialDraft({ params }: SweepScenario, address: SweepUrl): Draft {
-  const { vary, seeds = DEFAULT_SEEDS, metrics = [], sample } = address;
+function initialDraft({ params }: SweepScenario, urlParams: SweepUrl): Draft {
+  const { vary, seeds = DEFAULT_SEEDS, metrics = [], sample } = urlParams;
   const rest = { seeds, metrics: metrics.join(", "), ...(sample === undefined ? {} : { sample }) };
   const [param] = params;
   if (vary.length > 0 || param === undefined) return { vary: vary.map(withValues), ...rest };

@@ -14,7 +14,7 @@ export interface SweepRunContext {
 
 interface RunOpener {
   /** Keyed by run index. */
-  readonly moments: ReadonlyMap<number, RunPosition>;
+  readonly openingTimes: ReadonlyMap<number, RunPosition>;
   readonly open: (row: SweepRow) => void;
 }
 
@@ -31,9 +31,9 @@ export function useRunOpener(
   rows: readonly SweepRow[],
   measureName: string,
 ): RunOpener {
-  const [found, setFound] = useState<{ of: string; moments: RunOpener["moments"] }>({
+  const [found, setFound] = useState<{ of: string; openingTimes: RunOpener["openingTimes"] }>({
     of: "",
-    moments: new Map(),
+    openingTimes: new Map(),
   });
   const of = JSON.stringify([measureName, rows.map(({ index }) => index)]);
   useEffect(() => {
@@ -41,10 +41,10 @@ export function useRunOpener(
     let pool: ReturnType<typeof startWorkerPool> | undefined;
     const timer = setTimeout(() => {
       const activePool = (pool = startWorkerPool(1));
-      const moments = new Map<number, RunPosition>();
+      const openingTimes = new Map<number, RunPosition>();
       const locate = async (row: SweepRow): Promise<void> => {
         const moment = await activePool.call((api) => api.findKeyEvent(source, row, measureName));
-        setFound({ of, moments: new Map(moments.set(row.index, moment)) });
+        setFound({ of, openingTimes: new Map(openingTimes.set(row.index, moment)) });
       };
       Promise.all(rows.map(locate))
         .catch(() => undefined)
@@ -57,10 +57,10 @@ export function useRunOpener(
     // Depend on the contents of the array instead of its identity.
     // oxlint-disable-next-line react/exhaustive-deps
   }, [of, source]);
-  const moments = found.of === of ? found.moments : new Map<number, RunPosition>();
+  const openingTimes = found.of === of ? found.openingTimes : new Map<number, RunPosition>();
   return {
-    moments,
-    open: (row) => void openRun({ document, source }, row, measureName, moments.get(row.index)),
+    openingTimes,
+    open: (row) => void openRun({ document, source }, row, measureName, openingTimes.get(row.index)),
   };
 }
 

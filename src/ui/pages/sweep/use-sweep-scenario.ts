@@ -10,11 +10,11 @@ export interface SweepScenario extends SweepFormInfo {
 }
 
 /** Loads the scenario identified by a URL. Returns undefined while loading and an error message on failure. */
-export function useSweepScenario(address: ScenarioRef): SweepScenario | string | undefined {
+export function useSweepScenario(urlParams: ScenarioRef): SweepScenario | string | undefined {
   const [document, setDocument] = useState<SweepScenario | string>();
   useEffect(() => {
     const pool = startWorkerPool(1);
-    loadSweepScenario(pool, address).then(setDocument, (error: unknown) => setDocument(String(error)));
+    loadSweepScenario(pool, urlParams).then(setDocument, (error: unknown) => setDocument(String(error)));
     return () => pool.stop();
     // The page is remounted whenever the URL changes.
     // oxlint-disable-next-line react/exhaustive-deps
@@ -24,9 +24,9 @@ export function useSweepScenario(address: ScenarioRef): SweepScenario | string |
 
 async function loadSweepScenario(
   pool: ReturnType<typeof startWorkerPool>,
-  address: ScenarioRef,
+  urlParams: ScenarioRef,
 ): Promise<SweepScenario | string> {
-  const from = await loadRunSource(address);
+  const from = await loadRunSource(urlParams);
   if (!from.ok) return from.error;
   const info = await pool.call((api) => api.readSweepFormInfo(from.value.source));
   pool.stop();

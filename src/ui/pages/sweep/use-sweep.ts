@@ -29,10 +29,10 @@ export interface Sweep {
   readonly since: { readonly runs: number; readonly ms: number };
   readonly workers: number;
   readonly pause: () => void;
-  readonly goOn: () => void;
+  readonly resume: () => void;
 }
 
-interface State extends Omit<Sweep, "pause" | "goOn"> {
+interface State extends Omit<Sweep, "pause" | "resume"> {
   /** The plan that `runs` belongs to. */
   readonly plan?: SweepPlan;
 }
@@ -65,7 +65,7 @@ export function useSweep(
   return {
     ...state,
     pause: () => stop.current("paused"),
-    goOn: () => setRound((one) => one + 1),
+    resume: () => setRound((one) => one + 1),
   };
 }
 

@@ -17,12 +17,12 @@ const PROJECTOR_CHAR_WIDTH = 10;
 /** Candidate labels for each zone, longest first. The first one that fits is shown. */
 const ZONE_LABELS = {
   unknown: [],
-  back: ["recovers on its own", "recovers"],
+  safe: ["recovers on its own", "recovers"],
   unconfirmed: ["most runs recover, no safe load confirmed", "most runs recover"],
   risky: ["may not recover", "at risk"],
   fragile: ["works until a fault, then stays down", "stays down after a fault", "stays down"],
   nearCapacity: ["stays down, may be over capacity", "may be over capacity"],
-  tooMuch: ["over capacity even without faults", "over capacity"],
+  overCapacity: ["over capacity even without faults", "over capacity"],
 } as const satisfies Record<string, readonly string[]>;
 
 interface Props {
@@ -121,7 +121,7 @@ function Marks({ question: { load }, point, scale, top, capacity }: MarksProps):
 export function BandLegend({ load }: Pick<LoadSearchPlan, "load">): ReactNode {
   return (
     <ul className="band-legend">
-      {(["back", "unconfirmed", "risky", "fragile", "nearCapacity", "tooMuch"] as const).map((id) => (
+      {(["safe", "unconfirmed", "risky", "fragile", "nearCapacity", "overCapacity"] as const).map((id) => (
         <li key={id}>
           <svg width="28" height="8" aria-hidden="true">
             <path className={`zone ${id}`} d="M0 4H28" />

@@ -4,15 +4,15 @@ import type { ThresholdSearchState } from "./search-threshold.ts";
 /**
  * A range of loads with the same outcome.
  *
- * - `back`: the load is confirmed to be safe.
+ * - `safe`: the load is confirmed to be safe.
  * - `unconfirmed`: most runs recover, but no safe load is known yet.
  * - `risky`: most runs recover, but the load is not confirmed to be safe.
  * - `fragile`: the system works until a fault occurs and then does not recover.
  * - `nearCapacity`: the system does not recover and may fail even without a fault.
- * - `tooMuch`: the load exceeds the system's capacity.
+ * - `overCapacity`: the load exceeds the system's capacity.
  */
 export interface LoadZone {
-  readonly id: "unknown" | "back" | "unconfirmed" | "risky" | "fragile" | "nearCapacity" | "tooMuch";
+  readonly id: "unknown" | "safe" | "unconfirmed" | "risky" | "fragile" | "nearCapacity" | "overCapacity";
   readonly from: number;
   readonly to: number;
 }
@@ -36,7 +36,7 @@ export function loadZones(
     return [
       { id: "fragile", from, to: sustained },
       { id: "nearCapacity", from: sustained, to: end },
-      { id: "tooMuch", from: end, to: top },
+      { id: "overCapacity", from: end, to: top },
     ];
   };
   const safe = result?.safe?.value;
@@ -45,8 +45,8 @@ export function loadZones(
     if (safe === undefined) return [{ id: "unconfirmed", from, to }];
     const isRising = result?.holds === "from";
     return [
-      { id: isRising ? "risky" : "back", from, to: safe },
-      { id: isRising ? "back" : "risky", from: safe, to },
+      { id: isRising ? "risky" : "safe", from, to: safe },
+      { id: isRising ? "safe" : "risky", from: safe, to },
     ];
   };
   const zones = (): readonly LoadZone[] => {

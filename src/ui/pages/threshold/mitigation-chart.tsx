@@ -51,9 +51,9 @@ function Curve({ run, mitigation: { atUs }, load, width }: Props & { readonly wi
   const startX = x(atUs);
   return (
     <>
-      <path className="answered" d={`M0 ${HEIGHT}${steps.join("")}V${HEIGHT}Z`} />
+      <path className="goodput" d={`M0 ${HEIGHT}${steps.join("")}V${HEIGHT}Z`} />
       <path className="ground" d={`M0 ${HEIGHT}H${width}`} />
-      <path className="asked" d={`M0 ${y(load)}H${width}`} />
+      <path className="offered" d={`M0 ${y(load)}H${width}`} />
       <text className="quiet" x="0" y={y(load) - 4}>
         {formatRequestRate(load)}
       </text>

@@ -72,7 +72,7 @@ export function RunsChart({ question, soFar, onOpen }: Props): ReactNode {
       )}
       <BandLegend load={question.load} />
       {drawn > 0 && (
-        <p className="boundary-more">
+        <p className="threshold-more">
           {drawn < soFar.runs.length
             ? `Showing ${drawn} of ${pluralize(soFar.runs.length, "run")}; the rest, at other loads, are in the list below.`
             : `Showing ${pluralize(drawn, "run")}.`}{" "}
@@ -108,7 +108,7 @@ function Column({
         return (
           <g key={run.seed} className="tried" transform={`translate(${x} ${y})`} onClick={() => onOpen(run)}>
             <title>{formatRunTitle(run)}</title>
-            <rect className="room" x="-1.5" y="-1.5" width={CELL} height={CELL} />
+            <rect className="hit-area" x="-1.5" y="-1.5" width={CELL} height={CELL} />
             {MARKS[String(run.didHold) as keyof typeof MARKS]}
           </g>
         );

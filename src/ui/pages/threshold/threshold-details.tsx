@@ -13,8 +13,8 @@ import { MAX_THRESHOLD_RUNS, PRECISION } from "./search-threshold.ts";
 import type { ThresholdPageState } from "./use-threshold-search.ts";
 
 /** Shows the search configuration, the number of runs, and how to reproduce the result. */
-export function ThresholdDetails({ boundary }: { readonly boundary: ThresholdPageState }): ReactNode {
-  const { from, question, soFar, tookMs, workers } = boundary;
+export function ThresholdDetails({ search }: { readonly search: ThresholdPageState }): ReactNode {
+  const { from, question, soFar, tookMs, workers } = search;
   if (question === undefined || from === undefined) return null;
   const { vary, held } = question;
   const [parameter, range] = vary;
@@ -50,11 +50,11 @@ export function ThresholdDetails({ boundary }: { readonly boundary: ThresholdPag
       {soFar?.result !== undefined && (
         <>
           <h3>Download</h3>
-          <p className="boundary-files">
+          <p className="threshold-files">
             <DownloadButton text={formatThresholdCsv(vary, soFar.result)} fileName={`${name}.boundary.csv`}>
               CSV
             </DownloadButton>
-            <DownloadButton text={jsonOf(boundary)} fileName={`${name}.boundary.json`}>
+            <DownloadButton text={jsonOf(search)} fileName={`${name}.boundary.json`}>
               JSON
             </DownloadButton>
             {!isKnown && (

@@ -13,11 +13,11 @@ import type { ThresholdUrl } from "../../views/experiments/threshold-url.ts";
 
 /** A threshold result for display: a headline, details, and an optional follow-up search. */
 export interface ThresholdSummary {
-  readonly says: string;
+  readonly sentence: string;
   readonly more: string;
   /** Limitations of the result. */
   readonly caveat?: string;
-  readonly next?: { readonly words: string; readonly change: Pick<ThresholdUrl, "set" | "range"> };
+  readonly next?: { readonly text: string; readonly change: Pick<ThresholdUrl, "set" | "range"> };
 }
 
 /** Formats a rate in requests per second: as an integer from 20 up, and otherwise with two significant digits. */
@@ -53,13 +53,13 @@ export function summarizeThreshold(
   const [, { low, high }] = question.vary;
   if (result === undefined)
     return {
-      says: "No result yet.",
+      sentence: "No result yet.",
       more: `The first runs are spread from ${formatRequestRate(low)} to ${formatRequestRate(high)} requests per second.`,
     };
   const threshold = describeThreshold(question, result);
   const safe = describeSafeLoad(result, question.untilUs, isSettled);
-  const more = [safe?.more, safe && threshold.says, threshold.more].filter(Boolean).join(" ");
-  const answer = { ...threshold, says: (safe ?? threshold).says, more };
+  const more = [safe?.more, safe && threshold.sentence, threshold.more].filter(Boolean).join(" ");
+  const answer = { ...threshold, sentence: (safe ?? threshold).sentence, more };
   return result.undecided === 0 ? answer : { ...answer, caveat: formatUndecided(result) };
 }
 
@@ -88,14 +88,14 @@ function describeSafeLoad(
   const failures = formatFailedRequests("that load and the faults", result.requestsAtSafe);
   if (safe !== undefined)
     return {
-      says: `Safe load: ${holds === "up-to" ? "up to" : "at least"} ${safe.value} requests per second,${formatScope({ ...result, untilUs })}.`,
+      sentence: `Safe load: ${holds === "up-to" ? "up to" : "at least"} ${safe.value} requests per second,${formatScope({ ...result, untilUs })}.`,
       more: `At that load it recovers in at least ${formatPercent(safe.probability)} of runs, with ${formatPercent(confidence)} confidence.${failures === undefined ? "" : ` ${failures}`}`,
     };
   if (noSafeValue === "unreliable")
-    return { says: "No load in this range could be shown to recover reliably.", more: "" };
+    return { sentence: "No load in this range could be shown to recover reliably.", more: "" };
   return (
     noSafeValue && {
-      says: isSettled ? "The runs do not confirm a safe load." : "No safe load is confirmed yet.",
+      sentence: isSettled ? "The runs do not confirm a safe load." : "No safe load is confirmed yet.",
       more: "",
     }
   );
@@ -110,20 +110,20 @@ function describeThreshold(
   switch (result.kind) {
     case "found":
       return {
-        says: `The estimated threshold, at which half of the runs recover, is about ${formatRequestRate(result.point!)} requests per second${result.holds === "from" ? "; more recover at higher loads" : ""}.`,
+        sentence: `The estimated threshold, at which half of the runs recover, is about ${formatRequestRate(result.point!)} requests per second${result.holds === "from" ? "; more recover at higher loads" : ""}.`,
         more: formatInterval(result),
       };
     case "everywhere":
       return {
-        says: `Most runs recover at every load from ${minLoad} to ${maxLoad} requests per second.`,
+        sentence: `Most runs recover at every load from ${minLoad} to ${maxLoad} requests per second.`,
         more: `It recovered in ${formatPassed(result.trials)} runs.`,
-        next: { words: "Try higher loads", change: { range: between(range.high, 3 * range.high) } },
+        next: { text: "Try higher loads", change: { range: between(range.high, 3 * range.high) } },
       };
     case "nowhere":
       return {
-        says: `Most runs do not recover, even at ${minLoad} requests per second.`,
+        sentence: `Most runs do not recover, even at ${minLoad} requests per second.`,
         more: `It recovered in ${formatPassed(result.trials)} runs. This holds${formatScope({ ...result, untilUs })}.`,
-        next: { words: "Try lower loads", change: { range: between(range.low / 10, range.low) } },
+        next: { text: "Try lower loads", change: { range: between(range.low / 10, range.low) } },
       };
     case "not-monotone": {
       const { lower, higher } = result.reversal!;
@@ -131,20 +131,20 @@ function describeThreshold(
       // non-monotonic result again.
       const end = lower.at(-1)!.at;
       return {
-        says: "Recovery is not monotonic in the load.",
+        sentence: "Recovery is not monotonic in the load.",
         more: `${formatLoadRange(lower)} the system recovers in ${formatPassed(lower)} conclusive runs, ${formatLoadRange(higher).toLowerCase()} in ${formatPassed(higher)}.`,
         ...(end > range.low && {
-          next: { words: "Search only the lower loads", change: { range: between(range.low, end) } },
+          next: { text: "Search only the lower loads", change: { range: between(range.low, end) } },
         }),
       };
     }
     case "undecided": {
       const until = formatDuration(2 * untilUs);
       return {
-        says: "The recovery threshold is inconclusive.",
+        sentence: "The recovery threshold is inconclusive.",
         more: "",
         next: {
-          words: `Let it run for ${formatTime(2 * untilUs)}`,
+          text: `Let it run for ${formatTime(2 * untilUs)}`,
           change: { set: [["run.until", until]] },
         },
       };

@@ -21,18 +21,18 @@ import "./threshold.css";
  * Finds the highest load at which a system recovers from a fault on its own. Runs execute in the browser and
  * concentrate near the threshold.
  */
-export function BoundaryPage({ of, query }: { readonly of: string; readonly query: string }): ReactNode {
-  const address = parseThresholdUrl(of, query);
-  const boundary = useThresholdSearch(address);
-  const { from, question, error } = boundary;
+export function ThresholdPage({ of, query }: { readonly of: string; readonly query: string }): ReactNode {
+  const urlParams = parseThresholdUrl(of, query);
+  const search = useThresholdSearch(urlParams);
+  const { from, question, error } = search;
   const openDocument = (): void => void from?.hashOf([]).then(goTo);
   const isRefused = question === undefined && error !== undefined;
   return (
     <>
       <PageHead title="Recovery threshold" />
-      <div className="boundary-page">
+      <div className="threshold-page">
         {!isRefused && (
-          <aside className="boundary-facts" aria-label="What was run">
+          <aside className="threshold-facts" aria-label="What was run">
             {question !== undefined && (
               <h2>
                 <button type="button" className="textual" onClick={openDocument}>
@@ -40,14 +40,14 @@ export function BoundaryPage({ of, query }: { readonly of: string; readonly quer
                 </button>
               </h2>
             )}
-            <ThresholdDetails boundary={boundary} />
+            <ThresholdDetails search={search} />
           </aside>
         )}
         <main>
           {isRefused ? (
             <>
-              <p className="boundary-answer">There is no recovery threshold to search for.</p>
-              <p className="boundary-more" role="alert">
+              <p className="threshold-result">There is no recovery threshold to search for.</p>
+              <p className="threshold-more" role="alert">
                 {error}
               </p>
               {from !== undefined && (
@@ -57,7 +57,7 @@ export function BoundaryPage({ of, query }: { readonly of: string; readonly quer
               )}
             </>
           ) : (
-            <ThresholdResults {...{ address, boundary }} />
+            <ThresholdResults {...{ urlParams, search }} />
           )}
         </main>
       </div>
@@ -66,15 +66,15 @@ export function BoundaryPage({ of, query }: { readonly of: string; readonly quer
 }
 
 interface ThresholdResultsProps {
-  readonly address: ThresholdUrl;
-  readonly boundary: ReturnType<typeof useThresholdSearch>;
+  readonly urlParams: ThresholdUrl;
+  readonly search: ReturnType<typeof useThresholdSearch>;
 }
 
-function ThresholdResults({ address, boundary }: ThresholdResultsProps): ReactNode {
-  const { from, question, soFar } = boundary;
+function ThresholdResults({ urlParams, search }: ThresholdResultsProps): ReactNode {
+  const { from, question, soFar } = search;
   if (from === undefined || question === undefined || soFar === undefined)
-    return <p className="boundary-answer">No result yet.</p>;
-  const { says, more, caveat, next } = summarizeThreshold(question, soFar.result, soFar.isSettled);
+    return <p className="threshold-result">No result yet.</p>;
+  const { sentence, more, caveat, next } = summarizeThreshold(question, soFar.result, soFar.isSettled);
   // Do not suggest a longer duration if runs stopped early because they exceeded `run.limits`, since it would not help.
   const isOverBudget = soFar.result?.kind === "undecided" && soFar.runs.some((run) => run.hasStoppedEarly);
   const [parameter, range] = question.vary;
@@ -90,49 +90,49 @@ function ThresholdResults({ address, boundary }: ThresholdResultsProps): ReactNo
       .then(goTo);
   return (
     <>
-      <p className="boundary-answer">{says}</p>
-      <p className="boundary-more">
+      <p className="threshold-result">{sentence}</p>
+      <p className="threshold-more">
         {more}
         {isOverBudget && " Some runs stopped early; raise run.limits."}
-        {next !== undefined && !isOverBudget && boundary.phase === "done" && (
+        {next !== undefined && !isOverBudget && search.phase === "done" && (
           <>
             {" "}
             <a
               href={thresholdHash({
-                ...address,
+                ...urlParams,
                 ...next.change,
-                set: [...(address.set ?? []), ...(next.change.set ?? [])],
+                set: [...(urlParams.set ?? []), ...(next.change.set ?? [])],
               })}
             >
-              {next.words}
+              {next.text}
             </a>
           </>
         )}
       </p>
-      <p className="boundary-caveats second">
+      <p className="threshold-caveats second">
         {caveat} {soFar.capacity !== undefined && formatCapacity(soFar.capacity)}
       </p>
       {soFar.warnings?.map((warning) => (
-        <p key={warning} className="boundary-caveats">
+        <p key={warning} className="threshold-caveats">
           <b>Warning:</b> {warning}
         </p>
       ))}
-      <Progress boundary={boundary} />
+      <Progress search={search} />
       <RunsChart {...{ question, soFar }} onOpen={open} />
       <RunList runs={soFar.runs} onOpen={open} />
-      {boundary.tried !== undefined && <MitigationList tried={boundary.tried} />}
+      {search.tried !== undefined && <MitigationList tried={search.tried} />}
     </>
   );
 }
 
-function Progress({ boundary }: Pick<ThresholdResultsProps, "boundary">): ReactNode {
-  const { phase, soFar, tried, error, cancel, goOn } = boundary;
+function Progress({ search }: Pick<ThresholdResultsProps, "search">): ReactNode {
+  const { phase, soFar, tried, error, cancel, resume } = search;
   const runs = soFar?.runs.length ?? 0;
   const expected = Math.max(runs, soFar?.expected ?? 0);
   if (phase === "done") return null;
   if (phase === "running")
     return (
-      <p className="boundary-progress">
+      <p className="threshold-progress">
         {soFar?.isSettled === true ? (
           <>
             <progress aria-label="Further runs" />
@@ -151,11 +151,11 @@ function Progress({ boundary }: Pick<ThresholdResultsProps, "boundary">): ReactN
       </p>
     );
   return (
-    <p className="boundary-progress" role={phase === "failed" ? "alert" : undefined}>
+    <p className="threshold-progress" role={phase === "failed" ? "alert" : undefined}>
       {phase === "failed"
         ? `The computation failed: ${error}.`
         : `Canceled after ${formatInteger(runs)} runs.`}
-      <button type="button" className="textual" onClick={goOn}>
+      <button type="button" className="textual" onClick={resume}>
         Resume
       </button>
     </p>

@@ -30,14 +30,14 @@ function emptyCache(of: string): { of: string; rows: RowCache; runs: MitigationC
 
 /** Searches in workers for the recovery threshold of the scenario identified by the URL. */
 export function useThresholdSearch(
-  address: ThresholdUrl,
-): ThresholdPageState & { readonly cancel: () => void; readonly goOn: () => void } {
+  urlParams: ThresholdUrl,
+): ThresholdPageState & { readonly cancel: () => void; readonly resume: () => void } {
   const [round, setRound] = useState(0);
   const [boundary, setBoundary] = useState<ThresholdPageState>({ phase: "running", tookMs: 0, workers: 0 });
   const end = useRef<(phase: ThresholdPageState["phase"], error?: string) => void>(() => undefined);
   useEffect(() => {
     const pool = startWorkerPool();
-    const of = JSON.stringify([address.of, address.set]);
+    const of = JSON.stringify([urlParams.of, urlParams.set]);
     if (cache.of !== of) cache = emptyCache(of);
     const { rows, runs, tookMs: before } = cache;
     const cachedRowCount = rows.size;
@@ -56,15 +56,15 @@ export function useThresholdSearch(
     };
     const search = async (): Promise<string | undefined> => {
       update({ phase: "running" });
-      const from = await loadRunSource(address);
+      const from = await loadRunSource(urlParams);
       if (!from.ok) return from.error;
       const { source } = from.value;
       update({ from: from.value });
-      const question = await pool.call((api) => api.planLoadSearch(source, address.range));
+      const question = await pool.call((api) => api.planLoadSearch(source, urlParams.range));
       if (!question.ok) return question.error;
       update({ question: question.value });
       await searchThreshold(pool, source, question.value, rows, (soFar) => update({ soFar }));
-      await runMitigations(pool, from.value, address, runs, (tried) => update({ tried }));
+      await runMitigations(pool, from.value, urlParams, runs, (tried) => update({ tried }));
       return undefined;
     };
     search().then(
@@ -75,5 +75,5 @@ export function useThresholdSearch(
     // The page is remounted whenever the URL changes.
     // oxlint-disable-next-line react/exhaustive-deps
   }, [round]);
-  return { ...boundary, cancel: () => end.current("canceled"), goOn: () => setRound((one) => one + 1) };
+  return { ...boundary, cancel: () => end.current("canceled"), resume: () => setRound((one) => one + 1) };
 }

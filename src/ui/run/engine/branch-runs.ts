@@ -12,7 +12,7 @@ export interface BranchSnapshot {
   readonly done: boolean;
   readonly budget: string | undefined;
   readonly fingerprint: string | undefined;
-  readonly judgement: RunReport | undefined;
+  readonly report: RunReport | undefined;
 }
 
 /**
@@ -53,7 +53,7 @@ export function newRun(info: RunInfo): BranchRun {
     done: false,
     budget: undefined,
     fingerprint: undefined,
-    judgement: undefined,
+    report: undefined,
   };
 }
 
@@ -91,6 +91,6 @@ export async function copyCommonPrefix(run: BranchRun, info: RunInfo): Promise<B
 const TIME_SLICE_MS = 12;
 
 export function toBranchSnapshot(run: BranchRun): BranchSnapshot {
-  const { data, computedUs, done, budget, fingerprint, judgement } = run;
-  return { data, computedUs, done, budget, fingerprint, judgement };
+  const { data, computedUs, done, budget, fingerprint, report } = run;
+  return { data, computedUs, done, budget, fingerprint, report };
 }

@@ -13,7 +13,7 @@ export function offerMoreTime(untilUs: number, fault: Change, edit: Edit): void 
     subject: "end",
     text: `The run ends here, at ${formatTime(untilUs)}. Go back to inject a fault, or`,
     action: {
-      word: `let it run to ${formatTime(longerUs)}`,
+      label: `let it run to ${formatTime(longerUs)}`,
       run: () => {
         const longer: Change = { do: "set", path: "run.until", value: `${longerUs / 1e6}s` };
         void edit(longer).then((errors) => (errors.length === 0 ? edit(fault) : undefined));

@@ -110,9 +110,9 @@ function onProgress(branch: number, progress: Progress): void {
 }
 
 async function evaluateBranch(run: BranchRun, generation: number): Promise<void> {
-  const judgement = await queryEngine((api) => api.judge(run.branch));
-  if (judgement === undefined || !isCurrent(generation) || runOf(run.branch) !== run) return;
-  publish({ ...run, judgement });
+  const report = await queryEngine((api) => api.evaluate(run.branch));
+  if (report === undefined || !isCurrent(generation) || runOf(run.branch) !== run) return;
+  publish({ ...run, report });
 }
 
 /** Caches a branch's data and updates every store that displays it. */

@@ -88,7 +88,7 @@ async function begin(source: ScenarioSource, atUs: number, opening: Opening): Pr
     resetPlayhead(atUs);
     requestFrame();
   } else {
-    useRun.setState({ errors: opened.error, refused: source, phase: "ready" });
+    useRun.setState({ errors: opened.error, rejectedSource: source, phase: "ready" });
   }
   void pump();
   return opened.ok;
@@ -259,11 +259,11 @@ export async function stateHash(event: number): Promise<string | undefined> {
 
 /** Shows the errors from a failed attempt to open a run. The current run stays open. */
 export function showErrors(errors: readonly InputError[]): void {
-  useRun.setState({ errors, refused: undefined, phase: "ready" });
+  useRun.setState({ errors, rejectedSource: undefined, phase: "ready" });
 }
 
 export function dismissErrors(): void {
-  useRun.setState({ errors: [], refused: undefined });
+  useRun.setState({ errors: [], rejectedSource: undefined });
 }
 
 /** Closes the error list but leaves the rejected scenario in the editor. */

@@ -21,7 +21,7 @@ export async function captureLinkState(): Promise<LinkState | undefined> {
   const isMoved = playheadNow().event !== place.event || playheadNow().isUnsettled;
   if (run === undefined || hash === undefined || isMoved) return undefined;
   const own = entry === undefined ? lesson : undefined;
-  return { run, place: { ...place, stateHash: hash }, ...(own === undefined ? {} : { lesson: own }) };
+  return { run, position: { ...place, stateHash: hash }, ...(own === undefined ? {} : { lesson: own }) };
 }
 
 /**
@@ -31,10 +31,10 @@ export async function captureLinkState(): Promise<LinkState | undefined> {
 export async function captureEditedState(): Promise<LinkState | undefined> {
   const { entry, lesson } = currentRunOrigin();
   const { event, ...rest } = capturePosition();
-  const place = playheadNow().isUnsettled || event === undefined ? rest : { ...rest, event };
+  const position = playheadNow().isUnsettled || event === undefined ? rest : { ...rest, event };
   const run = await saveRun();
   if (run === undefined) return undefined;
-  return { run, place, ...(entry !== undefined || lesson === undefined ? {} : { lesson }) };
+  return { run, position, ...(entry !== undefined || lesson === undefined ? {} : { lesson }) };
 }
 
 /** Returns the shortest URL fragment for a state: human-readable if possible, and packed otherwise. */
@@ -52,7 +52,7 @@ export async function shortestHashFor(state: LinkState): Promise<string> {
         nodes: info.nodes.map(({ name }) => name),
         beginsAtStart: entry?.view?.from === undefined,
       },
-      data?.columns.lastAt(state.place.timeUs) === state.place.event,
+      data?.columns.lastAt(state.position.timeUs) === state.position.event,
     );
     if (readable !== undefined) return runHash(readable);
   }

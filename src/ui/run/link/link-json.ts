@@ -9,12 +9,12 @@ import type { LinkState, RunPosition } from "./link-state.ts";
 export interface LinkJson {
   readonly link: typeof LINK_VERSION;
   readonly run: Omit<SavedRun, "text"> & { readonly text?: string; readonly textHash?: string };
-  readonly place: RunPosition;
+  readonly position: RunPosition;
   readonly lesson?: string;
 }
 
 /** Increment this when the format changes, and add a migration to `migrations.ts`. */
-export const LINK_VERSION = 1;
+export const LINK_VERSION = 2;
 
 /** Builds a link payload. `galleryText` is the text of the gallery scenario with the run's file name, if any. */
 export function toLinkJson({ run, ...rest }: LinkState, galleryText: string | undefined): LinkJson {

@@ -10,7 +10,7 @@ import type { ViewState } from "../state/view-store.ts";
  */
 export interface LinkState {
   readonly run: SavedRun;
-  readonly place: RunPosition;
+  readonly position: RunPosition;
   /** The lesson text for a scenario from outside the gallery. */
   readonly lesson?: string;
 }
@@ -47,7 +47,7 @@ export type SavedViewState = Pick<
   | "spanUs"
   | "models"
   | "isBuilding"
-  | "path"
+  | "course"
   | "hide"
   | "group"
 >;
@@ -60,7 +60,7 @@ export const DEFAULT_SAVED_VIEW: SavedViewState = {
   spanUs: 0,
   models: undefined,
   isBuilding: undefined,
-  path: undefined,
+  course: undefined,
   hide: undefined,
   group: undefined,
 };

@@ -1,5 +1,7 @@
+import { isRecord } from "../../../base/index.ts";
+
 /** Link format migrations. `migrations[v]` converts version v to version v + 1. */
-export const migrations: readonly ((json: JsonObject) => JsonObject)[] = [treeFromList];
+export const migrations: readonly ((json: JsonObject) => JsonObject)[] = [treeFromList, renamePosition];
 
 export type JsonObject = Readonly<Record<string, unknown>>;
 
@@ -17,6 +19,19 @@ function treeFromList(json: JsonObject): JsonObject {
     },
     place: { timeUs },
   };
+}
+
+/** Migrates version 1, in which `position` was named `place` and `view.course` was named `view.path`. */
+function renamePosition(json: JsonObject): JsonObject {
+  return { ...migratePageState(json), link: 2 };
+}
+
+/** Applies the renames of version 2 to a link, or to the `page` of a run file, which has no version. */
+export function migratePageState(json: JsonObject): JsonObject {
+  const { place, ...rest } = json;
+  if (!isRecord(place)) return json;
+  const { path, ...view } = asObject(place["view"]);
+  return { ...rest, position: { ...place, view: path === undefined ? view : { ...view, course: path } } };
 }
 
 function asObject(value: unknown): JsonObject {

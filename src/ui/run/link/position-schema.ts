@@ -26,7 +26,7 @@ const view = z.object({
   spanUs: time.default(DEFAULT_SAVED_VIEW.spanUs),
   models: name.optional(),
   isBuilding: z.boolean().optional(),
-  path: name.optional(),
+  course: name.optional(),
   hide: name.optional(),
   group: name.optional(),
 });

@@ -14,7 +14,7 @@ import type { SavedViewState, RunPosition } from "./link-state.ts";
 /** Captures the user's position in the open run. */
 export function capturePosition(): RunPosition {
   const { event, timeUs, seenUs } = playheadNow();
-  const { tab, isLessonOpen, isFollowing, fromUs, spanUs, models, isBuilding, path, hide, group } =
+  const { tab, isLessonOpen, isFollowing, fromUs, spanUs, models, isBuilding, course, hide, group } =
     useView.getState();
   // While the diagram follows the playhead, its start time is derived and need not be saved.
   const view: SavedViewState = {
@@ -25,7 +25,7 @@ export function capturePosition(): RunPosition {
     spanUs,
     ...(models === undefined ? {} : { models }),
     ...(isBuilding === true ? { isBuilding } : {}),
-    ...(path === undefined ? {} : { path }),
+    ...(course === undefined ? {} : { course }),
     ...(hide === undefined ? {} : { hide }),
     ...(group === undefined ? {} : { group }),
   };
@@ -72,12 +72,12 @@ export async function restorePosition(position: RunPosition, isCanceled: () => b
 export function seekToMostRelevantEvent(isCanceled: () => boolean): Promise<void> {
   return new Promise((resolve) => {
     const go = (): void => {
-      const { data, judgement, budget, phase } = runNow();
-      const isOver = judgement !== undefined || budget !== undefined || phase === "bug";
+      const { data, report, budget, phase } = runNow();
+      const isOver = report !== undefined || budget !== undefined || phase === "bug";
       if (!isOver && !isCanceled()) return;
       stop();
       const isUntouched = !isCanceled() && playheadNow().event < 0;
-      const event = data === undefined ? -1 : mostRelevantEvent(data, judgement);
+      const event = data === undefined ? -1 : mostRelevantEvent(data, report);
       if (isUntouched && event >= 0) goToEvent(event);
       resolve();
     };

@@ -42,10 +42,10 @@ export async function readState(
   if (!whole.ok) return err(`${what} cannot be opened: ${whole.error}`);
   const checked = linkSchema.safeParse(whole.value.json);
   if (!checked.success) return err(`${what} cannot be opened: ${formatSchemaError(checked.error)}`);
-  const { run, place, lesson } = checked.data;
+  const { run, position, lesson } = checked.data;
   const { page: _, ...saved } = run;
   return ok({
-    state: { run: saved, place, ...(lesson === undefined ? {} : { lesson }) },
+    state: { run: saved, position, ...(lesson === undefined ? {} : { lesson }) },
     ...(whole.value.isChanged ? { notice: SCENARIO_CHANGED_NOTICE } : {}),
   });
 }
@@ -79,11 +79,11 @@ async function withText(
   });
 }
 
-/** `place` is optional, but `run` is required. */
+/** `position` is optional, but `run` is required. */
 const linkSchema = z.object({
   link: z.literal(LINK_VERSION),
   run: savedRunSchema,
-  place: positionSchema.prefault({}),
+  position: positionSchema.prefault({}),
   lesson: z.string().max(1_000_000).exactOptional(),
 });
 

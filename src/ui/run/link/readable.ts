@@ -22,9 +22,9 @@ export interface ReadableUrlContext {
 
 /** Extracts the teaching options from a URL: the course, the UI sections hidden from students, and the class. */
 export function classOptionsOf(
-  address: Partial<RunUrlParams>,
-): Pick<SavedViewState, "path" | "hide" | "group"> {
-  return { path: address.path, hide: address.hide, group: address.class };
+  urlParams: Partial<RunUrlParams>,
+): Pick<SavedViewState, "course" | "hide" | "group"> {
+  return { course: urlParams.course, hide: urlParams.hide, group: urlParams.class };
 }
 
 /** Returns whether the URL specifies a position or view in addition to the run. */

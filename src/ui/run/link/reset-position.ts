@@ -5,6 +5,6 @@ import { DEFAULT_SAVED_VIEW, type LinkState } from "./link-state.ts";
 export function resetLinkPosition(state: LinkState): LinkState {
   return {
     ...state,
-    place: { event: -1, timeUs: 0, selection: defaultSelection(), view: DEFAULT_SAVED_VIEW },
+    position: { event: -1, timeUs: 0, selection: defaultSelection(), view: DEFAULT_SAVED_VIEW },
   };
 }

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { ok, type InputError, type Result } from "../../../base/index.ts";
+import { ok, isRecord, type InputError, type Result } from "../../../base/index.ts";
 import {
   editedFileName,
   isRunFile,
@@ -12,6 +12,7 @@ import {
 import { toLinkJson } from "./link-json.ts";
 import type { LinkState } from "./link-state.ts";
 import { positionSchema } from "./position-schema.ts";
+import { migratePageState } from "./migrations.ts";
 
 /** Serializes a run in the format that the command line and the session read. The UI state is stored under `page`. */
 export function serializeRunFile(state: LinkState): string {
@@ -48,7 +49,10 @@ export function readFile(
 }
 
 const pageSchema = z.object({
-  page: z.object({ place: positionSchema, lesson: z.string().exactOptional() }),
+  page: z.preprocess(
+    (page) => (isRecord(page) ? migratePageState(page) : page),
+    z.object({ position: positionSchema, lesson: z.string().exactOptional() }),
+  ),
 });
 
 /** Parses the UI state in a run file. If it is missing or invalid, the run opens at its start. */

@@ -9,18 +9,18 @@ import type { RunUrlParams } from "../../shared/navigation/route.ts";
 export interface OpenRequest {
   readonly run: { readonly source: ScenarioSource } | { readonly saved: SavedRun };
   /** The initial position in the run. */
-  readonly place?: RunPosition;
+  readonly position?: RunPosition;
   /** The URL's parameters, which give the position once the node names are known. */
-  readonly address?: RunUrlParams;
+  readonly urlParams?: RunUrlParams;
   readonly entry: GalleryHead | undefined;
   readonly lesson: string | undefined;
   readonly notice?: string;
   /** The run's ID in browser storage. */
-  readonly keptId?: string;
+  readonly savedId?: string;
 }
 
 /** The origin of the open run. */
-type RunOrigin = Pick<OpenRequest, "entry" | "lesson" | "keptId">;
+type RunOrigin = Pick<OpenRequest, "entry" | "lesson" | "savedId">;
 
 let runOrigin: RunOrigin = { entry: undefined, lesson: undefined };
 

@@ -10,28 +10,28 @@ import { classOptionsOf, versionOf, type ReadableUrlContext } from "./readable.t
  * @param isLast - Whether the event is the last one at its time. If so, the URL omits the event number.
  */
 export function toReadable(
-  { run, place }: LinkState,
+  { run, position }: LinkState,
   context: ReadableUrlContext,
   isLast: boolean,
 ): RunUrlParams | undefined {
-  const { view, selection } = place;
+  const { view, selection } = position;
   const isDefaultView = restOf(view) === restOf(DEFAULT_SAVED_VIEW);
-  const { compared, marks, filter } = place;
+  const { compared, marks, filter } = position;
   const isPlain = run.branches.length === 0 && [compared, marks, filter].every((one) => one === undefined);
   if (!isDefaultView || !isPlain) return undefined;
   const isSame = JSON.stringify(selection) === JSON.stringify(context.selection);
-  const isAtStart = place.event === -1 && place.timeUs === 0;
+  const isAtStart = position.event === -1 && position.timeUs === 0;
   return {
     name: context.name,
     ...(run.seed === context.seed ? {} : { seed: run.seed }),
     ...(run.set.length > 0 ? { set: run.set } : {}),
-    ...(isAtStart && context.beginsAtStart !== false ? {} : { at: formatTimeParam(place.timeUs) }),
-    ...(isAtStart || isLast || place.event === undefined ? {} : { event: String(place.event) }),
-    ...(place.seenUs === undefined ? {} : { seen: formatTimeParam(place.seenUs) }),
+    ...(isAtStart && context.beginsAtStart !== false ? {} : { at: formatTimeParam(position.timeUs) }),
+    ...(isAtStart || isLast || position.event === undefined ? {} : { event: String(position.event) }),
+    ...(position.seenUs === undefined ? {} : { seen: formatTimeParam(position.seenUs) }),
     ...(isSame ? {} : { select: formatSelection(selection, context.nodes) }),
     ...(view.tab === DEFAULT_SAVED_VIEW.tab ? {} : { tab: view.tab }),
     ...(view.models === undefined ? {} : { models: view.models }),
-    ...(view.path === undefined ? {} : { path: view.path }),
+    ...(view.course === undefined ? {} : { course: view.course }),
     ...(view.hide === undefined ? {} : { hide: view.hide }),
     ...(view.group === undefined ? {} : { class: view.group }),
     ...(isAtStart ? {} : { v: versionOf(run.engine) }),

@@ -11,7 +11,7 @@ let hasReportedFailure = false;
  * failure is reported.
  */
 export async function autosaveRun(state: LinkState): Promise<string | undefined> {
-  const saved = await storeUnnamedRun(state, historyEntryState().unsaved ?? currentRunOrigin().keptId);
+  const saved = await storeUnnamedRun(state, historyEntryState().unsaved ?? currentRunOrigin().savedId);
   if (saved.ok) return saved.value;
   if (!hasReportedFailure) notify({ subject: "library", text: saved.error });
   hasReportedFailure = true;

@@ -17,7 +17,7 @@ export async function offerUnsaved(): Promise<void> {
   notify({
     subject: "unsaved",
     text: `You were at ${formatSeconds(last.timeUs)} s of “${last.title}”${last.branches > 1 ? `, with ${last.branches} branches` : ""}.`,
-    action: { word: "Continue", run: () => goTo(storedRunHash(last.id)) },
+    action: { label: "Continue", run: () => goTo(storedRunHash(last.id)) },
   });
 }
 

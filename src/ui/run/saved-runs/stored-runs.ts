@@ -73,13 +73,13 @@ export function unusedRunName(title: string, taken: readonly (string | undefined
 }
 
 function recordOf(id: string, state: LinkState): StoredRun {
-  const { run, place } = state;
+  const { run, position } = state;
   return {
     id,
     title: runNow().info?.title ?? run.file,
     savedMs: Date.now(),
     branches: run.branches.length + 1,
-    timeUs: place.timeUs,
+    timeUs: position.timeUs,
     // Always embed the scenario text so that a saved run is unaffected by changes to the gallery.
     state: toLinkJson(state, undefined),
   };

@@ -24,7 +24,7 @@ interface LessonState {
   /** Whether the lesson editor is open. */
   readonly isWriting: boolean;
   /** Whether the user requested the explanation before the run revealed the answer. */
-  readonly isImpatient: boolean;
+  readonly isRevealedEarly: boolean;
   /**
    * Whether the scenario no longer refers to this lesson. The lesson and its question are hidden but retained so that
    * undo can restore them.
@@ -41,7 +41,7 @@ const none: LessonState = {
   isUngraded: false,
   opening: undefined,
   isWriting: false,
-  isImpatient: false,
+  isRevealedEarly: false,
   isDetached: false,
 };
 
@@ -78,11 +78,11 @@ export function askedAtUs({ at }: Prediction): number {
  * explanation early.
  */
 export function isExplained(
-  { predict, answer, isImpatient, isDetached }: LessonState,
+  { predict, answer, isRevealedEarly, isDetached }: LessonState,
   seenUs: number,
 ): boolean {
   if (isDetached || predict === undefined || answer === "skipped") return true;
-  return answer !== undefined && (isImpatient || seenUs >= (timeUsOf(predict.revealAt) ?? 0));
+  return answer !== undefined && (isRevealedEarly || seenUs >= (timeUsOf(predict.revealAt) ?? 0));
 }
 
 /** Returns whether there is a lesson text or a question to show. */

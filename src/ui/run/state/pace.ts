@@ -28,7 +28,7 @@ export interface Around {
 /** The part of the run being played: from its start to the lesson's question or to its end. */
 interface Segment {
   readonly toUs: number;
-  readonly moments: number;
+  readonly keyEvents: number;
   /** Target wall-clock duration of the segment. */
   readonly seconds: number;
 }
@@ -41,7 +41,7 @@ export function paceAt(
 ): number {
   const slow = medianLatencyUs / 1e6 / FLIGHT_SECONDS;
   const isShort = segment.toUs / 1e6 / slow <= segment.seconds;
-  const timeFraction = isShort ? 1 : Math.min(1, segment.seconds / STRETCH_SECONDS / (segment.moments + 1));
+  const timeFraction = isShort ? 1 : Math.min(1, segment.seconds / STRETCH_SECONDS / (segment.keyEvents + 1));
   const untilNext = nextUs - timeUs - LEAD * timeFraction * medianLatencyUs;
   // Do not slow down for the initial state.
   const sinceLast = lastUs > 0 ? timeUs - lastUs - TRAIL * timeFraction * medianLatencyUs : Infinity;

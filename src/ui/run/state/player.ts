@@ -72,9 +72,10 @@ export function step(direction: Direction, node?: number): void {
 export function stepKeyEvent(direction: Direction): KeyEvent | undefined {
   pause();
   const { event, timeUs, gateUs } = playheadNow();
-  const { momentKinds } = useView.getState();
-  const moments = runNow().data?.moments;
-  const found = direction > 0 ? moments?.next(event, momentKinds) : moments?.previous(event, momentKinds);
+  const { keyEventKinds } = useView.getState();
+  const keyEvents = runNow().data?.keyEvents;
+  const found =
+    direction > 0 ? keyEvents?.next(event, keyEventKinds) : keyEvents?.previous(event, keyEventKinds);
   if (direction > 0 && timeUs < gateUs && gateUs < (found?.timeUs ?? limitUs() + 1)) seek(gateUs);
   else if (found !== undefined) seekEvent(found.event);
   return found;
@@ -182,13 +183,13 @@ function tick(elapsedMs: number): void {
  * Returns the automatic playback speed. Runs with services never slow down, because they show rates instead of
  * individual requests.
  */
-function paceOf({ moments, samples, usualFlightUs }: RunData, timeUs: number): number {
+function paceOf({ keyEvents, samples, medianFlightUs }: RunData, timeUs: number): number {
   const { toUs, seconds } = currentSegment();
   if (samples !== undefined) return Math.max(1, toUs / 1e6 / seconds);
-  const points = slowdownPoints(moments, toUs, usualFlightUs);
+  const points = slowdownPoints(keyEvents, toUs, medianFlightUs);
   const lastUs = points.findLast((at) => at <= timeUs) ?? -Infinity;
   const nextUs = points.find((at) => at > timeUs) ?? Infinity;
-  return paceAt({ lastUs, nextUs }, timeUs, usualFlightUs, { toUs, seconds, moments: points.length });
+  return paceAt({ lastUs, nextUs }, timeUs, medianFlightUs, { toUs, seconds, keyEvents: points.length });
 }
 
 /**
@@ -213,13 +214,14 @@ function limitUs(): number {
 
 /**
  * Returns the first key event between record `event` and time `atUs` at which playback should pause. Returns undefined
- * unless the user has enabled pausing at key events (`stopsAtMoments`).
+ * unless the user has enabled pausing at key events (`stopsAtKeyEvents`).
  */
 function stopBefore(event: number, atUs: number, direction: Direction): KeyEvent | undefined {
-  const { stopsAtMoments, momentKinds } = useView.getState();
-  const moments = runNow().data?.moments;
-  if (!stopsAtMoments || moments === undefined) return undefined;
-  const found = direction > 0 ? moments.next(event, momentKinds) : moments.previous(event, momentKinds);
+  const { stopsAtKeyEvents, keyEventKinds } = useView.getState();
+  const keyEvents = runNow().data?.keyEvents;
+  if (!stopsAtKeyEvents || keyEvents === undefined) return undefined;
+  const found =
+    direction > 0 ? keyEvents.next(event, keyEventKinds) : keyEvents.previous(event, keyEventKinds);
   return found !== undefined && (found.timeUs - atUs) * direction <= 0 ? found : undefined;
 }
 

@@ -25,7 +25,7 @@ export interface RunState {
   readonly done: boolean;
   readonly budget: string | undefined;
   readonly fingerprint: string | undefined;
-  readonly judgement: RunReport | undefined;
+  readonly report: RunReport | undefined;
   /** The latest exact state received from the engine. */
   readonly frame: Frame | undefined;
   /**
@@ -35,7 +35,7 @@ export interface RunState {
   readonly isFrameStale: boolean;
   readonly errors: readonly InputError[];
   /** The scenario that failed to open with `errors`. The editor shows it until another scenario opens. */
-  readonly refused: ScenarioSource | undefined;
+  readonly rejectedSource: ScenarioSource | undefined;
   readonly bug: EngineFailure | undefined;
 }
 
@@ -50,11 +50,11 @@ export const emptyRun: RunState = {
   done: false,
   budget: undefined,
   fingerprint: undefined,
-  judgement: undefined,
+  report: undefined,
   frame: undefined,
   isFrameStale: false,
   errors: [],
-  refused: undefined,
+  rejectedSource: undefined,
   bug: undefined,
 };
 

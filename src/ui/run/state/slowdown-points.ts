@@ -10,14 +10,14 @@ const MIN_SPACING = 12;
  * repeatedly starts elections, role changes are dropped first and then nearby points are merged.
  */
 export function slowdownPoints(
-  moments: Pick<KeyEventIndex, "around">,
+  keyEvents: Pick<KeyEventIndex, "around">,
   toUs: number,
   medianLatencyUs: number,
 ): readonly number[] {
   let apartUs = Math.max(1, MIN_SPACING * medianLatencyUs);
-  let points = pointsOf(moments, MAJOR_EVENT_KINDS, toUs, apartUs);
+  let points = pointsOf(keyEvents, MAJOR_EVENT_KINDS, toUs, apartUs);
   const rarer = MAJOR_EVENT_KINDS.filter((kind) => kind !== "role");
-  for (; points.length > MAX_POINTS; apartUs *= 2) points = pointsOf(moments, rarer, toUs, apartUs);
+  for (; points.length > MAX_POINTS; apartUs *= 2) points = pointsOf(keyEvents, rarer, toUs, apartUs);
   return points;
 }
 
@@ -26,16 +26,16 @@ export function slowdownPoints(
  * results, which tells the caller that there are too many.
  */
 function pointsOf(
-  moments: Pick<KeyEventIndex, "around">,
+  keyEvents: Pick<KeyEventIndex, "around">,
   kinds: typeof MAJOR_EVENT_KINDS,
   toUs: number,
   apartUs: number,
 ): number[] {
   const points: number[] = [];
-  let { nextUs } = moments.around(0, kinds);
+  let { nextUs } = keyEvents.around(0, kinds);
   while (nextUs <= toUs && points.length <= MAX_POINTS) {
     points.push(nextUs);
-    ({ nextUs } = moments.around(nextUs + apartUs, kinds));
+    ({ nextUs } = keyEvents.around(nextUs + apartUs, kinds));
   }
   return points;
 }

@@ -27,7 +27,7 @@ export interface ViewState {
   /** Whether the builder is open. Its component panel replaces the lesson. */
   readonly isBuilding?: boolean | undefined;
   /** The course that the user is following. */
-  readonly path?: string | undefined;
+  readonly course?: string | undefined;
   /** Space-separated names of the UI sections that a teacher has hidden. Defined only for a class link. */
   readonly hide?: string | undefined;
   /** The class code for submitted answers. */
@@ -35,9 +35,9 @@ export interface ViewState {
   readonly isHelpOpen: boolean;
   readonly isPaletteOpen: boolean;
   readonly singleKeys: boolean;
-  /** The kinds of key events that stepping visits and, if `stopsAtMoments` is set, that pause playback. */
-  readonly momentKinds: readonly KeyEventKind[];
-  readonly stopsAtMoments: boolean;
+  /** The kinds of key events that stepping visits and, if `stopsAtKeyEvents` is set, that pause playback. */
+  readonly keyEventKinds: readonly KeyEventKind[];
+  readonly stopsAtKeyEvents: boolean;
 }
 
 export const useView = create<ViewState>(() => ({
@@ -52,8 +52,8 @@ export const useView = create<ViewState>(() => ({
   isHelpOpen: false,
   isPaletteOpen: false,
   singleKeys: true,
-  momentKinds: KEY_EVENT_KINDS,
-  stopsAtMoments: false,
+  keyEventKinds: KEY_EVENT_KINDS,
+  stopsAtKeyEvents: false,
 }));
 
 export const setView = (change: Partial<ViewState>): void => useView.setState(change);

@@ -16,7 +16,7 @@ export async function currentScenarioRef(): Promise<ScenarioRef | undefined> {
     return { of: name, seed, set };
   const run = { ...saved, file: fileName, text, seed, set: [], branches: [], shown: 0 };
   delete run.fingerprint;
-  const place = { timeUs: 0, selection: { kind: "none" }, view: DEFAULT_SAVED_VIEW } as const;
-  const packed = await linkHash({ run, place }, undefined);
+  const position = { timeUs: 0, selection: { kind: "none" }, view: DEFAULT_SAVED_VIEW } as const;
+  const packed = await linkHash({ run, position }, undefined);
   return { of: packed.slice(2) };
 }

@@ -66,8 +66,8 @@ async function fromLink({ of, set: common = [] }: ScenarioRef): Promise<Result<R
       const alone = { lightcone: "run", version: 1, branches: [], shown: 0 } as const;
       const one = { ...alone, engine, file, text, seed, set: [...source.set, ...set] };
       const { atUs: timeUs, ...event } = moment;
-      const place = { timeUs, ...event, selection: { kind: "none" }, view: DEFAULT_SAVED_VIEW } as const;
-      return linkHash({ run: one, place }, undefined);
+      const position = { timeUs, ...event, selection: { kind: "none" }, view: DEFAULT_SAVED_VIEW } as const;
+      return linkHash({ run: one, position }, undefined);
     },
   });
 }

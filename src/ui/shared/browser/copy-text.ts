@@ -7,8 +7,8 @@ interface DeniedCopy {
   readonly what: string;
 }
 
-export const useDeniedCopy = create<{ readonly refused: DeniedCopy | undefined }>(() => ({
-  refused: undefined,
+export const useDeniedCopy = create<{ readonly denied: DeniedCopy | undefined }>(() => ({
+  denied: undefined,
 }));
 
 /**
@@ -20,7 +20,7 @@ export async function copyText(text: string, what: string): Promise<boolean> {
     await navigator.clipboard.writeText(text);
     return true;
   } catch {
-    useDeniedCopy.setState({ refused: { text, what } });
+    useDeniedCopy.setState({ denied: { text, what } });
     return false;
   }
 }

@@ -4,11 +4,17 @@ import { isRecord } from "../../../base/index.ts";
 /**
  * Creates a store that persists in `localStorage` and syncs across tabs. If storage is unavailable, the state lasts
  * until the page unloads.
+ *
+ * @param migrate - Converts data that an older version stored.
  */
-export function createPersistedStore<T extends object>(key: string, initial: T): UseBoundStore<StoreApi<T>> {
+export function createPersistedStore<T extends object>(
+  key: string,
+  initial: T,
+  migrate: (stored: unknown) => unknown = (stored) => stored,
+): UseBoundStore<StoreApi<T>> {
   const stored = (): Partial<T> => {
     try {
-      const parsed: unknown = JSON.parse(localStorage.getItem(key) ?? "{}");
+      const parsed = migrate(JSON.parse(localStorage.getItem(key) ?? "{}"));
       return isRecord(parsed) ? (parsed as Partial<T>) : {};
     } catch {
       return {};

@@ -8,5 +8,5 @@ type Marked = Pick<CheckView, "verdict" | "expected">;
 export function CheckMark({ check }: { readonly check: Marked }): ReactNode {
   const { verdict, expected } = check;
   const word = verdict === "inapplicable" ? "not checked" : verdict;
-  return <VerdictMark verdict={verdict} word={verdict === expected ? `${word}, as expected` : word} />;
+  return <VerdictMark verdict={verdict} label={verdict === expected ? `${word}, as expected` : word} />;
 }

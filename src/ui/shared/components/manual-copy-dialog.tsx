@@ -4,14 +4,14 @@ import { Dialog } from "./dialog.tsx";
 import "./manual-copy-dialog.css";
 
 /** Shows text for the user to copy manually when clipboard access is denied. */
-export function CopyByHand(): ReactNode {
-  const refused = useDeniedCopy((state) => state.refused);
+export function ManualCopyDialog(): ReactNode {
+  const refused = useDeniedCopy((state) => state.denied);
   if (refused === undefined) return null;
   return (
     <Dialog
       title={`Copy ${refused.what}`}
-      className="copy-by-hand"
-      onClose={() => useDeniedCopy.setState({ refused: undefined })}
+      className="manual-copy"
+      onClose={() => useDeniedCopy.setState({ denied: undefined })}
     >
       <p>The browser blocked clipboard access. The text is selected: press Ctrl+C, or ⌘C on a Mac.</p>
       <textarea

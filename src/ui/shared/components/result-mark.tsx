@@ -6,5 +6,5 @@ const MARKS = { ok: "valid", degraded: "inapplicable", failed: "invalid", unknow
 
 /** Shows a run's conclusion as an icon and a title. The title is meaningful without the icon. */
 export function ResultMark({ conclusion }: { readonly conclusion: Conclusion }): ReactNode {
-  return <VerdictMark verdict={MARKS[conclusion.status]} word={conclusion.title} />;
+  return <VerdictMark verdict={MARKS[conclusion.status]} label={conclusion.title} />;
 }

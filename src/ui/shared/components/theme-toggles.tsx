@@ -16,11 +16,11 @@ export function ThemeToggles(): ReactNode {
         onClick={toggleProjector}
       >
         <PresentationIcon />
-        <span className="word">Projector</span>
+        <span className="button-label">Projector</span>
       </button>
       <button type="button" aria-label={isDark ? "Light" : "Dark"} onClick={toggleDark}>
         {isDark ? <SunIcon /> : <MoonIcon />}
-        <span className="word">{isDark ? "Light" : "Dark"}</span>
+        <span className="button-label">{isDark ? "Light" : "Dark"}</span>
       </button>
     </>
   );

@@ -7,18 +7,18 @@ type Marked = Verdict | "inapplicable";
 interface Props {
   readonly verdict: Marked;
   /** Overrides the verdict's label. For example, a claim is true or false instead of valid or invalid. */
-  readonly word?: string;
+  readonly label?: string;
 }
 
 /**
  * Shows a verdict by shape, color, and label: a check in a ring, a cross in a disk, "?" in a dashed ring, or a dash if
  * not applicable.
  */
-export function VerdictMark({ verdict, word = verdict }: Props): ReactNode {
+export function VerdictMark({ verdict, label = verdict }: Props): ReactNode {
   return (
     <span className={`verdict verdict-${verdict}`}>
       <VerdictShape verdict={verdict} />
-      <span>{word}</span>
+      <span>{label}</span>
     </span>
   );
 }

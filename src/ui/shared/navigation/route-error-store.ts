@@ -7,11 +7,11 @@ interface RouteError {
   readonly why: string;
 }
 
-export const useRouteError = create<{ readonly refusal: RouteError | undefined }>(() => ({
-  refusal: undefined,
+export const useRouteError = create<{ readonly routeError: RouteError | undefined }>(() => ({
+  routeError: undefined,
 }));
 
 /** Records that the current visit's URL could not be opened. */
 export function setRouteError(why: string): void {
-  useRouteError.setState({ refusal: { visit: visitNow().count, why } });
+  useRouteError.setState({ routeError: { visit: visitNow().count, why } });
 }

@@ -1,28 +1,29 @@
 import { migrateScenarioName } from "../../../scenario/migrate/v1-scenarios.ts";
+import { migrateRoute } from "../../../scenario/migrate/v1-web-app.ts";
 
 /** A route, parsed from the URL fragment. */
 export type Route =
   | { readonly page: "gallery" }
   | { readonly page: "matrix"; readonly seed?: string }
   | ({ readonly page: "find" } & FindUrlParams)
-  | { readonly page: "boundary"; readonly of: string; readonly query: string }
-  | { readonly page: "failures"; readonly of: string; readonly query: string }
+  | { readonly page: "threshold"; readonly of: string; readonly query: string }
+  | { readonly page: "fuzz"; readonly of: string; readonly query: string }
   | { readonly page: "sweep"; readonly of: string; readonly query: string }
-  | ({ readonly page: "lab"; readonly isFirst: boolean } & RunUrlParams)
+  | ({ readonly page: "run"; readonly isFirst: boolean } & RunUrlParams)
   | { readonly page: "file" }
   | { readonly page: "answers" }
   | { readonly page: "exam" }
   | { readonly page: "handout"; readonly of: string }
   | { readonly page: "class"; readonly added: string }
-  | { readonly page: "path"; readonly packed: string }
+  | { readonly page: "course"; readonly packed: string }
   | { readonly page: "history"; readonly packed: string }
   | { readonly page: "build" }
   | { readonly page: "link"; readonly packed: string }
-  | { readonly page: "kept"; readonly id: string }
-  | { readonly page: "mistake"; readonly id: string }
+  | { readonly page: "saved"; readonly id: string }
+  | { readonly page: "exercise"; readonly id: string }
   | { readonly page: "unknown"; readonly path: string };
 
-const RUN_PAGES = ["lab", "file", "build", "link", "kept", "mistake"] as const;
+const RUN_PAGES = ["run", "file", "build", "link", "saved", "exercise"] as const;
 
 export type RunRoute = Extract<Route, { page: (typeof RUN_PAGES)[number] }>;
 
@@ -51,7 +52,7 @@ export interface RunUrlParams {
    */
   readonly models?: string;
   /** The course that the user is following, such as `start-here`. */
-  readonly path?: string;
+  readonly course?: string;
   /** UI sections that a teacher has hidden from a class, such as `changes details`. */
   readonly hide?: string;
   /** The class code for submitted answers. */
@@ -68,7 +69,7 @@ const QUERY_KEYS = [
   "select",
   "tab",
   "models",
-  "path",
+  "course",
   "hide",
   "class",
   "v",
@@ -79,28 +80,28 @@ const QUERY_KEYS = [
  * `#/run/consensus/split-vote?seed=42&set=loss=0.1&at=2.1s`. An empty path opens the scenario `first`.
  */
 export function parseRoute(hash: string, first: string): Route {
-  const text = hash.replace(/^#\/?/, "");
+  const text = migrateRoute(hash.replace(/^#\/?/, ""));
   const mark = text.indexOf("?");
   const written = mark < 0 ? text : text.slice(0, mark);
   const path = written.replace(/(?<=^\w+\/).+/, migrateScenarioName);
   const query = mark < 0 ? "" : text.slice(mark + 1);
-  if (path === "") return { page: "lab", isFirst: true, ...parseRunUrlParams(first, query) };
+  if (path === "") return { page: "run", isFirst: true, ...parseRunUrlParams(first, query) };
   if (path === "gallery") return { page: "gallery" };
   if (path === "matrix") return { page: "matrix", ...Object.fromEntries(new URLSearchParams(query)) };
   if (path === "find") return { page: "find", ...Object.fromEntries(new URLSearchParams(query)) };
   if (path === "file" || path === "answers" || path === "exam") return { page: path };
   if (path === "build") return { page: "build" };
   if (path.startsWith("handout/")) return { page: "handout", of: path.slice(8) };
-  if (path.startsWith("boundary/")) return { page: "boundary", of: path.slice(9), query };
-  if (path.startsWith("failures/")) return { page: "failures", of: path.slice(9), query };
+  if (path.startsWith("threshold/")) return { page: "threshold", of: path.slice(10), query };
+  if (path.startsWith("fuzz/")) return { page: "fuzz", of: path.slice(5), query };
   if (path.startsWith("sweep/")) return { page: "sweep", of: path.slice(6), query };
-  const [, kind, rest = ""] = /^(run|x|kept|class|path|mistake|history)\/?(.*)$/.exec(path) ?? [];
+  const [, kind, rest = ""] = /^(run|x|saved|class|course|exercise|history)\/?(.*)$/.exec(path) ?? [];
   if (kind === "x") return { page: "link", packed: rest };
   if (kind === "class") return { page: kind, added: rest };
-  if (kind === "path" || kind === "history") return { page: kind, packed: rest };
-  if ((kind === "kept" || kind === "mistake") && rest !== "") return { page: kind, id: rest };
+  if (kind === "course" || kind === "history") return { page: kind, packed: rest };
+  if ((kind === "saved" || kind === "exercise") && rest !== "") return { page: kind, id: rest };
   return kind === "run" && /^[\w-]+(?:\/[\w-]+)*$/.test(rest)
-    ? { page: "lab", isFirst: false, ...parseRunUrlParams(rest, query) }
+    ? { page: "run", isFirst: false, ...parseRunUrlParams(rest, query) }
     : { page: "unknown", path };
 }
 
@@ -128,25 +129,25 @@ export interface FindUrlParams {
   readonly question?: string;
 }
 
-export const findHash = (address: Required<Omit<FindUrlParams, "question">>): string =>
-  `#/find?${new URLSearchParams({ ...address }).toString()}`;
+export const findHash = (params: Required<Omit<FindUrlParams, "question">>): string =>
+  `#/find?${new URLSearchParams({ ...params }).toString()}`;
 
 /** Returns the URL fragment of an exam question. The answer is obfuscated, not encrypted. */
-export const questionHash = (address: Required<Omit<FindUrlParams, "question">>): string =>
-  `#/find?question=${btoa(`${address.family} ${address.holds} ${address.broken}`).replace(/=+$/, "")}`;
+export const questionHash = (params: Required<Omit<FindUrlParams, "question">>): string =>
+  `#/find?question=${btoa(`${params.family} ${params.holds} ${params.broken}`).replace(/=+$/, "")}`;
 
 /**
  * Decodes the models encoded by `questionHash`. Falls back to the plain fields if `question` is absent or is not
  * valid base64.
  */
-export function decodeExamQuestion({ question, ...address }: FindUrlParams): FindUrlParams {
+export function decodeExamQuestion({ question, ...params }: FindUrlParams): FindUrlParams {
   if (question === undefined || !/^[A-Za-z0-9+/]+$/.test(question) || question.length % 4 === 1)
-    return address;
+    return params;
   const [family = "", holds = "", broken = ""] = atob(question).split(" ");
   return { family, holds, broken };
 }
 
-export const storedRunHash = (id: string): string => `#/kept/${id}`;
+export const storedRunHash = (id: string): string => `#/saved/${id}`;
 
 export function parseRunUrlParams(name: string, query: string): RunUrlParams {
   const fields = new URLSearchParams(query);

@@ -5,7 +5,7 @@ export interface Notice {
   /** A new notice replaces any existing one with the same subject. */
   readonly subject: string;
   readonly text: string;
-  readonly action?: { readonly word: string; readonly run: () => void };
+  readonly action?: { readonly label: string; readonly run: () => void };
 }
 
 export const useNotices = create<{ readonly notices: readonly Notice[] }>(() => ({ notices: [] }));

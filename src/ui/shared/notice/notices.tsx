@@ -28,7 +28,7 @@ function Line({ notice: { subject, text, action } }: { readonly notice: Notice }
             action.run();
           }}
         >
-          {action.word}
+          {action.label}
         </button>
       )}
       <button type="button" className="small" aria-label="Close the notice" onClick={() => dismiss(subject)}>

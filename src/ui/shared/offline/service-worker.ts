@@ -13,7 +13,7 @@ export async function registerServiceWorker(): Promise<void> {
       subject: "version",
       text: "A new version of Lightcone is available.",
       action: {
-        word: "Reload to update",
+        label: "Reload to update",
         run: () => {
           isReloadRequested = true;
           // `ServiceWorker.postMessage` takes no target origin.
@@ -39,5 +39,5 @@ export async function registerServiceWorker(): Promise<void> {
 const changedElsewhere = {
   subject: "version",
   text: "Another tab has loaded a newer Lightcone.",
-  action: { word: "Reload to update", run: () => location.reload() },
+  action: { label: "Reload to update", run: () => location.reload() },
 };

@@ -50,11 +50,11 @@ interface LeadersProps {
 function Leaders({ branch, fromUs, x, y }: LeadersProps): ReactNode {
   const data = runOf(branch)?.data;
   const count = usePlayhead(({ seenUs }) =>
-    data === undefined ? 0 : data.moments.rankFrom("leader", data.columns.lastAt(seenUs) + 1),
+    data === undefined ? 0 : data.keyEvents.rankFrom("leader", data.columns.lastAt(seenUs) + 1),
   );
   if (data === undefined) return null;
-  const firstRank = data.moments.rankFrom("leader", data.columns.lastAt(fromUs) + 1);
-  return groupKeyEvents(data.moments, "leader", count, x, firstRank).map(({ first }) => (
+  const firstRank = data.keyEvents.rankFrom("leader", data.columns.lastAt(fromUs) + 1);
+  return groupKeyEvents(data.keyEvents, "leader", count, x, firstRank).map(({ first }) => (
     <circle key={first.event} className="leader-mark" cx={x(first.timeUs)} cy={y} r="3" />
   ));
 }

@@ -9,13 +9,17 @@ import { Trial } from "./trial.tsx";
 import type { Kind } from "./systems.ts";
 import "./build.css";
 
-const COMPONENT_TYPES: readonly { readonly kind: Kind; readonly title: string; readonly says: string }[] = [
-  { kind: "clients", title: "Clients", says: "request, time out, retry" },
-  { kind: "load-balancer", title: "Balancer", says: "distributes requests" },
-  { kind: "service", title: "Service", says: "serves and queues requests" },
-  { kind: "cache", title: "Cache", says: "serves repeated reads" },
-  { kind: "queue", title: "Queue", says: "buffers updates" },
-  { kind: "store", title: "Store", says: "five-node consensus" },
+const COMPONENT_TYPES: readonly {
+  readonly kind: Kind;
+  readonly title: string;
+  readonly description: string;
+}[] = [
+  { kind: "clients", title: "Clients", description: "request, time out, retry" },
+  { kind: "load-balancer", title: "Balancer", description: "distributes requests" },
+  { kind: "service", title: "Service", description: "serves and queues requests" },
+  { kind: "cache", title: "Cache", description: "serves repeated reads" },
+  { kind: "queue", title: "Queue", description: "buffers updates" },
+  { kind: "store", title: "Store", description: "five-node consensus" },
 ];
 
 /** Lists the available components. Clicking one adds it to the running scenario, wired to the selected component. */
@@ -24,13 +28,13 @@ export function BuildPanel(): ReactNode {
     <section className="build" aria-label="Build">
       <h2>Add</h2>
       <ul className="pieces">
-        {COMPONENT_TYPES.map(({ kind, title, says }) => (
+        {COMPONENT_TYPES.map(({ kind, title, description }) => (
           <li key={kind}>
             <button type="button" onClick={() => void add(kind)}>
               <ComponentIcon kind={kind} />
               <span>
                 <b>{title}</b>
-                <span className="piece-says">{says}</span>
+                <span className="piece-label">{description}</span>
               </span>
             </button>
           </li>

@@ -6,7 +6,7 @@ export function EditError({ at }: { readonly at: BuilderSection }): ReactNode {
   const why = useRejectedEdit((state) => (state.at === at ? state.why : ""));
   useEffect(() => () => useRejectedEdit.setState({ why: "" }), []);
   return (
-    <p className="build-refused" role="alert">
+    <p className="build-error" role="alert">
       {why !== "" && `Not applied: ${why}.`}
     </p>
   );

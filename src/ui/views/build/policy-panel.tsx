@@ -40,7 +40,7 @@ export function PolicyPanel({ caller }: { readonly caller: Component }): ReactNo
         </b>{" "}
         call policy
       </legend>
-      <label className="build-like">
+      <label className="build-preset">
         Policy preset
         <select
           value={preset}
@@ -66,7 +66,7 @@ export function PolicyPanel({ caller }: { readonly caller: Component }): ReactNo
           key={field.label}
           label={field.label}
           value={explicitPolicyValue(policy, field)}
-          usual={defaultPolicyValue(policy, field)}
+          defaultValue={defaultPolicyValue(policy, field)}
           choices={field.choices}
           commit={(text) =>
             change(
@@ -104,7 +104,7 @@ function AttemptsBar({ policy }: { readonly policy: Data }): ReactNode {
           const [from, to] = [startUs * scale, (startUs + timeoutUs) * scale];
           return (
             <g key={startUs}>
-              <path className={index === 0 ? "attempt" : "attempt again"} d={`M${from} 8H${to}`} />
+              <path className={index === 0 ? "attempt" : "attempt retry"} d={`M${from} 8H${to}`} />
               <path className="attempt-end" d={`M${to} 1v14`} />
             </g>
           );

@@ -56,19 +56,19 @@ const VERDICTS = { recovered: "valid", "not-recovered": "invalid", inconclusive:
 interface TrialSummary {
   readonly text: string;
   /** Description of the fault and its result. */
-  readonly words: string;
+  readonly label: string;
   readonly before: string | undefined;
 }
 
 /** Shows the recovery result of the complete run, regardless of the playhead, and the result before the last edit. */
 function Result({ text, what }: { readonly text: string; readonly what: string }): ReactNode {
-  const judgement = useRun((state) => state.judgement);
+  const report = useRun((state) => state.report);
   const computedUs = useRun((state) => state.computedUs);
   const [summary, setSummary] = useState<TrialSummary>();
-  const words = judgement === undefined ? undefined : recoveryLabel(judgement.recovery);
+  const words = report === undefined ? undefined : recoveryLabel(report.recovery);
   if (words !== undefined && summary?.text !== text)
-    setSummary({ text, words: `${what}: ${words}`, before: summary?.words });
-  const verdict = VERDICTS[judgement?.recovery?.kind ?? "inconclusive"];
+    setSummary({ text, label: `${what}: ${words}`, before: summary?.label });
+  const verdict = VERDICTS[report?.recovery?.kind ?? "inconclusive"];
   return (
     <output className="trial-result">
       <span className="xs second">{what}: </span>
@@ -80,7 +80,7 @@ function Result({ text, what }: { readonly text: string; readonly what: string }
           {words}
         </b>
       )}
-      {words !== undefined && summary?.before !== undefined && summary.before !== summary.words && (
+      {words !== undefined && summary?.before !== undefined && summary.before !== summary.label && (
         <span className="xs second">before your last edit: {summary.before}</span>
       )}
     </output>

@@ -4,14 +4,14 @@ interface Props {
   readonly label: string;
   readonly value: string;
   /** Default that applies if the scenario omits the value. */
-  readonly usual?: string;
+  readonly defaultValue?: string;
   /** Autocomplete suggestions. */
   readonly choices?: readonly string[];
   readonly commit: (text: string) => void;
 }
 
 /** Text field for a scenario value. Commits on blur or Enter. */
-export function ValueField({ label, value, usual, choices, commit }: Props): ReactNode {
+export function ValueField({ label, value, defaultValue, choices, commit }: Props): ReactNode {
   const id = useId();
   const [typed, setTyped] = useState({ value, text: value });
   // Discard the draft when the scenario's value changes.
@@ -29,7 +29,7 @@ export function ValueField({ label, value, usual, choices, commit }: Props): Rea
         autoComplete="off"
         spellCheck={false}
         value={typed.text}
-        placeholder={usual}
+        placeholder={defaultValue}
         list={choices && `${id}-choices`}
         onChange={(event) => setTyped({ value, text: event.currentTarget.value })}
         onBlur={send}

@@ -10,7 +10,7 @@ export interface AxisRange {
 }
 
 export interface Tick {
-  readonly place: number;
+  readonly position: number;
   readonly text: string;
 }
 
@@ -23,7 +23,7 @@ export interface Tick {
  */
 export interface Axis {
   readonly kind: "time" | "order";
-  readonly placeOf: (moment: HistoryPoint) => number;
+  readonly positionOf: (moment: HistoryPoint) => number;
   /** Range of all drawn operations. */
   readonly whole: AxisRange;
   /** Range of the witness plus a margin, or the whole range if there is no witness. */
@@ -68,18 +68,19 @@ export function defaultAxisKind(drawn: readonly DrawnOperation[]): Axis["kind"] 
 
 export function createAxis(kind: Axis["kind"], drawn: readonly DrawnOperation[], startUs = 0): Axis {
   const order = orderOf(drawn);
-  const placeOf =
+  const positionOf =
     kind === "time"
       ? ({ us }: HistoryPoint): number => (us ?? startUs) - startUs
       : (moment: HistoryPoint): number => positionInOrder(order, moment);
   const witness = drawn.filter(({ isWitness }) => isWitness);
   const ticks = kind === "time" ? clockTicks : ticksOfLines(order);
   const margin = witness.length === 0 ? OUTER_MARGIN : MARGIN;
-  const outer = paddedRange(drawn.flatMap(endpointsOf).map(placeOf), margin);
-  const inner = witness.length === 0 ? outer : paddedRange(witness.flatMap(endpointsOf).map(placeOf), margin);
+  const outer = paddedRange(drawn.flatMap(endpointsOf).map(positionOf), margin);
+  const inner =
+    witness.length === 0 ? outer : paddedRange(witness.flatMap(endpointsOf).map(positionOf), margin);
   return {
     kind,
-    placeOf,
+    positionOf,
     witness: inner,
     whole: { from: Math.min(inner.from, outer.from), to: Math.max(inner.to, outer.to) },
     ticks,
@@ -103,30 +104,30 @@ function clockTicks({ from, to }: AxisRange, count: number): Tick[] {
   const digits = axisDigits(stepUs * perSecond);
   return positions
     .filter((place) => place >= 0 && place >= from && place <= to)
-    .map((place) => ({ place, text: `${formatSeconds(place * perSecond, digits)} ${unit}` }));
+    .map((position) => ({ position, text: `${formatSeconds(position * perSecond, digits)} ${unit}` }));
 }
 
 interface OrderedEntry extends HistoryPoint {
   readonly entry: number;
-  readonly place: number;
+  readonly position: number;
   /** Whether the entry can have a tick. False for a completion on the same file line as its invocation. */
-  readonly isTold: boolean;
+  readonly hasTick: boolean;
 }
 
 function orderOf(drawn: readonly DrawnOperation[]): readonly OrderedEntry[] {
-  const moments = drawn.flatMap((one) =>
+  const keyEvents = drawn.flatMap((one) =>
     endpointsOf(one).map((moment, end) => ({
       ...moment,
       entry: moment.entry!,
       isWitness: one.isWitness,
-      isTold: end === 0 || moment.line !== one.begin.line,
+      hasTick: end === 0 || moment.line !== one.begin.line,
     })),
   );
-  moments.sort((a, b) => a.entry - b.entry);
+  keyEvents.sort((a, b) => a.entry - b.entry);
   let place = 0;
-  return moments.map(({ isWitness, ...moment }) => ({
+  return keyEvents.map(({ isWitness, ...moment }) => ({
     ...moment,
-    place: (place += isWitness ? 1 : NEIGHBOR_WIDTH),
+    position: (place += isWitness ? 1 : NEIGHBOR_WIDTH),
   }));
 }
 
@@ -143,9 +144,9 @@ function positionInOrder(order: readonly OrderedEntry[], { entry, line, us }: Hi
         : one.line < line;
   const next =
     entry === undefined ? order.findIndex((one) => !isBefore(one)) : firstFailingIndex(order, isBefore);
-  if (next < 0) return (order.at(-1)?.place ?? 0) + 0.5;
-  const place = order[next]!.place;
-  return entry === order[next]!.entry ? place : (place + (order[next - 1]?.place ?? place - 1)) / 2;
+  if (next < 0) return (order.at(-1)?.position ?? 0) + 0.5;
+  const place = order[next]!.position;
+  return entry === order[next]!.entry ? place : (place + (order[next - 1]?.position ?? place - 1)) / 2;
 }
 
 /** Returns the index of the first item that fails the predicate, or -1 if all pass. Passing items must come first. */
@@ -159,10 +160,10 @@ function ticksOfLines(order: readonly OrderedEntry[]): Axis["ticks"] {
   return ({ from, to }, count) => {
     const step = (to - from) / count;
     let last = -Infinity;
-    return order.flatMap(({ place, line, isTold }) => {
-      if (!isTold || place < from || place > to || place - last < step) return [];
-      last = place;
-      return [{ place, text: `line ${line}` }];
+    return order.flatMap(({ position, line, hasTick }) => {
+      if (!hasTick || position < from || position > to || position - last < step) return [];
+      last = position;
+      return [{ position, text: `line ${line}` }];
     });
   };
 }

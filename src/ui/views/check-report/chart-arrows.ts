@@ -44,14 +44,14 @@ export function layoutArrows(
     const from = barIndexes.get(operations[relation.from]!.index);
     const to = barIndexes.get(operations[relation.to]!.index);
     if (from === undefined || to === undefined) return [];
-    const hasWords = isSelected(relation) || (showsLabels && !UNLABELED_KINDS.includes(relation.kind));
-    const words = !hasWords
+    const hasLabels = isSelected(relation) || (showsLabels && !UNLABELED_KINDS.includes(relation.kind));
+    const label = !hasLabels
       ? ""
       : viewport.width < NARROW_WIDTH
         ? relation.kind
         : formatRelation(relation.kind);
     return [
-      { from, to, words, isBracket: false, isOptional: UNLABELED_KINDS.includes(relation.kind), relation },
+      { from, to, label, isBracket: false, isOptional: UNLABELED_KINDS.includes(relation.kind), relation },
     ];
   });
   return placeArrows(joins, bars, { ...viewport, left }).map((arrow, index) => ({

@@ -9,7 +9,7 @@ export interface ChartViewport {
   readonly textSize: number;
   readonly widthOf: (words: string) => number;
   /** Whether arrows have labels, which need extra space between lanes. */
-  readonly hasWords: boolean;
+  readonly hasLabels: boolean;
 }
 
 export interface ChartLane {
@@ -25,16 +25,16 @@ export interface ChartBar {
   readonly x: number;
   readonly y: number;
   readonly width: number;
-  readonly words: string;
-  readonly wordsX: number;
-  readonly wordsEnd: number;
+  readonly label: string;
+  readonly labelX: number;
+  readonly labelEnd: number;
 }
 
 export interface ChartFault {
   readonly fault: Fault;
   readonly x: number;
   readonly width: number;
-  readonly words: string;
+  readonly label: string;
 }
 
 /**
@@ -70,7 +70,7 @@ export function layoutChart(
   shown: AxisRange,
   viewport: ChartViewport,
 ): ChartLayout {
-  const { width, textSize, widthOf, hasWords } = viewport;
+  const { width, textSize, widthOf, hasLabels } = viewport;
   const names = lanesOf(drawn, axis, shown);
   const widest = Math.max(0, ...Array.from(names.keys(), widthOf));
   const left = Math.round(Math.min(widest, width * MAX_NAME_FRACTION) + textSize);
@@ -79,7 +79,7 @@ export function layoutChart(
   const top = textSize * (shownFaults.length > 0 ? 3.4 : 2);
   let y = top;
   const lanes = Array.from(names, ([caller, isWitness]): ChartLane => {
-    const pitch = textSize * (!isWitness ? 1.5 : hasWords ? 4.6 : 3.2);
+    const pitch = textSize * (!isWitness ? 1.5 : hasLabels ? 4.6 : 3.2);
     y += pitch;
     return { caller: clipEnd(caller, left - textSize / 2, widthOf), y: y - textSize * 0.8, isWitness };
   });
@@ -95,7 +95,7 @@ export function layoutChart(
   return {
     left,
     top,
-    height: y + textSize * (hasWords ? 1.6 : 0.6),
+    height: y + textSize * (hasLabels ? 1.6 : 0.6),
     x,
     lanes,
     bars,
@@ -114,7 +114,7 @@ function lanesOf(
   { from, to }: AxisRange,
 ): Map<string, boolean> {
   const isVisible = ({ begin, end }: DrawnOperation): boolean =>
-    axis.placeOf(begin) <= to && (end === undefined || axis.placeOf(end) >= from);
+    axis.positionOf(begin) <= to && (end === undefined || axis.positionOf(end) >= from);
   const lanes = new Map<string, boolean>();
   for (const { operation, isWitness } of drawn) if (isWitness) lanes.set(operation.caller, true);
   for (const one of drawn)
@@ -131,10 +131,10 @@ function layoutLane(
   viewport: ChartViewport,
 ): ChartBar[] {
   const [left = 0, right = 0] = x.range();
-  const begins = drawn.map(({ begin }) => x(axis.placeOf(begin)));
+  const begins = drawn.map(({ begin }) => x(axis.positionOf(begin)));
   const visibleBars = drawn.flatMap((one, index) => {
     const from = begins[index]!;
-    const to = one.end === undefined ? (begins[index + 1] ?? right + GAP) - 2 : x(axis.placeOf(one.end));
+    const to = one.end === undefined ? (begins[index + 1] ?? right + GAP) - 2 : x(axis.positionOf(one.end));
     if (to < left || from > right) return [];
     const start = Math.max(from, left);
     return [{ drawn: one, x: start, width: Math.max(MIN_BAR_WIDTH, Math.min(to, right) - start) }];
@@ -150,16 +150,16 @@ function layoutLane(
       : operationLabel(bar.drawn);
     // In a lane with witness operations, a label goes above its bar and shifts left to clear the next label. In other
     // lanes, a label goes next to its bar and is omitted if it does not fit.
-    const wordsX = lane.isWitness
+    const labelX = lane.isWitness
       ? Math.max(taken, Math.min(bar.x, end - widthOf(whole)))
       : bar.x + bar.width + 4;
-    const most = end - wordsX;
+    const most = end - labelX;
     const clipped = isWitness && most >= MIN_LABEL_WIDTH ? clip(whole, most, widthOf) : "";
     const hasLabel = isWitness ? clipped !== "…" : !lane.isWitness && widthOf(whole) <= most;
-    const words = !hasLabel ? "" : isWitness ? clipped : whole;
-    const wordsEnd = wordsX + widthOf(words);
-    if (words !== "") taken = wordsEnd + GAP;
-    return { ...bar, y: lane.y, words, wordsX, wordsEnd };
+    const label = !hasLabel ? "" : isWitness ? clipped : whole;
+    const labelEnd = labelX + widthOf(label);
+    if (label !== "") taken = labelEnd + GAP;
+    return { ...bar, y: lane.y, label, labelX, labelEnd };
   });
 }
 
@@ -179,15 +179,15 @@ export function layoutFaults(
   return faults.flatMap((fault): ChartFault[] => {
     const { fromLine, fromUs, toLine, toUs } = fault;
     const isMissing = axis.kind === "time" && fromUs === undefined;
-    const from = x(axis.placeOf(toHistoryPoint(fromLine, fromUs)));
-    const to = toLine === undefined ? right : x(axis.placeOf(toHistoryPoint(toLine, toUs)));
+    const from = x(axis.positionOf(toHistoryPoint(fromLine, fromUs)));
+    const to = toLine === undefined ? right : x(axis.positionOf(toHistoryPoint(toLine, toUs)));
     if (isMissing || to < left || from > right) return [];
     const start = Math.max(left, from);
-    const wordsX = Math.max(start, taken);
-    const hasLabel = right - wordsX >= MIN_LABEL_WIDTH && wordsX - start < GAP * 2;
-    const words = hasLabel ? clip(fault.name, right - wordsX, widthOf) : "";
-    if (words !== "") taken = wordsX + widthOf(words) + GAP;
-    return [{ fault, x: start, width: Math.max(2, Math.min(right, to) - start), words }];
+    const labelX = Math.max(start, taken);
+    const hasLabel = right - labelX >= MIN_LABEL_WIDTH && labelX - start < GAP * 2;
+    const label = hasLabel ? clip(fault.name, right - labelX, widthOf) : "";
+    if (label !== "") taken = labelX + widthOf(label) + GAP;
+    return [{ fault, x: start, width: Math.max(2, Math.min(right, to) - start), label }];
   });
 }
 
@@ -203,7 +203,7 @@ export function layoutTicks(
   { width, textSize, widthOf }: Pick<ChartViewport, "width" | "textSize" | "widthOf">,
 ): ChartLayout["ticks"] {
   const count = Math.max(2, Math.floor((width - left) / (textSize * 7)));
-  const ticks = axis.ticks(shown, count).map((tick) => ({ ...tick, x: x(tick.place) }));
+  const ticks = axis.ticks(shown, count).map((tick) => ({ ...tick, x: x(tick.position) }));
   const widest = ticks.reduce((most, { text }) => Math.max(most, widthOf(text)), 0);
   const apart = (ticks[1]?.x ?? width) - (ticks[0]?.x ?? 0);
   const every = Math.max(1, Math.ceil((widest + textSize) / apart));

@@ -17,8 +17,8 @@ export function Ticks({
   layout: { ticks, top, height },
   textSize,
 }: Part<"ticks" | "top" | "height">): ReactNode {
-  return ticks.map(({ x, place, text }) => (
-    <g key={place}>
+  return ticks.map(({ x, position, text }) => (
+    <g key={position}>
       <line className="chart-tick" x1={x} x2={x} y1={textSize * 1.4} y2={height} />
       <text className="t3 mid" x={x} y={Math.min(textSize, top)}>
         {text}
@@ -29,13 +29,13 @@ export function Ticks({
 
 export function Faults({ layout: { faults, height }, textSize }: Part<"faults" | "height">): ReactNode {
   const uniqueKey = createUniqueKeys();
-  return faults.map(({ fault, x, width, words }) => (
+  return faults.map(({ fault, x, width, label }) => (
     <g key={uniqueKey(`${fault.fromLine} ${fault.name}`)}>
       <title>{fault.text === undefined ? fault.name : `${fault.name}: ${fault.text}`}</title>
       <rect className="chart-fault" x={x} y={textSize * 1.6} width={width} height={height} />
       <rect x={x} y={textSize * 1.6} width={width} height={4} fill="url(#hatch)" />
       <text className="tf halo" x={x} y={textSize * 3.1}>
-        {words}
+        {label}
       </text>
     </g>
   ));
@@ -60,21 +60,21 @@ export function BarMark({
   readonly bar: ChartBar;
   readonly isSelected: boolean;
 }): ReactNode {
-  const { x, y, width, words, wordsX } = bar;
+  const { x, y, width, label, labelX } = bar;
   const { operation, isWitness, isWrong } = bar.drawn;
   const height = isWitness ? BAR_HEIGHT : NEIGHBOR_HEIGHT;
   const look = `${operation.type} ${isWitness ? "" : "near"} ${isWrong ? "culprit" : ""}`;
-  const isAbove = wordsX < x + width;
+  const isAbove = labelX < x + width;
   return (
     <g data-operation={operation.index} className="chart-operation">
       <title>{`${operation.caller}: ${operation.text}`}</title>
       <rect className="chart-target" x={x - 4} y={y - 12} width={width + 8} height={24} />
       <text
         className={`halo ${isWitness ? "" : "t3"} ${isWrong ? "tf tb" : ""}`}
-        x={wordsX}
+        x={labelX}
         y={isAbove ? y - height / 2 - BAR_LABEL_GAP : y + 4}
       >
-        {words}
+        {label}
       </text>
       {isSelected && (
         <rect
@@ -98,7 +98,7 @@ export function ArrowLine({
   readonly arrow: ChartArrow;
   readonly marker: string;
 }): ReactNode {
-  const isPlain = arrow.words === "";
+  const isPlain = arrow.label === "";
   return (
     <path
       className={`witness-arrow ${isPlain ? "plain" : ""}`}
@@ -108,10 +108,10 @@ export function ArrowLine({
   );
 }
 
-export function ArrowLabel({ arrow: { words, wordsX, wordsY } }: { readonly arrow: ChartArrow }): ReactNode {
-  return words === "" ? null : (
-    <text className="t2 mid halo" x={wordsX} y={wordsY}>
-      {words}
+export function ArrowLabel({ arrow: { label, labelX, labelY } }: { readonly arrow: ChartArrow }): ReactNode {
+  return label === "" ? null : (
+    <text className="t2 mid halo" x={labelX} y={labelY}>
+      {label}
     </text>
   );
 }

@@ -24,12 +24,12 @@ export function createChartNavigation({ drawn, axis, selected, onSelect, show }:
     const found = drawn.find(({ operation }) => operation.index === index);
     if (found === undefined) return;
     onSelect(found.operation.index);
-    show((one) => panIntoView(one, axis.placeOf(found.begin), axis.whole));
+    show((one) => panIntoView(one, axis.positionOf(found.begin), axis.whole));
   };
   /** Zooms around the selected operation if it is visible, otherwise around the center. */
   const zoom = (factor: number): void => {
     const found = drawn.find(({ operation }) => operation.index === selected);
-    const at = found === undefined ? undefined : axis.placeOf(found.begin);
+    const at = found === undefined ? undefined : axis.positionOf(found.begin);
     show((one) => {
       const isVisible = at !== undefined && at >= one.from && at <= one.to;
       return zoomRange(one, factor, isVisible ? at : (one.from + one.to) / 2, axis.whole);

@@ -24,7 +24,7 @@ export function firstLevel({ levels, verdict }: CheckReport): string {
 }
 
 interface Props {
-  readonly judgement: CheckReport;
+  readonly report: CheckReport;
   /** Selected consistency level. Initially the first violated one. */
   readonly level: string;
   readonly onLevel: (name: string) => void;
@@ -34,28 +34,28 @@ interface Props {
  * Shows a check report: the verdict of each level, an explanation, and a chart of the operations that prove a
  * violation.
  */
-export function CheckReportView({ judgement, level, onLevel }: Props): ReactNode {
-  const { levels } = judgement;
+export function CheckReportView({ report, level, onLevel }: Props): ReactNode {
+  const { levels } = report;
   const chosen = levels[level];
   return (
-    <article className="judgement">
+    <article className="check-report">
       <LevelList levels={levels} chosen={level} onChoose={onLevel} />
       {chosen !== undefined && (
-        <Level key={level} judgement={judgement} name={level} level={chosen} onLevel={onLevel} />
+        <Level key={level} report={report} name={level} level={chosen} onLevel={onLevel} />
       )}
-      <HistoryFacts judgement={judgement} />
+      <HistoryFacts report={report} />
     </article>
   );
 }
 
-interface LevelProps extends Pick<Props, "judgement" | "onLevel"> {
+interface LevelProps extends Pick<Props, "report" | "onLevel"> {
   readonly name: string;
   readonly level: ReportedLevel;
 }
 
-function Level({ judgement, name, level, onLevel }: LevelProps): ReactNode {
+function Level({ report, name, level, onLevel }: LevelProps): ReactNode {
   const { witness, verdict, why, follows, budget } = level;
-  const { read, faults, levels } = judgement;
+  const { read, faults, levels } = report;
   const around = witness?.around ?? (follows === undefined ? undefined : levels[follows]?.witness?.around);
   const [selected, setSelected] = useState(witness === undefined ? undefined : culpritOf(witness)?.index);
   const all = [...(witness?.operations ?? []), ...(around ?? [])];
@@ -67,14 +67,14 @@ function Level({ judgement, name, level, onLevel }: LevelProps): ReactNode {
           <VerdictMark verdict={verdict} /> <span>{name}</span>
         </h2>
         <p className="read">{why}</p>
-        {verdict === "valid" && <StrongerLevel {...{ judgement, name, onLevel }} />}
+        {verdict === "valid" && <StrongerLevel {...{ report, name, onLevel }} />}
         {budget !== undefined && <p className="quiet">A longer time limit may yield a verdict.</p>}
         {witness?.pattern !== undefined && (
           <p className="quiet">Known as {formatAnomalyPattern(witness.pattern)}</p>
         )}
       </section>
       {witness === undefined ? (
-        <WholeHistory judgement={judgement} />
+        <WholeHistory report={report} />
       ) : (
         <>
           <div className="level-witness">
@@ -98,8 +98,8 @@ function Level({ judgement, name, level, onLevel }: LevelProps): ReactNode {
  * Shows the whole recorded history. Used when the verdict has no witness (a subset of operations that proves it) to
  * focus on.
  */
-function WholeHistory({ judgement }: { readonly judgement: CheckReport }): ReactNode {
-  const { operations = [], faults, read } = judgement;
+function WholeHistory({ report }: { readonly report: CheckReport }): ReactNode {
+  const { operations = [], faults, read } = report;
   const [selected, setSelected] = useState<number>();
   const operation = operations.find(({ index }) => index === selected);
   if (operations.length === 0) return null;

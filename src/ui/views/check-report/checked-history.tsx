@@ -7,7 +7,7 @@ import { formatReportMarkdown } from "./report-markdown.ts";
 import { firstLevel, CheckReportView } from "./check-report-view.tsx";
 
 interface Props {
-  readonly judgement: CheckReport;
+  readonly report: CheckReport;
   /** Additional buttons next to "Copy as text". */
   readonly children?: ReactNode;
   /** Content shown between the heading and the report, such as the check options. */
@@ -15,35 +15,35 @@ interface Props {
 }
 
 /** Shows the report of a checked history under its file name, opened at the level that decided the verdict. */
-export function CheckedHistory({ judgement, children, question }: Props): ReactNode {
-  const [level, setLevel] = useState(() => firstLevel(judgement));
-  const shown = level in judgement.levels ? level : firstLevel(judgement);
-  const name = judgement.file.replace(/^.*[/\\]/, "");
-  const verdicts = Object.values(judgement.verdicts);
+export function CheckedHistory({ report, children, question }: Props): ReactNode {
+  const [level, setLevel] = useState(() => firstLevel(report));
+  const shown = level in report.levels ? level : firstLevel(report);
+  const name = report.file.replace(/^.*[/\\]/, "");
+  const verdicts = Object.values(report.verdicts);
   // Levels are ordered from strong to weak.
-  const [decisive] = Object.entries(judgement.verdicts).find(([, verdict]) => verdict === judgement.verdict)!;
+  const [decisive] = Object.entries(report.verdicts).find(([, verdict]) => verdict === report.verdict)!;
   const countOf = (wanted: string): number => verdicts.filter((verdict) => verdict === wanted).length;
   return (
     <>
-      <header className="judged-head">
-        <h1 title={judgement.file}>{name}</h1>
-        <VerdictMark verdict={judgement.verdict} word={formatLevelVerdict(decisive, judgement.verdict)} />
+      <header className="check-head">
+        <h1 title={report.file}>{name}</h1>
+        <VerdictMark verdict={report.verdict} label={formatLevelVerdict(decisive, report.verdict)} />
         {verdicts.length > 1 && (
           <span className="second">
-            {judgement.verdict === "unknown"
+            {report.verdict === "unknown"
               ? `${countOf("unknown")} of ${verdicts.length} levels unknown`
               : `${countOf("invalid") || "none"} of ${verdicts.length} levels violated`}
           </span>
         )}
-        <p className="judged-actions">
-          <CopyButton className="outline" what="report as text" text={formatReportMarkdown(judgement, shown)}>
+        <p className="check-actions">
+          <CopyButton className="outline" what="report as text" text={formatReportMarkdown(report, shown)}>
             Copy as text
           </CopyButton>
           {children}
         </p>
       </header>
       {question}
-      <CheckReportView judgement={judgement} level={shown} onLevel={setLevel} />
+      <CheckReportView report={report} level={shown} onLevel={setLevel} />
     </>
   );
 }

@@ -70,7 +70,7 @@ export function HistoryChart({ operations, faults, startUs, selected, onSelect }
           <svg width={width} height={layout.height} aria-hidden="true" onClick={onClick}>
             <Ticks layout={layout} textSize={textSize} />
             <Faults layout={layout} textSize={textSize} />
-            {layout.rows.map(({ name, y, paths, words }) => (
+            {layout.rows.map(({ name, y, paths, labels }) => (
               <g key={y}>
                 <text className="t3" x={0} y={y + textSize / 3}>
                   {name}
@@ -78,7 +78,7 @@ export function HistoryChart({ operations, faults, startUs, selected, onSelect }
                 {paths.map(([type, path]) => (
                   <path key={type} className={`history-bars ${type}`} d={path} />
                 ))}
-                {words.map(({ x, text }) => (
+                {labels.map(({ x, text }) => (
                   <text key={uniqueKey(x)} x={x} y={y + textSize / 3}>
                     {text}
                   </text>

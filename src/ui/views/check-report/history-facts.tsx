@@ -8,8 +8,8 @@ import { formatInteger, formatTimestamp } from "../../shared/format/time.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 /** Shows the context of a verdict: how the file was parsed, the faults during recording, and read staleness. */
-export function HistoryFacts({ judgement }: { readonly judgement: CheckReport }): ReactNode {
-  const { read, guess, hints, staleness, elements, convergence, faults, model } = judgement;
+export function HistoryFacts({ report }: { readonly report: CheckReport }): ReactNode {
+  const { read, guess, hints, staleness, elements, convergence, faults, model } = report;
   const notes = [...(guess === undefined ? [] : [guess]), ...read.notes];
   const uniqueKey = createUniqueKeys();
   return (
@@ -34,7 +34,7 @@ export function HistoryFacts({ judgement }: { readonly judgement: CheckReport })
           <p key={uniqueKey(note)}>{note}</p>
         ))}
       </section>
-      <Occurrences judgement={judgement} />
+      <Occurrences report={report} />
       {elements !== undefined && <Elements elements={elements} />}
       {convergence !== undefined && <Convergence convergence={convergence} />}
       {staleness !== undefined && <Staleness staleness={staleness} />}
@@ -44,11 +44,7 @@ export function HistoryFacts({ judgement }: { readonly judgement: CheckReport })
 }
 
 /** Lists each anomaly with its count and its first and last occurrence. */
-function Occurrences({
-  judgement: { anomalies, occurrences },
-}: {
-  readonly judgement: CheckReport;
-}): ReactNode {
+function Occurrences({ report: { anomalies, occurrences } }: { readonly report: CheckReport }): ReactNode {
   const others = (anomalies ?? []).filter((name) => occurrences.every((one) => one.name !== name));
   if (occurrences.length + others.length === 0) return null;
   return (

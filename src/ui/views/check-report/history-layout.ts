@@ -13,7 +13,7 @@ import {
 } from "./chart-layout.ts";
 import type { DrawnOperation } from "./drawn-operations.ts";
 
-type Viewport = Omit<ChartViewport, "hasWords">;
+type Viewport = Omit<ChartViewport, "hasLabels">;
 
 /** An operation positioned on an axis. If its end is unknown, `to` is the start of the next operation in its lane. */
 interface PlacedOperation {
@@ -34,7 +34,7 @@ export interface HistoryRow {
   readonly y: number;
   /** One SVG path per outcome, containing all bars with that outcome. */
   readonly paths: readonly (readonly [type: ReportedOperation["type"], path: string])[];
-  readonly words: readonly { readonly x: number; readonly text: string }[];
+  readonly labels: readonly { readonly x: number; readonly text: string }[];
 }
 
 export interface HistoryLayout extends Pick<ChartLayout, "left" | "top" | "height" | "ticks"> {
@@ -58,10 +58,10 @@ export function placeLanes(
 ): readonly PlacedLane[] {
   const byIndex = new Map(drawn.map((one) => [one.operation.index, one]));
   return lanes.map((lane) => {
-    const begins = lane.operations.map(({ index }) => axis.placeOf(byIndex.get(index)!.begin));
+    const begins = lane.operations.map(({ index }) => axis.positionOf(byIndex.get(index)!.begin));
     const placed = lane.operations.map((operation, position) => {
       const { end } = byIndex.get(operation.index)!;
-      const to = end === undefined ? (begins[position + 1] ?? Infinity) : axis.placeOf(end);
+      const to = end === undefined ? (begins[position + 1] ?? Infinity) : axis.positionOf(end);
       return { operation, from: begins[position]!, to };
     });
     return { name: laneName(lane), placed };
@@ -107,11 +107,11 @@ function layoutRow(
   x: ScaleLinear<number, number>,
   y: number,
   widthOf: Viewport["widthOf"],
-): Pick<HistoryRow, "paths" | "words"> {
+): Pick<HistoryRow, "paths" | "labels"> {
   const [left = 0, right = 0] = x.range();
   const [shownFrom = 0, shownTo = 0] = x.domain();
   const bars = { ok: [] as Bar[], fail: [] as Bar[], info: [] as Bar[] };
-  const words: { x: number; text: string }[] = [];
+  const labels: { x: number; text: string }[] = [];
   for (let position = firstVisibleIndex(placed, shownFrom); position < placed.length; position++) {
     const { operation, from, to } = placed[position]!;
     if (from > shownTo) break;
@@ -123,12 +123,12 @@ function layoutRow(
     else bars[operation.type].push({ start, end });
     const text =
       end - start < MIN_LABEL_WIDTH ? "…" : clip(operation.text, end - start - 2 * PADDING, widthOf);
-    if (text !== "…") words.push({ x: start + PADDING, text });
+    if (text !== "…") labels.push({ x: start + PADDING, text });
   }
   const paths = (["ok", "fail", "info"] as const)
     .filter((type) => bars[type].length > 0)
     .map((type) => [type, bars[type].map((bar) => outline(bar, y)).join("")] as const);
-  return { paths, words };
+  return { paths, labels };
 }
 
 interface Bar {

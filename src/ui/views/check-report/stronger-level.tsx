@@ -3,14 +3,14 @@ import { levelsOf, weakerThan } from "../../../checkers/index.ts";
 import type { CheckReport } from "../../../checkers/report/index.ts";
 
 interface Props {
-  readonly judgement: CheckReport;
+  readonly report: CheckReport;
   /** Name of a consistency level that holds. */
   readonly name: string;
   readonly onLevel: (name: string) => void;
 }
 
 /** Shows the next stronger consistency level that the history violates, and why. */
-export function StrongerLevel({ judgement: { family, levels }, name, onLevel }: Props): ReactNode {
+export function StrongerLevel({ report: { family, levels }, name, onLevel }: Props): ReactNode {
   const stronger = violatedAbove(family, levels, name);
   if (stronger === undefined) return null;
   return (

@@ -33,8 +33,8 @@ export function WitnessChart({ witness, around, faults, startUs, selected, onSel
   const drawn = useMemo(() => drawnOperations(witness, isAlone ? [] : around), [witness, around, isAlone]);
   const kind = chosen === "time" && !hasTimestamps(drawn) ? "order" : (chosen ?? defaultAxisKind(drawn));
   const axis = useMemo(() => createAxis(kind, drawn, startUs), [kind, drawn, startUs]);
-  const hasWords = hasRelationLabels(witness.relations);
-  const viewport = { width: Math.max(240, width), textSize, widthOf, hasWords };
+  const hasLabels = hasRelationLabels(witness.relations);
+  const viewport = { width: Math.max(240, width), textSize, widthOf, hasLabels };
   const { left } = layoutChart(drawn, faults, axis, axis.witness, viewport);
   const { shown, show, handlers } = useVisibleRange(axis, { left, width: viewport.width - left }, area);
   const layout = layoutChart(drawn, faults, axis, shown, viewport);

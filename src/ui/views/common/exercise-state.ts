@@ -7,10 +7,10 @@ export const REVEALING_SETTINGS = ["cluster.options.bug", "cluster.options.depen
 /** Returns the file name of an exercise's run, which identifies the exercise in saved runs and links. */
 export const exerciseFile = (name: string): string => `mistakes/${name}.yaml`;
 
-/** Returns the storage key for an exercise's answers and progress. */
+/** Returns the storage key for an exercise's answers and progress. Stored progress depends on the prefix. */
 export const exerciseStorageKey = (name: string): string => `mistake/${name}`;
 
-export const exerciseHash = (name: string): string => `#/mistake/${name}`;
+export const exerciseHash = (name: string): string => `#/exercise/${name}`;
 
 /** Returns the name of the current run's exercise, such as `raft-3`, or undefined if the run is not an exercise. */
 export function useExerciseName(): string | undefined {

@@ -17,10 +17,10 @@ interface Props {
  * prediction.
  */
 export function RunResult({ side, isLink = false }: Props): ReactNode {
-  const judgement = useRun((state) => state.judgement);
+  const report = useRun((state) => state.report);
   const isHidden = useLesson(isWithheld);
-  if (isHidden || judgement === undefined) return null;
-  const { summary } = judgement;
+  if (isHidden || report === undefined) return null;
+  const { summary } = report;
   const problems = summary.others.filter(({ status }) => status !== "ok");
   // If the main result is a pass, also show the most important problem, so that the pass does not hide it.
   const caveat = summary.status === "ok" ? problems.shift() : undefined;

@@ -18,7 +18,7 @@ export function CompareButton({ className = "" }: { readonly className?: string 
       onClick={() => (isComparing ? compareWith(undefined) : setCompareChooser(true))}
     >
       <GitCompareIcon />
-      <span className="word">Compare</span>
+      <span className="button-label">Compare</span>
     </button>
   );
 }

@@ -50,8 +50,8 @@ function TableHeader({ what }: { readonly what: string }): ReactNode {
 
 /** Shows the verdicts, metrics and counts of both runs and highlights the differences. */
 export function CompareVerdicts(): ReactNode {
-  const a = useRun((state) => state.judgement);
-  const b = useCompared((state) => state.judgement);
+  const a = useRun((state) => state.report);
+  const b = useCompared((state) => state.report);
   const withheld = useLesson(isWithheld);
   return (
     <section className="panel">
@@ -112,7 +112,7 @@ function Verdicts({ a, b }: ReportPair): ReactNode {
 function CheckCell({ check }: { readonly check: CheckView | undefined }): ReactNode {
   if (check === undefined) return "…";
   const { verdict, label } = check;
-  return label === undefined ? <CheckMark check={check} /> : <VerdictMark verdict={verdict} word={label} />;
+  return label === undefined ? <CheckMark check={check} /> : <VerdictMark verdict={verdict} label={label} />;
 }
 
 function Numbers({ a, b }: ReportPair): ReactNode {
@@ -143,9 +143,9 @@ function checkOf(checks: readonly CheckView[] | undefined, name: string): CheckV
   return checks?.find((check) => check.name === name);
 }
 
-function numbersOf(judgement: RunReport | undefined): Map<string, string> {
-  if (judgement === undefined) return new Map();
-  const { invoke, ok, fail, info, inFlight } = judgement.operations;
+function numbersOf(report: RunReport | undefined): Map<string, string> {
+  if (report === undefined) return new Map();
+  const { invoke, ok, fail, info, inFlight } = report.operations;
   const counts = {
     "operations invoked": invoke,
     ok,
@@ -154,8 +154,8 @@ function numbersOf(judgement: RunReport | undefined): Map<string, string> {
     "in flight": inFlight,
   };
   return new Map([
-    ...judgement.metrics.map(([name, value, unit]) => {
-      const coverage = formatCoverage(judgement.coverage[name]);
+    ...report.metrics.map(([name, value, unit]) => {
+      const coverage = formatCoverage(report.coverage[name]);
       return [
         name,
         `${formatMetricWithUnit(value, unit)}${coverage === "" ? "" : ` (${coverage})`}`,

@@ -25,7 +25,7 @@ export function CompareTopology(): ReactNode {
     };
   }, []);
   return (
-    <section className="stage comparing" aria-label="Topologies of two runs">
+    <section className="topology comparing" aria-label="Topologies of two runs">
       <TopologyHeader>
         <DivergenceSummary />
       </TopologyHeader>
@@ -72,7 +72,7 @@ function CompareActions(): ReactNode {
     void showBranch(b).then(() => compareWith(a));
   };
   return (
-    <span className="compare-ways">
+    <span className="compare-actions">
       <button type="button" className="small" onClick={swap}>
         Swap
       </button>

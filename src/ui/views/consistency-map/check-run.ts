@@ -38,12 +38,12 @@ export async function checkRunConsistency(isUserRequested = false): Promise<void
   const { data, info, done, budget } = runNow();
   if (data === undefined || info?.historyModel === undefined || data.history.length === 0) return;
   const before = resultCache.get(data);
-  const isInProgress = before?.phase === "judging" && useLevelsStore.getState().data === data;
+  const isInProgress = before?.phase === "checking" && useLevelsStore.getState().data === data;
   // Let an interim check finish while the run grows. The final check starts when the run ends.
   if (isInProgress && !done && budget === undefined) return;
   if (before !== undefined && !isUserRequested && canReuse(before, data.history.length)) {
     if (isInProgress) return;
-    if (before.phase !== "judging") return useLevelsStore.setState({ data, levels: before });
+    if (before.phase !== "checking") return useLevelsStore.setState({ data, levels: before });
   }
   stopWorker();
   const ownGeneration = generation;
@@ -60,7 +60,7 @@ export async function checkRunConsistency(isUserRequested = false): Promise<void
 export function cancelConsistencyCheck(): void {
   const { data, levels } = useLevelsStore.getState();
   stopWorker();
-  if (data !== undefined && levels?.phase === "judging") updateLevels(data, { phase: "stopped" });
+  if (data !== undefined && levels?.phase === "checking") updateLevels(data, { phase: "stopped" });
 }
 
 function stopWorker(): void {
@@ -85,10 +85,10 @@ async function checkAllLevels(data: RunData, model: string, isWanted: () => bool
     await unlessWorkerDies(checker.add(data.history.slice(from, Math.min(entries, from + BATCH_SIZE))));
   for (;;) {
     const { results, anomalies } = resultCache.get(data)!;
-    const judging = nextLevelToCheck(family, results);
-    if (judging === undefined) break;
-    updateLevels(data, { judging });
-    const report = await unlessWorkerDies(checker.check([judging]));
+    const checking = nextLevelToCheck(family, results);
+    if (checking === undefined) break;
+    updateLevels(data, { checking });
+    const report = await unlessWorkerDies(checker.check([checking]));
     if (!isWanted()) return;
     updateLevels(data, {
       results: withImpliedResults(family, { ...results, ...report.results }),
@@ -106,7 +106,7 @@ function initialLevels(data: RunData): RunLevels {
     family: familyOf(data),
     results: {},
     anomalies: [],
-    phase: "judging",
+    phase: "checking",
     tookMs: 0,
   };
 }

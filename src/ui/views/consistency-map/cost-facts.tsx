@@ -71,7 +71,7 @@ function Row({ name, latency }: { readonly name: string; readonly latency: Laten
 }
 
 /** Formats availability as a sentence, optionally prefixed with `when`. */
-function formatAvailability(when: string, { share, operations }: AvailabilityStats, noun: string): string {
-  const percent = formatPercent(share === 1 ? 1 : Math.min(0.999, share), 1);
+function formatAvailability(when: string, { ratio, operations }: AvailabilityStats, noun: string): string {
+  const percent = formatPercent(ratio === 1 ? 1 : Math.min(0.999, ratio), 1);
   return `${when}${percent} of ${pluralize(operations, noun)} ${operations === 1 ? "was" : "were"} completed.`;
 }

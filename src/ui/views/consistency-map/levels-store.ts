@@ -12,9 +12,9 @@ export interface RunLevels {
   /** Anomalies found in transactions, by Adya's names. */
   readonly anomalies: readonly string[];
   /** `stopped` means canceled by the user; `failed` means that the checker failed. */
-  readonly phase: "judging" | "done" | "stopped" | "failed";
+  readonly phase: "checking" | "done" | "stopped" | "failed";
   /** Level currently being checked. */
-  readonly judging?: string;
+  readonly checking?: string;
   readonly tookMs: number;
 }
 

@@ -36,7 +36,7 @@ export function MapPage(): ReactNode {
   const isPhone = useIsPhone();
   const levels = useLevels();
   const withheld = useLesson(isWithheld);
-  const convergence = useRun((state) => state.judgement?.checks.find(({ name }) => name === "convergence"));
+  const convergence = useRun((state) => state.report?.checks.find(({ name }) => name === "convergence"));
   const lit = useMemo(
     () => (withheld ? hiddenModels : computeModelStates(levels, convergence)),
     [levels, withheld, convergence],
@@ -144,14 +144,14 @@ function Progress({ levels }: { readonly levels: RunLevels | undefined }): React
       </p>
     );
   if (levels === undefined) return <p className="map-progress">Waiting for the first operations…</p>;
-  const { phase, judging, results, family, operations } = levels;
+  const { phase, checking, results, family, operations } = levels;
   const all = mapLevelsOf(family);
   const known = Object.keys(results).length;
   switch (phase) {
-    case "judging":
+    case "checking":
       return (
         <p className="map-progress">
-          Checking {lowercaseTitle(all.find(({ name }) => name === judging)?.title ?? "…")}: {known} of{" "}
+          Checking {lowercaseTitle(all.find(({ name }) => name === checking)?.title ?? "…")}: {known} of{" "}
           {all.length} models checked, {formatInteger(operations)} operations{soFar}
           <button type="button" className="textual" onClick={cancelConsistencyCheck}>
             Cancel
@@ -185,18 +185,18 @@ function Legend({ lit, family }: Props): ReactNode {
   const hasUnknown = Object.values(lit).some(({ status }) => status === "unknown");
   return (
     <ul className="map-legend">
-      <Entry status="holds" word="holds">
+      <Entry status="holds" label="holds">
         no counterexample exists in this history
       </Entry>
-      <Entry status="violated" word="violated">
+      <Entry status="violated" label="violated">
         a witness was found; dashed: it follows from a weaker model
       </Entry>
       {hasUnknown && (
-        <Entry status="unknown" word="unknown">
+        <Entry status="unknown" label="unknown">
           no verdict within the budget
         </Entry>
       )}
-      <Entry status="idle" word="not checked">
+      <Entry status="idle" label="not checked">
         {family === "transactions"
           ? "the history consists of transactions"
           : family === "objects"
@@ -209,17 +209,17 @@ function Legend({ lit, family }: Props): ReactNode {
 
 function Entry({
   status,
-  word,
+  label,
   children,
 }: {
   readonly status: Status;
-  readonly word: string;
+  readonly label: string;
   readonly children: ReactNode;
 }): ReactNode {
   return (
     <li>
       <StatusShape status={status} />
-      <b>{word}</b>
+      <b>{label}</b>
       <span className="second">{children}</span>
     </li>
   );

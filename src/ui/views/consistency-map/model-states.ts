@@ -92,7 +92,7 @@ function computeModelState(
     };
   const result = levels.results[name];
   if (result === undefined)
-    return levels.phase === "judging"
+    return levels.phase === "checking"
       ? { status: "waiting", why: "Waiting to be checked." }
       : { status: "idle", why: "The check stopped before reaching this model." };
   const { verdict, why, follows } = result;

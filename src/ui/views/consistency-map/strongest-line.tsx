@@ -18,7 +18,7 @@ export function StrongestLine(): ReactNode {
   const isOver = useRun((state) => state.done || state.budget !== undefined);
   const hasClients = useRun((state) => state.info?.historyModel !== undefined);
   const isSeveral = useRun(({ info }) => callsMultipleSystems(info?.nodes ?? []));
-  const checks = useRun((state) => state.judgement?.checks);
+  const checks = useRun((state) => state.report?.checks);
   useEffect(() => {
     if (!isOver || data === undefined || data.history.length > MAX_AUTO_CHECK_ENTRIES) return;
     const timer = setTimeout(() => void checkRunConsistency(), CHECK_DELAY_MS);
@@ -38,7 +38,7 @@ export function StrongestLine(): ReactNode {
     checks?.some(({ name, verdict }) => verdict === "inapplicable" && name in levels.results) === true;
   return (
     <p className="strongest">
-      {levels === undefined || levels.phase === "judging"
+      {levels === undefined || levels.phase === "checking"
         ? "Which consistency models held: "
         : isUnchecked
           ? "The map checks the clients’ history separately, and does not count toward this verdict: "

@@ -3,13 +3,14 @@ import * as z from "zod";
 import { err, hashValue, ok, type Result } from "../../../base/index.ts";
 import { pack, unpack } from "../../run/link/pack.ts";
 import type { Course } from "./courses.ts";
+import { migrateCourse } from "../../../scenario/migrate/v1-web-app.ts";
 
 const textSchema = z.string().trim().min(1).max(1_000);
 
 const courseSchema = z.strictObject({
-  "lightcone-path": z.literal(1),
+  "lightcone-course": z.literal(1),
   title: textSchema,
-  says: textSchema.optional(),
+  description: textSchema.optional(),
   steps: z
     .array(
       z.strictObject({
@@ -23,8 +24,13 @@ const courseSchema = z.strictObject({
 });
 
 /** Serializes a course in the YAML format of the files in `courses/`. */
-export function serializeCourse({ title, says, steps }: Omit<Course, "name">): string {
-  return stringify({ "lightcone-path": 1, title, ...(says === undefined ? {} : { says }), steps });
+export function serializeCourse({ title, description, steps }: Omit<Course, "name">): string {
+  return stringify({
+    "lightcone-course": 1,
+    title,
+    ...(description === undefined ? {} : { description }),
+    steps,
+  });
 }
 
 /** Parses a course file. On failure, returns a message with the error and its location. */
@@ -35,19 +41,19 @@ export function parseCourseFile(text: string): Result<Course, string> {
   } catch (error) {
     return err((error as Error).message.split("\n")[0]!.replace(/:$/, ""));
   }
-  const read = courseSchema.safeParse(data);
+  const read = courseSchema.safeParse(migrateCourse(data));
   if (!read.success) {
     const [{ path, message }] = read.error.issues as [z.core.$ZodIssue];
     return err(`${path.length === 0 ? "the course" : path.join(".")}: ${message}`);
   }
-  const { title, says, steps } = read.data;
+  const { title, description, steps } = read.data;
   const name = `own-${hashValue({ title, steps }).slice(0, 8)}`;
-  return ok({ name, title, ...(says === undefined ? {} : { says }), steps });
+  return ok({ name, title, ...(description === undefined ? {} : { description }), steps });
 }
 
 /** Returns a URL fragment that embeds the whole course, so it opens in any deployment of the web app. */
-export const courseHash = async (path: Omit<Course, "name">): Promise<string> =>
-  `#/path/${await pack(serializeCourse(path))}`;
+export const courseHash = async (course: Omit<Course, "name">): Promise<string> =>
+  `#/course/${await pack(serializeCourse(course))}`;
 
 export async function unpackCourse(packed: string): Promise<Result<Course, string>> {
   const text = await unpack(packed);

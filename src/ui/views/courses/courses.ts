@@ -1,4 +1,4 @@
-import { details, paths, type Course, type CourseStep } from "virtual:gallery-details";
+import { details, courses, type Course, type CourseStep } from "virtual:gallery-details";
 import { findScenario } from "../../shared/catalog/scenarios.ts";
 import { runHash } from "../../shared/navigation/route.ts";
 import { useView } from "../../run/state/view-store.ts";
@@ -16,7 +16,7 @@ export interface NextLessonLink {
 
 /** A lesson's position in a course. */
 export interface CoursePosition {
-  readonly path: Course;
+  readonly course: Course;
   /** One-based step number. */
   readonly step: number;
 }
@@ -25,7 +25,7 @@ export const START_COURSE = findCourse("start-here");
 
 /** Finds a course by name among the built-in courses and those the user has opened or created. */
 export function findCourse(name: string | undefined): Course | undefined {
-  return [...paths, ...savedCourses()].find((path) => path.name === name);
+  return [...courses, ...savedCourses()].find((course) => course.name === name);
 }
 
 /** Returns the title and URL of a step, or undefined if the gallery has no such lesson. */
@@ -37,11 +37,11 @@ export function stepOf({ name }: Course, step: CourseStep): NextLessonLink | und
 }
 
 /** Returns a lesson's URL fragment. Carries over the class code and the UI sections that the teacher has hidden. */
-function lessonHash(name: string, path?: string): string {
+function lessonHash(name: string, course?: string): string {
   const { hide, group } = useView.getState();
   return runHash({
     name,
-    ...(path === undefined ? {} : { path }),
+    ...(course === undefined ? {} : { course }),
     ...(hide === undefined ? {} : { hide }),
     ...(group === undefined ? {} : { class: group }),
   });
@@ -51,9 +51,9 @@ function lessonHash(name: string, path?: string): string {
  * Returns a lesson's position in a course, or undefined if the course does not contain it. `lesson` is a scenario name
  * or a URL.
  */
-export function positionInCourse(path: Course | undefined, lesson: string): CoursePosition | undefined {
-  const index = path?.steps.findIndex((step) => step.lesson === lesson) ?? -1;
-  return path === undefined || index < 0 ? undefined : { path, step: index + 1 };
+export function positionInCourse(course: Course | undefined, lesson: string): CoursePosition | undefined {
+  const index = course?.steps.findIndex((step) => step.lesson === lesson) ?? -1;
+  return course === undefined || index < 0 ? undefined : { course, step: index + 1 };
 }
 
 /**
@@ -62,7 +62,7 @@ export function positionInCourse(path: Course | undefined, lesson: string): Cour
  */
 export function coursePositionOfUrl(url: string): CoursePosition | undefined {
   return savedCourses()
-    .map((path) => positionInCourse(path, url))
+    .map((course) => positionInCourse(course, url))
     .find((position) => position !== undefined);
 }
 
@@ -76,8 +76,8 @@ export function findNextLesson(
 ): NextLessonLink | undefined {
   if (position !== undefined) {
     // Skip steps whose lesson is missing.
-    const rest = position.path.steps.slice(position.step);
-    return rest.map((step) => stepOf(position.path, step)).find((step) => step !== undefined);
+    const rest = position.course.steps.slice(position.step);
+    return rest.map((step) => stepOf(position.course, step)).find((step) => step !== undefined);
   }
   const next = findScenario(details[lesson]?.next ?? "");
   return (

@@ -1,20 +1,22 @@
 import type { Course } from "virtual:gallery-details";
 import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
+import { migrateSavedCourses } from "../../../scenario/migrate/v1-web-app.ts";
 
 /** Courses that the user has created or opened, newest first. */
-export const useSavedCourses = createPersistedStore<{ readonly paths: readonly Course[] }>(
+export const useSavedCourses = createPersistedStore<{ readonly courses: readonly Course[] }>(
   "lightcone-paths",
-  {
-    paths: [],
-  },
+  { courses: [] },
+  migrateSavedCourses,
 );
 
-export const savedCourses = (): readonly Course[] => useSavedCourses.getState().paths;
+export const savedCourses = (): readonly Course[] => useSavedCourses.getState().courses;
 
-export function saveCourse(path: Course): void {
-  useSavedCourses.setState({ paths: [path, ...savedCourses().filter(({ name }) => name !== path.name)] });
+export function saveCourse(course: Course): void {
+  useSavedCourses.setState({
+    courses: [course, ...savedCourses().filter(({ name }) => name !== course.name)],
+  });
 }
 
 export function deleteCourse(name: string): void {
-  useSavedCourses.setState({ paths: savedCourses().filter((path) => path.name !== name) });
+  useSavedCourses.setState({ courses: savedCourses().filter((course) => course.name !== name) });
 }

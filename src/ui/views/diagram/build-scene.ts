@@ -53,7 +53,7 @@ export function sceneOf(surface: Surface, side: Side): Scene | undefined {
   const plotHeight = plot.bottom - plot.top;
   const lanesHeight = heightOfLanes(info.nodes.length - filter.hiddenNodes.length, plotHeight, textSize);
   const laidOut = layoutLanes(info.nodes, firstPartition(data), plot.top, plot.top + lanesHeight, filter);
-  const { lanes, outOfSight } = applyLaneScroll(laidOut, lanesHeight, plotHeight);
+  const { lanes, overflow } = applyLaneScroll(laidOut, lanesHeight, plotHeight);
   const laneOf: Scene["laneOf"][number][] = [];
   for (const lane of lanes) laneOf[lane.node] = lane;
   const { selection, hovered } = side.selection.getState();
@@ -70,7 +70,7 @@ export function sceneOf(surface: Surface, side: Side): Scene | undefined {
     data,
     lanes,
     laneOf,
-    outOfSight,
+    overflow,
     x: scaleLinear([fromUs, toUs], [plot.left, plot.right]),
     plot,
     fromUs,

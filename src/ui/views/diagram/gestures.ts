@@ -94,7 +94,7 @@ export function useGestures(
     else if (now.areaFrom !== undefined) setArea(areaBetween(scene.current, now.areaFrom, position.x));
     else {
       panBy(-usOf(scene.current, position.x - before.x), isPhone, false);
-      scrollLanes(scene.current.outOfSight, before.y - position.y);
+      scrollLanes(scene.current.overflow, before.y - position.y);
     }
   };
   const end = (event: PointerEvent, isDone: boolean): void => {
@@ -214,7 +214,7 @@ function useWheel(
       }
       const x = event.clientX - element.getBoundingClientRect().left;
       const isOverNames = scene.current !== undefined && x < scene.current.plot.left;
-      if (isOverNames && scrollLanes(scene.current.outOfSight, along)) return;
+      if (isOverNames && scrollLanes(scene.current.overflow, along)) return;
       const octave = event.ctrlKey ? PINCH_OCTAVE : WHEEL_OCTAVE;
       const at = scene.current?.x.invert(x);
       zoomBy(2 ** (-along / octave), isPhone, at ?? currentTimeWindow(isPhone).toUs);

@@ -31,7 +31,7 @@ export function applyLaneScroll(
   lanes: readonly Lane[],
   height: number,
   plotHeight: number,
-): { readonly lanes: readonly Lane[]; readonly outOfSight?: LaneOverflow } {
+): { readonly lanes: readonly Lane[]; readonly overflow?: LaneOverflow } {
   const maxOffset = height - plotHeight;
   if (maxOffset <= 0) return { lanes };
   const { fromPx } = useLaneWindow.getState();
@@ -40,14 +40,14 @@ export function applyLaneScroll(
   const above = Math.round(Math.min(maxOffset, Math.max(0, wanted)));
   return {
     lanes: lanes.map((lane) => ({ ...lane, y: lane.y - above })),
-    outOfSight: { above, below: maxOffset - above },
+    overflow: { above, below: maxOffset - above },
   };
 }
 
 /** Scrolls the lanes. Returns false if they all fit in the plot. */
-export function scrollLanes(outOfSight: LaneOverflow | undefined, byPx: number): boolean {
-  if (outOfSight === undefined) return false;
-  const { above, below } = outOfSight;
+export function scrollLanes(overflow: LaneOverflow | undefined, byPx: number): boolean {
+  if (overflow === undefined) return false;
+  const { above, below } = overflow;
   useLaneWindow.setState({ fromPx: Math.min(above + below, Math.max(0, above + byPx)) });
   return true;
 }

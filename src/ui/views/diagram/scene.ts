@@ -14,7 +14,7 @@ export interface Scene {
   readonly lanes: readonly Lane[];
   readonly laneOf: readonly (Lane | undefined)[];
   /** Set if the lanes overflow the plot. */
-  readonly outOfSight?: LaneOverflow | undefined;
+  readonly overflow?: LaneOverflow | undefined;
   /** Scale from time to pixels. */
   readonly x: ScaleLinear<number, number>;
   readonly plot: {

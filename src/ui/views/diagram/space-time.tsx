@@ -74,7 +74,7 @@ export function SpaceTimePlot({ label }: { readonly label: string }): ReactNode 
       data-keys=""
       onKeyDown={(event) => {
         const direction = event.key === "ArrowDown" ? 1 : event.key === "ArrowUp" ? -1 : 0;
-        if (direction !== 0 && scrollLanes(scene.current?.outOfSight, direction * KEY_PX))
+        if (direction !== 0 && scrollLanes(scene.current?.overflow, direction * KEY_PX))
           event.preventDefault();
       }}
     >

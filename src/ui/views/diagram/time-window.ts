@@ -12,8 +12,8 @@ const DEFAULT_FLIGHTS = 56;
 const DEFAULT_FLIGHTS_PHONE = 24;
 
 /** Returns a round window length at which messages appear as sloped lines. */
-export function defaultSpanUs(usualFlightUs: number, isPhone: boolean): number {
-  const wanted = usualFlightUs * (isPhone ? DEFAULT_FLIGHTS_PHONE : DEFAULT_FLIGHTS);
+export function defaultSpanUs(medianFlightUs: number, isPhone: boolean): number {
+  const wanted = medianFlightUs * (isPhone ? DEFAULT_FLIGHTS_PHONE : DEFAULT_FLIGHTS);
   const decade = 10 ** Math.floor(Math.log10(Math.max(1, wanted)));
   const round = [1, 2, 3, 5, 10].map((step) => step * decade);
   return round.reduce((best, one) => (Math.abs(one - wanted) < Math.abs(best - wanted) ? one : best));

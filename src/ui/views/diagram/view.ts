@@ -23,7 +23,7 @@ usePlayhead.subscribe(({ timeUs, isPlaying }, before) => {
 
 export function currentTimeWindow(isPhone: boolean): TimeWindow {
   const { spanUs, fromUs, isFollowing } = useView.getState();
-  const span = spanUs > 0 ? spanUs : defaultSpanUs(runNow().data?.usualFlightUs ?? 5_000, isPhone);
+  const span = spanUs > 0 ? spanUs : defaultSpanUs(runNow().data?.medianFlightUs ?? 5_000, isPhone);
   if (!isFollowing) return { fromUs, toUs: fromUs + span };
   const window = windowAt(playheadNow().timeUs, span);
   return spanUs > 0 ? window : withLastEvent(window);

@@ -9,7 +9,7 @@ import { fit, follow, currentTimeWindow, zoomBy } from "./view.ts";
 export function ZoomTools({ isPhone = false }: { readonly isPhone?: boolean }): ReactNode {
   const isFollowing = useView((state) => state.isFollowing);
   useView((state) => state.spanUs);
-  useRun((state) => state.data?.usualFlightUs);
+  useRun((state) => state.data?.medianFlightUs);
   const { fromUs, toUs } = currentTimeWindow(isPhone);
   return (
     <div className="view-tools">

@@ -41,7 +41,7 @@ function option(
   text: string,
   { index, cursor }: { readonly index: number; readonly cursor: number },
 ): Completion {
-  const { text: label, kind, beside, says } = suggestion;
+  const { text: label, kind, detail, description } = suggestion;
   // Also replace the text after the cursor if it is the rest of the completed word.
   const rest = label.endsWith(text.slice(cursor, location.to)) ? location.to - cursor : 0;
   const insert = textOf(suggestion, { ...location, to: cursor + rest }, text);
@@ -50,27 +50,28 @@ function option(
     type: kind,
     boost: Math.max(-MAX_BOOST, MAX_BOOST - index),
     apply: (view, completion, from, to) => apply(view, completion, { from, to: to + rest }, insert),
-    ...(beside === "" ? {} : { detail: beside }),
-    ...(says === "" ? {} : { info: says }),
+    ...(detail === "" ? {} : { detail: detail }),
+    ...(description === "" ? {} : { info: description }),
   };
 }
 
 interface Insert {
   readonly snippet: string;
   /** Whether to start another completion immediately after the insertion. */
-  readonly asksOn: boolean;
+  readonly continuesCompletion: boolean;
 }
 
 function textOf({ text, kind, holds }: Suggestion, location: YamlLocation, document: string): Insert {
   if (location.part === "value")
-    return { snippet: escape(quoteIfNeeded(text, kind, location, document)), asksOn: false };
-  if (/^[ \t]*:/.test(document.slice(location.to))) return { snippet: escape(text), asksOn: false };
+    return { snippet: escape(quoteIfNeeded(text, kind, location, document)), continuesCompletion: false };
+  if (/^[ \t]*:/.test(document.slice(location.to)))
+    return { snippet: escape(text), continuesCompletion: false };
   if (location.isFlow) {
     const braces = { map: "{ ${} }", list: "[${}]", value: "${}" }[holds ?? "value"];
-    return { snippet: `${escape(text)}: ${braces}`, asksOn: true };
+    return { snippet: `${escape(text)}: ${braces}`, continuesCompletion: true };
   }
   const body = { map: "\n\t${}", list: "\n\t- ${}", value: " ${}" }[holds ?? "value"];
-  return { snippet: `${escape(text)}:${body}`, asksOn: true };
+  return { snippet: `${escape(text)}:${body}`, continuesCompletion: true };
 }
 
 /** Quotes a value if it contains a character, such as a comma, that is unsafe in YAML flow style. */
@@ -93,5 +94,5 @@ function apply(
   insert: Insert,
 ): void {
   snippet(insert.snippet)(view, completion, from, to);
-  if (insert.asksOn) startCompletion(view);
+  if (insert.continuesCompletion) startCompletion(view);
 }

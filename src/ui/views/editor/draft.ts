@@ -47,15 +47,15 @@ let applyTimer: ReturnType<typeof setTimeout> | undefined;
  */
 let sent: string | undefined;
 
-if (runNow().refused === undefined) follow(runNow().info?.text);
+if (runNow().rejectedSource === undefined) follow(runNow().info?.text);
 else loadRejectedScenario(runNow());
 // Warm up the validator. The engine loads its modules on the first check, which should not delay the first error.
 if (currentDraft().text !== "") void checkText(currentDraft().text);
 useRun.subscribe((run, before) => {
-  const { info, refused } = run;
-  if (refused !== undefined) {
-    if (refused !== before.refused) loadRejectedScenario(run);
-  } else if (before.refused !== undefined) adopt(info?.text ?? currentDraft().text);
+  const { info, rejectedSource } = run;
+  if (rejectedSource !== undefined) {
+    if (rejectedSource !== before.rejectedSource) loadRejectedScenario(run);
+  } else if (before.rejectedSource !== undefined) adopt(info?.text ?? currentDraft().text);
   else if (info?.text !== before.info?.text) follow(info?.text);
 });
 
@@ -104,8 +104,8 @@ function adopt(text: string): void {
 }
 
 /** Loads the text and errors of a scenario that failed to open. */
-function loadRejectedScenario({ refused, errors }: RunState): void {
-  const text = refused?.text ?? "";
+function loadRejectedScenario({ rejectedSource, errors }: RunState): void {
+  const text = rejectedSource?.text ?? "";
   useDraft.setState({ text, base: "", errors, checked: text, theirs: undefined });
   // The error list may have been dismissed before the editor loaded.
   if (errors.length === 0) void check();
@@ -125,9 +125,9 @@ async function check(): Promise<readonly InputError[] | undefined> {
  * opens.
  */
 function syncErrorList(errors: readonly InputError[]): void {
-  const { refused, errors: listed } = runNow();
-  if (refused === undefined || listed.length === 0 || errors.length === 0) return;
-  useRun.setState({ errors: errors.map((error) => ({ ...error, file: refused.file })) });
+  const { rejectedSource, errors: listed } = runNow();
+  if (rejectedSource === undefined || listed.length === 0 || errors.length === 0) return;
+  useRun.setState({ errors: errors.map((error) => ({ ...error, file: rejectedSource.file })) });
 }
 
 async function apply(): Promise<void> {
@@ -135,7 +135,7 @@ async function apply(): Promise<void> {
   if (text === base || theirs !== undefined) return;
   const errors = currentDraft().checked === text ? currentDraft().errors : await check();
   if (errors === undefined || errors.length > 0 || text !== currentDraft().text) return;
-  const { refused: corrected } = runNow();
+  const { rejectedSource: corrected } = runNow();
   if (corrected !== undefined) {
     setView({ tab: "scenario" });
     openCorrected(corrected.file, text);

@@ -7,7 +7,7 @@ import { formatScenarioValue } from "./suggest.ts";
 export interface Explanation {
   /** Dotted path, such as `network.loss`. */
   readonly path: string;
-  readonly says: string;
+  readonly description: string;
   /** Type description, such as "a probability" or "a list". */
   readonly kind: string;
   readonly fallback: string | undefined;
@@ -34,7 +34,7 @@ export function explain(root: JsonSchema, location: YamlLocation, text: string):
   );
   return {
     path: formatPath(path),
-    says: named?.description ?? first.description ?? "",
+    description: named?.description ?? first.description ?? "",
     kind: Array.from(new Set(forms.map(kindOf)))
       .filter(Boolean)
       .join(", or "),

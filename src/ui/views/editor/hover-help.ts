@@ -21,10 +21,10 @@ export function explanationAt(text: string, offset: number): Explanation | undef
   return format === undefined || location === undefined ? undefined : explain(format, location, text);
 }
 
-function render({ path, says, kind, fallback, accepted, isAll }: Explanation): HTMLElement {
+function render({ path, description, kind, fallback, accepted, isAll }: Explanation): HTMLElement {
   const box = document.createElement("div");
   box.className = "editor-help";
-  box.append(line("editor-help-path", path), line("", says));
+  box.append(line("editor-help-path", path), line("", description));
   const facts = [kind, fallback === undefined ? "" : `default: ${fallback}`].filter(Boolean).join("; ");
   if (facts !== "") box.append(line("quiet", facts));
   if (accepted.length > 0)

@@ -72,7 +72,7 @@ function DraftStatus({
 }): ReactNode {
   const count = useDraft((state) => state.errors.length);
   const saved = useDraft(isSaved);
-  const isRefused = useRun((state) => state.refused !== undefined);
+  const isRefused = useRun((state) => state.rejectedSource !== undefined);
   const isChecked = useDraft((state) => state.checked === state.text);
   return (
     <output className={`editor-standing ${count > 0 ? "wrong" : ""}`}>
@@ -145,7 +145,7 @@ const LOOKUP_DELAY_MS = 120;
 
 /** Shows the schema description of the text at the cursor. For a fault, also shows a button that seeks to its time. */
 function AtCursor({ cursor }: { readonly cursor: number }): ReactNode {
-  const [at, setAt] = useState<{ readonly words: string; readonly fault: number } | undefined>(undefined);
+  const [at, setAt] = useState<{ readonly text: string; readonly fault: number } | undefined>(undefined);
   useEffect(() => {
     const timer = setTimeout(() => setAt(describeCursor(useDraft.getState().text, cursor)), LOOKUP_DELAY_MS);
     return () => clearTimeout(timer);
@@ -157,7 +157,7 @@ function AtCursor({ cursor }: { readonly cursor: number }): ReactNode {
   if (at === undefined) return null;
   return (
     <p className="editor-at">
-      <span>{at.words}</span>
+      <span>{at.text}</span>
       {saved && atUs !== undefined && (
         <button type="button" className="textual" onClick={() => seek(atUs)}>
           Go to {formatSeconds(atUs)} s
@@ -167,10 +167,10 @@ function AtCursor({ cursor }: { readonly cursor: number }): ReactNode {
   );
 }
 
-function describeCursor(text: string, cursor: number): { words: string; fault: number } {
+function describeCursor(text: string, cursor: number): { text: string; fault: number } {
   const found = explanationAt(text, cursor);
   return {
-    words: found === undefined ? "" : `${found.path}: ${found.says || found.kind}`,
+    text: found === undefined ? "" : `${found.path}: ${found.description || found.kind}`,
     fault: entryOnLine(text, cursor, "faults"),
   };
 }

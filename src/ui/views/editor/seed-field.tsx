@@ -33,7 +33,7 @@ export function SeedField({ seed }: { readonly seed: string }): ReactNode {
               autoComplete="off"
             />
             {refused !== "" && (
-              <p className="seed-refused" role="alert">
+              <p className="seed-error" role="alert">
                 {refused}
               </p>
             )}

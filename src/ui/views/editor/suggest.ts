@@ -8,8 +8,8 @@ export interface Suggestion {
   readonly text: string;
   readonly kind: "key" | "value" | "name";
   /** Short detail text: the default value, or what the name refers to. */
-  readonly beside: string;
-  readonly says: string;
+  readonly detail: string;
+  readonly description: string;
   /** Whether this is a required key. */
   readonly isNeeded: boolean;
   /** Kind of value that follows the key. */
@@ -48,7 +48,7 @@ function presentKeys({ path, data }: YamlLocation): Set<string> {
 }
 
 function toKey(key: string, schema: JsonSchema, isNeeded: boolean): Suggestion {
-  const beside = isNeeded
+  const detail = isNeeded
     ? "needed"
     : schema.default === undefined
       ? ""
@@ -56,8 +56,8 @@ function toKey(key: string, schema: JsonSchema, isNeeded: boolean): Suggestion {
   return {
     text: key,
     kind: "key",
-    beside,
-    says: schema.description ?? "",
+    detail,
+    description: schema.description ?? "",
     isNeeded,
     holds: valueKindOf(schema),
   };
@@ -78,8 +78,8 @@ function values(root: JsonSchema, location: YamlLocation): Suggestion[] {
     ...literals(schema).map((value): Suggestion => ({
       text: formatScenarioValue(value),
       kind: "value",
-      beside: value === fallback ? "default" : "",
-      says: schema.const === undefined ? says : (schema.description ?? says),
+      detail: value === fallback ? "default" : "",
+      description: schema.const === undefined ? says : (schema.description ?? says),
       isNeeded: false,
     })),
   ]);
@@ -94,7 +94,7 @@ function literals(schema: JsonSchema): readonly unknown[] {
 }
 
 function toName(name: string, what: string, kind: "key" | "name"): Suggestion {
-  return { text: name, kind, beside: what, says: "", isNeeded: false, holds: "map" };
+  return { text: name, kind, detail: what, description: "", isNeeded: false, holds: "map" };
 }
 
 /** Formats a value as it is written in a scenario. */

@@ -5,7 +5,7 @@ export const raft: ProtocolExercises = {
   name: "raft",
   title: "Raft",
   others: [],
-  mistakes: [
+  bugs: [
     {
       scenario: "skip-log-check",
       does: "A node votes for a candidate whose log is behind its own.",
@@ -73,7 +73,7 @@ export const multiPaxos: ProtocolExercises = {
   name: "paxos",
   title: "Multi-Paxos",
   others: ["A proposer considers a command chosen when a minority has accepted it."],
-  mistakes: [
+  bugs: [
     {
       scenario: "paxos-ignore-accepted",
       does: "A proposer proposes its own command although a promise has reported another one.",

@@ -25,7 +25,7 @@ export interface ProtocolExercises {
   /** Prefix of the exercise names, such as `raft` in `raft-3`. */
   readonly name: string;
   readonly title: string;
-  readonly mistakes: readonly ExerciseBug[];
+  readonly bugs: readonly ExerciseBug[];
   /**
    * Additional wrong answers for a protocol that has few bugs to choose from. No variant of the protocol may actually
    * have these bugs.

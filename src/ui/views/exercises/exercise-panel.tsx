@@ -44,7 +44,7 @@ function Steps({ exercise }: { readonly exercise: Exercise }): ReactNode {
   const [chosen, setChosen] = useState<number>();
   const isSolved = useCompletedLessons(({ names }) => names.includes(exerciseStorageKey(name)));
   useViolationNotice(name, !isSolved && chosen === undefined);
-  const checks = useRun((state) => state.judgement?.checks);
+  const checks = useRun((state) => state.report?.checks);
   const violated = checks?.filter(({ verdict }) => verdict === "invalid").map((check) => check.name) ?? [];
   const answer = (choice: number): void => {
     setChosen(choice);
@@ -64,7 +64,7 @@ function Steps({ exercise }: { readonly exercise: Exercise }): ReactNode {
             : "No check is violated in this run."}
       </output>
       {violated.length > 0 && <Question exercise={exercise} onAnswer={answer} />}
-      <Hint text={exercise.mistake.hint} />
+      <Hint text={exercise.bug.hint} />
     </>
   );
 }
@@ -87,7 +87,7 @@ function Question({ exercise: { question }, onAnswer }: QuestionProps): ReactNod
         <legend>{question.question}</legend>
         {question.choices.map((text, index) => (
           <label key={uniqueKey(text)} className="choice">
-            <input type="radio" name="mistake" checked={choice === index} onChange={() => setChoice(index)} />
+            <input type="radio" name="bug" checked={choice === index} onChange={() => setChoice(index)} />
             <span>{text}</span>
           </label>
         ))}
@@ -117,7 +117,7 @@ function Hint({ text }: { readonly text: string }): ReactNode {
   );
 }
 
-const SUBJECT = "mistake";
+const SUBJECT = "exercise";
 
 let stopWatching = (): void => {};
 
@@ -136,11 +136,11 @@ function useViolationNotice(name: string, isOpen: boolean): void {
 }
 
 function watch(file: string): () => void {
-  const stop = useRun.subscribe(({ source, judgement }, before) => {
+  const stop = useRun.subscribe(({ source, report }, before) => {
     if (source?.file !== file) {
       stop();
       dismiss(SUBJECT);
-    } else if (judgement !== before.judgement) notifyViolation(judgement?.checks ?? []);
+    } else if (report !== before.report) notifyViolation(report?.checks ?? []);
   });
   return stop;
 }
@@ -150,6 +150,6 @@ function notifyViolation(checks: readonly { readonly verdict: string }[]): void 
   notify({
     subject: SUBJECT,
     text: "A check is violated.",
-    action: { word: "Identify the bug", run: () => setView({ tab: "lesson", isLessonOpen: true }) },
+    action: { label: "Identify the bug", run: () => setView({ tab: "lesson", isLessonOpen: true }) },
   });
 }

@@ -11,7 +11,7 @@ export interface Exercise {
   readonly name: string;
   /** Display title, such as `Raft 3`. */
   readonly title: string;
-  readonly mistake: ExerciseBug;
+  readonly bug: ExerciseBug;
   readonly question: Prediction;
 }
 
@@ -28,7 +28,7 @@ export const exercises: readonly (readonly [protocol: string, readonly Exercise[
   transactional,
   spanner,
   twoPhase,
-].map((all) => [all.title, all.mistakes.map((mistake, index) => toExercise(all, mistake, index))]);
+].map((all) => [all.title, all.bugs.map((bug, index) => toExercise(all, bug, index))]);
 
 const inOrder = exercises.flatMap(([, group]) => group);
 
@@ -40,13 +40,13 @@ export function exerciseAfter(name: string): Exercise | undefined {
   return inOrder[inOrder.findIndex((exercise) => exercise.name === name) + 1];
 }
 
-function toExercise(all: ProtocolExercises, mistake: ExerciseBug, index: number): Exercise {
-  const right = mistake.does;
-  const choices = [right, ...distractors(all, mistake, index)].toSorted();
+function toExercise(all: ProtocolExercises, bug: ExerciseBug, index: number): Exercise {
+  const right = bug.does;
+  const choices = [right, ...distractors(all, bug, index)].toSorted();
   return {
     name: `${all.name}-${index + 1}`,
     title: `${all.title} ${index + 1}`,
-    mistake,
+    bug,
     question: {
       question: "Which rule does the code break?",
       choices,
@@ -60,10 +60,10 @@ function toExercise(all: ProtocolExercises, mistake: ExerciseBug, index: number)
  * wrapping around.
  */
 function distractors(
-  { mistakes, others }: ProtocolExercises,
+  { bugs, others }: ProtocolExercises,
   own: ExerciseBug,
   index: number,
 ): readonly string[] {
-  const following = [...mistakes.slice(index + 1), ...mistakes.slice(0, index)].map(({ does }) => does);
+  const following = [...bugs.slice(index + 1), ...bugs.slice(0, index)].map(({ does }) => does);
   return (own.others ?? [...following, ...others]).slice(0, 3);
 }

@@ -14,9 +14,9 @@ interface Props {
 /**
  * Shows the correct answer, the protocol's rule next to the buggy one, and a link to a schedule that exposes the bug.
  */
-export function Explanation({ exercise: { question, mistake }, chosen }: Props): ReactNode {
+export function Explanation({ exercise: { question, bug }, chosen }: Props): ReactNode {
   const right = question.answer - 1;
-  const name = `known-bad/${mistake.scenario}`;
+  const name = `known-bad/${bug.scenario}`;
   return (
     <section className="predict" aria-label="The bug">
       <h2>{chosen === right ? "Correct" : "Incorrect"}</h2>
@@ -31,17 +31,17 @@ export function Explanation({ exercise: { question, mistake }, chosen }: Props):
           </li>
         ))}
       </ul>
-      <dl className="mistake-lines">
+      <dl className="bug-lines">
         <dt>The protocol</dt>
         <dd>
-          <Rule text={mistake.right} other={mistake.wrong} />
+          <Rule text={bug.right} other={bug.wrong} />
         </dd>
         <dt>This code</dt>
         <dd className="wrong">
-          <Rule text={mistake.wrong} other={mistake.right} />
+          <Rule text={bug.wrong} other={bug.right} />
         </dd>
       </dl>
-      <p className="xs quiet">{mistake.source}</p>
+      <p className="xs quiet">{bug.source}</p>
       <p className="read">{details[name]?.summary}</p>
       <p>
         <a className="button outline" href={runHash({ name })}>

@@ -7,7 +7,7 @@ export const abd: ProtocolExercises = {
   name: "abd",
   title: "ABD register",
   others: ["A replica replaces its value with an older one that arrives late."],
-  mistakes: [
+  bugs: [
     {
       scenario: "abd-minority-quorum",
       does: "An operation completes with responses from fewer than a majority.",
@@ -43,7 +43,7 @@ export const quorum: ProtocolExercises = {
     "A write completes with fewer than w acknowledgments.",
     "A read returns the oldest of the versions that it finds.",
   ],
-  mistakes: [
+  bugs: [
     {
       scenario: "quorum-ack-before-write",
       does: ACKNOWLEDGED_TOO_SOON,
@@ -68,7 +68,7 @@ export const chain: ProtocolExercises = {
   name: "chain",
   title: "Chain replication",
   others: ["A server forwards updates in a different order than it received them."],
-  mistakes: [
+  bugs: [
     {
       scenario: "chain-ignore-lease",
       does: "A server that was removed from the chain continues to serve reads.",
@@ -101,7 +101,7 @@ export const primaryBackup: ProtocolExercises = {
   name: "backup",
   title: "Primary and backups",
   others: ["A backup acknowledges entries before they are on disk."],
-  mistakes: [
+  bugs: [
     {
       scenario: "primary-backup-shorter-log",
       does: "A backup becomes the primary although another node has entries that it lacks.",

@@ -12,7 +12,7 @@ export const transactional: ProtocolExercises = {
   name: "database",
   title: "Transactions",
   others: [],
-  mistakes: [
+  bugs: [
     {
       scenario: "transactional-ack-before-sync",
       does: NOT_DURABLE,
@@ -69,7 +69,7 @@ export const spanner: ProtocolExercises = {
     "A commit is acknowledged before its timestamp has passed everywhere.",
     "A transaction commits although one of its shards has not prepared it.",
   ],
-  mistakes: [
+  bugs: [
     {
       scenario: "spanner-forget-prepared",
       does: "A shard loses its prepared transactions when it crashes.",
@@ -98,7 +98,7 @@ export const twoPhase: ProtocolExercises = {
     "A resource manager votes before its part is on disk.",
     "The coordinator commits when a majority has voted for it.",
   ],
-  mistakes: [
+  bugs: [
     {
       scenario: "two-phase-unilateral-abort",
       does: "A resource manager that has voted aborts after a timeout.",

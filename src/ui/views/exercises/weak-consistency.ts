@@ -12,7 +12,7 @@ export const multiLeader: ProtocolExercises = {
   name: "replicated-data",
   title: "Replicated data types",
   others: [],
-  mistakes: [
+  bugs: [
     {
       scenario: "multi-leader-merge-by-sum",
       does: "A replica adds the counts that it receives to those that it holds.",
@@ -69,7 +69,7 @@ export const causal: ProtocolExercises = {
     "A replica shows only the writes of its own clients.",
     "A replica never receives a write that was lost in transit.",
   ],
-  mistakes: [
+  bugs: [
     {
       scenario: "causal-no-dependencies",
       does: "A write is visible as soon as it arrives, before the writes that it depends on.",

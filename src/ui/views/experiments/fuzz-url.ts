@@ -6,10 +6,10 @@ export function fuzzHash({ of, seed, set = [] }: ScenarioRef): string {
   if (seed !== undefined) query.set("seed", seed);
   for (const [path, value] of set) query.append("set", `${path}=${value}`);
   const text = query.toString();
-  return `#/failures/${of}${text === "" ? "" : `?${text}`}`;
+  return `#/fuzz/${of}${text === "" ? "" : `?${text}`}`;
 }
 
-/** Parses the path after `#/failures/` and its query string. Inverse of `fuzzHash`. */
+/** Parses the path after `#/fuzz/` and its query string. Inverse of `fuzzHash`. */
 export function parseFuzzUrl(of: string, query: string): ScenarioRef {
   const { seed, set } = parseRunUrlParams(of, query);
   return { of, ...(seed === undefined ? {} : { seed }), ...(set === undefined ? {} : { set }) };

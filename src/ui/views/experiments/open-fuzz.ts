@@ -8,6 +8,6 @@ import { fuzzHash } from "./fuzz-url.ts";
 export async function openFuzzPage(): Promise<void> {
   if (isUnsolvedExercise())
     return notify({ subject: "link", text: "Find this run's bug first: fuzzing would reveal it." });
-  const address = await currentScenarioRef();
-  if (address !== undefined) goTo(fuzzHash(address));
+  const urlParams = await currentScenarioRef();
+  if (urlParams !== undefined) goTo(fuzzHash(urlParams));
 }

@@ -12,6 +12,7 @@ import { sweepHash } from "./sweep-url.ts";
 export async function openSweep(name?: string): Promise<void> {
   if (isUnsolvedExercise())
     return notify({ subject: "link", text: "Find this run's bug first: a sweep would reveal its settings." });
-  const address = await currentScenarioRef();
-  if (address !== undefined) goTo(sweepHash({ ...address, vary: name === undefined ? [] : [[name, ""]] }));
+  const urlParams = await currentScenarioRef();
+  if (urlParams !== undefined)
+    goTo(sweepHash({ ...urlParams, vary: name === undefined ? [] : [[name, ""]] }));
 }

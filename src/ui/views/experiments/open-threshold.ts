@@ -4,6 +4,6 @@ import { thresholdHash } from "./threshold-url.ts";
 
 /** Opens the recovery threshold search for the current run, including its edits. */
 export async function openThresholdSearch(): Promise<void> {
-  const address = await currentScenarioRef();
-  if (address !== undefined) goTo(thresholdHash(address));
+  const urlParams = await currentScenarioRef();
+  if (urlParams !== undefined) goTo(thresholdHash(urlParams));
 }

@@ -22,10 +22,10 @@ export interface SweepUrl extends ScenarioRef {
   /** Zero-based index of the selected combination. */
   readonly cell?: number;
   /** Constraint and cost for finding the cheapest combination instead of running a sweep. */
-  readonly keep?: string;
+  readonly constraint?: string;
   readonly cost?: string;
   /** Whether to run a sensitivity analysis instead of a sweep. */
-  readonly matter?: true;
+  readonly sensitivity?: true;
 }
 
 export function sweepHash({ of, seed, set = [], vary, metrics = [], ...rest }: SweepUrl): string {
@@ -37,7 +37,7 @@ export function sweepHash({ of, seed, set = [], vary, metrics = [], ...rest }: S
   for (const [name, value] of Object.entries(rest))
     if (value !== undefined && value !== "") query.set(name, String(value));
   // Without the format version, metric names are read as version 1 names.
-  if (["metric", "show", "against", "keep", "cost"].some((name) => query.has(name)))
+  if (["metric", "show", "against", "constraint", "cost"].some((name) => query.has(name)))
     query.set("lightcone", "2");
   const text = query.toString();
   return `#/sweep/${of}${text === "" ? "" : `?${text}`}`;
@@ -53,7 +53,7 @@ export function parseSweepUrl(of: string, query: string): SweepUrl {
   });
   const metrics = fields.getAll("metric");
   const [seeds, cell] = [countOf(fields.get("seeds")), countOf(fields.get("cell"))];
-  const textFields = (["sample", "show", "against", "keep", "cost"] as const).flatMap((name) => {
+  const textFields = (["sample", "show", "against", "constraint", "cost"] as const).flatMap((name) => {
     const text = fields.get(name);
     return text === null ? [] : [[name, text] as const];
   });
@@ -66,7 +66,7 @@ export function parseSweepUrl(of: string, query: string): SweepUrl {
     ...(seeds === undefined || seeds === 0 ? {} : { seeds }),
     ...(cell === undefined ? {} : { cell }),
     ...Object.fromEntries(textFields),
-    ...(fields.has("matter") ? { matter: true } : {}),
+    ...(fields.has("sensitivity") ? { sensitivity: true } : {}),
   };
 }
 

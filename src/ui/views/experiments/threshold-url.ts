@@ -13,10 +13,10 @@ export function thresholdHash({ of, seed, set = [], range }: ThresholdUrl): stri
   for (const [path, value] of set) query.append("set", `${path}=${value}`);
   if (range !== undefined) query.set("range", range);
   const text = query.toString();
-  return `#/boundary/${of}${text === "" ? "" : `?${text}`}`;
+  return `#/threshold/${of}${text === "" ? "" : `?${text}`}`;
 }
 
-/** Parses the path after `#/boundary/` and its query string. Inverse of `thresholdHash`. */
+/** Parses the path after `#/threshold/` and its query string. Inverse of `thresholdHash`. */
 export function parseThresholdUrl(of: string, query: string): ThresholdUrl {
   const { seed, set } = parseRunUrlParams(of, query);
   const range = new URLSearchParams(query).get("range");

@@ -25,7 +25,7 @@ export function useOpenFile(className: string): { readonly button: ReactNode; re
         onClick={() => input.current?.click()}
       >
         <FolderOpenIcon />
-        <span className="word">Open a file</span>
+        <span className="button-label">Open a file</span>
       </button>
     ),
     input: (

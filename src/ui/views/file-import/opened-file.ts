@@ -1,3 +1,5 @@
+import { isCourseFile } from "../../../scenario/migrate/v1-web-app.ts";
+
 /** A local file. It stays in memory until the web app is closed and is never uploaded. */
 export interface OpenedFile {
   readonly file: string;
@@ -27,9 +29,9 @@ export async function openFiles(files: readonly File[]): Promise<boolean> {
   }
   const lesson = files.find((file) => /\.md$/i.test(file.name));
   const text = await document.text();
-  if (text.includes("lightcone-path")) {
+  if (isCourseFile(text)) {
     const { pack } = await import("../../run/link/pack.ts");
-    location.hash = `#/path/${await pack(text)}`;
+    location.hash = `#/course/${await pack(text)}`;
   } else openFile({ file: document.name, text, lesson: await lesson?.text() });
   return true;
 }

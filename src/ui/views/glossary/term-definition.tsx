@@ -6,12 +6,12 @@ import { runHash } from "../../shared/navigation/route.ts";
 import type { Term } from "./terms.ts";
 
 /** Shows a term's definition and a scenario that demonstrates it. */
-export function TermDefinition({ term: { names, says, lesson } }: { readonly term: Term }): ReactNode {
+export function TermDefinition({ term: { names, description, lesson } }: { readonly term: Term }): ReactNode {
   const entry = findScenario(lesson);
   return (
     <>
       <h2>{names[0]}</h2>
-      <p>{says}</p>
+      <p>{description}</p>
       {entry !== undefined && (
         <>
           <Preview entry={entryOf(entry)} beforeQuestion />

@@ -3,7 +3,7 @@ export interface Term {
   /** The display name, followed by aliases that are also matched in text. Lowercase except for proper names. */
   readonly names: readonly [string, ...string[]];
   /** Definition of at most two sentences. */
-  readonly says: string;
+  readonly description: string;
   /** Scenario that demonstrates the term. */
   readonly lesson: string;
 }
@@ -11,322 +11,367 @@ export interface Term {
 export const terms: readonly Term[] = [
   {
     names: ["replica"],
-    says: "One of several servers that store a copy of the same data.",
+    description: "One of several servers that store a copy of the same data.",
     lesson: "replication/synchronous-replication",
   },
   {
     names: ["primary"],
-    says: "The replica that accepts all writes and replicates them to the other replicas, its backups.",
+    description:
+      "The replica that accepts all writes and replicates them to the other replicas, its backups.",
     lesson: "replication/synchronous-replication",
   },
   {
     names: ["failover"],
-    says: "Promoting another server to replace one that has failed. It relies on failure detection, which can be wrong.",
+    description:
+      "Promoting another server to replace one that has failed. It relies on failure detection, which can be wrong.",
     lesson: "replication/async-failover",
   },
   {
     names: ["split brain"],
-    says: "Two servers both act as leader and accept writes. Their histories diverge, and both cannot be preserved.",
+    description:
+      "Two servers both act as leader and accept writes. Their histories diverge, and both cannot be preserved.",
     lesson: "replication/split-brain",
   },
   {
     names: ["fencing"],
-    says: "Preventing a deposed leader from doing harm by rejecting its messages. It works even if the old leader does not know that it was replaced.",
+    description:
+      "Preventing a deposed leader from doing harm by rejecting its messages. It works even if the old leader does not know that it was replaced.",
     lesson: "replication/fencing",
   },
   {
     names: ["quorum"],
-    says: "The minimum number of nodes that must take part in an operation. If two quorums intersect, at least one node sees both operations.",
+    description:
+      "The minimum number of nodes that must take part in an operation. If two quorums intersect, at least one node sees both operations.",
     lesson: "replication/quorum-overlap",
   },
   {
     names: ["majority"],
-    says: "More than half of all nodes, counting those that are down. Any two majorities intersect.",
+    description: "More than half of all nodes, counting those that are down. Any two majorities intersect.",
     lesson: "consensus/leader-partition",
   },
   {
     names: ["sloppy quorum"],
-    says: "A quorum in which fallback nodes accept writes when too few of a key's replicas are reachable. Read and write quorums then may not intersect.",
+    description:
+      "A quorum in which fallback nodes accept writes when too few of a key's replicas are reachable. Read and write quorums then may not intersect.",
     lesson: "replication/sloppy-quorum",
   },
   {
     names: ["hinted handoff"],
-    says: "A node stores a write on behalf of an unreachable replica and delivers it when that replica recovers.",
+    description:
+      "A node stores a write on behalf of an unreachable replica and delivers it when that replica recovers.",
     lesson: "replication/sloppy-quorum",
   },
   {
     names: ["tombstone", "tombstones"],
-    says: "A timestamped marker that records a deletion. It supersedes older values that other replicas still store.",
+    description:
+      "A timestamped marker that records a deletion. It supersedes older values that other replicas still store.",
     lesson: "replication/tombstone-resurrection",
   },
   {
     names: ["term", "terms"],
-    says: "In Raft, a numbered period that begins with an election and has at most one leader. Messages from an older term are rejected.",
+    description:
+      "In Raft, a numbered period that begins with an election and has at most one leader. Messages from an older term are rejected.",
     lesson: "consensus/first-election",
   },
   {
     names: ["epoch", "epochs"],
-    says: "A number that increases with every leader change. Messages from an older epoch are rejected.",
+    description:
+      "A number that increases with every leader change. Messages from an older epoch are rejected.",
     lesson: "replication/fencing",
   },
   {
     names: ["ballot", "ballots"],
-    says: "In Paxos, the number of a proposer's attempt. Acceptors promise to ignore lower ones.",
+    description: "In Paxos, the number of a proposer's attempt. Acceptors promise to ignore lower ones.",
     lesson: "consensus/dueling-proposers",
   },
   {
     names: ["election", "elections"],
-    says: "The process by which nodes choose a leader. Each node votes at most once per term, and the winner needs a majority.",
+    description:
+      "The process by which nodes choose a leader. Each node votes at most once per term, and the winner needs a majority.",
     lesson: "consensus/first-election",
   },
   {
     names: ["split vote"],
-    says: "An election in which no candidate wins a majority. The candidates retry after randomized timeouts.",
+    description:
+      "An election in which no candidate wins a majority. The candidates retry after randomized timeouts.",
     lesson: "consensus/split-vote",
   },
   {
     names: ["heartbeat", "heartbeats"],
-    says: "A periodic message that shows that its sender is alive. A leader whose heartbeats stop is replaced.",
+    description:
+      "A periodic message that shows that its sender is alive. A leader whose heartbeats stop is replaced.",
     lesson: "consensus/leader-partition",
   },
   {
     names: ["PreVote"],
-    says: "A Raft extension in which a candidate checks that it could win before incrementing its term. It keeps a rejoining node from deposing a healthy leader.",
+    description:
+      "A Raft extension in which a candidate checks that it could win before incrementing its term. It keeps a rejoining node from deposing a healthy leader.",
     lesson: "consensus/flapping-link-with-prevote",
   },
   {
     names: ["CheckQuorum"],
-    says: "A leader that no longer hears from a majority steps down by itself.",
+    description: "A leader that no longer hears from a majority steps down by itself.",
     lesson: "consensus/flapping-link-with-prevote",
   },
   {
     names: ["lease", "leases"],
-    says: "A grant of authority that expires after a fixed duration. Its holder may act without coordination, provided that clock drift is bounded.",
+    description:
+      "A grant of authority that expires after a fixed duration. Its holder may act without coordination, provided that clock drift is bounded.",
     lesson: "consensus/lease-read",
   },
   {
     names: ["partition", "network partition"],
-    says: "A network failure in which groups of nodes keep running but cannot communicate with each other.",
+    description:
+      "A network failure in which groups of nodes keep running but cannot communicate with each other.",
     lesson: "consensus/leader-partition",
   },
   {
     names: ["stream partition"],
-    says: "An ordered part of a stream's log. One consumer of each group reads it.",
+    description: "An ordered part of a stream's log. One consumer of each group reads it.",
     lesson: "messages/consumer-lag",
   },
   {
     names: ["linearizable", "linearizability"],
-    says: "Every operation appears to take effect atomically between its invocation and its response, as if there were one copy of the data. A read therefore reflects every write acknowledged before it began.",
+    description:
+      "Every operation appears to take effect atomically between its invocation and its response, as if there were one copy of the data. A read therefore reflects every write acknowledged before it began.",
     lesson: "consistency/cp-partition",
   },
   {
     names: ["sequential consistency", "sequentially consistent", "sequential"],
-    says: "All operations appear to execute in one total order that preserves each client's order. That order need not match real time, so reads can be stale.",
+    description:
+      "All operations appear to execute in one total order that preserves each client's order. That order need not match real time, so reads can be stale.",
     lesson: "consistency/follower-reads",
   },
   {
     names: ["causal consistency", "causally consistent", "causal", "causality"],
-    says: "No client observes an effect before its cause, such as a reply before its question. Concurrent operations may be observed in different orders.",
+    description:
+      "No client observes an effect before its cause, such as a reply before its question. Concurrent operations may be observed in different orders.",
     lesson: "consistency/causal-order",
   },
   {
     names: ["eventual consistency", "eventually consistent", "converge"],
-    says: "Once writes stop and all messages are delivered, all replicas converge to the same state. It does not constrain what reads return until then.",
+    description:
+      "Once writes stop and all messages are delivered, all replicas converge to the same state. It does not constrain what reads return until then.",
     lesson: "consistency/ap-partition",
   },
   {
     names: ["PRAM"],
-    says: "All clients see the writes of any one client in the order in which it made them. Writes of different clients may be seen in any order.",
+    description:
+      "All clients see the writes of any one client in the order in which it made them. Writes of different clients may be seen in any order.",
     lesson: "consistency/causality-violation",
   },
   {
     names: ["read your writes", "read-your-writes"],
-    says: "A session guarantee: a client's reads reflect its own earlier writes.",
+    description: "A session guarantee: a client's reads reflect its own earlier writes.",
     lesson: "consistency/read-your-writes",
   },
   {
     names: ["monotonic reads", "monotonic-reads"],
-    says: "A client that has seen a value never reads an older one later.",
+    description: "A client that has seen a value never reads an older one later.",
     lesson: "consistency/monotonic-reads",
   },
   {
     names: ["serializable", "serializability"],
-    says: "Transactions have the same outcome as if they had executed one at a time, in some order.",
+    description: "Transactions have the same outcome as if they had executed one at a time, in some order.",
     lesson: "transactions/write-skew-serializable",
   },
   {
     names: ["snapshot isolation"],
-    says: "Each transaction reads from a snapshot taken when it began. It aborts if a concurrent transaction has committed a write to a key that it also writes.",
+    description:
+      "Each transaction reads from a snapshot taken when it began. It aborts if a concurrent transaction has committed a write to a key that it also writes.",
     lesson: "transactions/write-skew",
   },
   {
     names: ["write skew"],
-    says: "An anomaly in which two concurrent transactions read the same data and write different keys. Each is correct alone, but together they violate an invariant.",
+    description:
+      "An anomaly in which two concurrent transactions read the same data and write different keys. Each is correct alone, but together they violate an invariant.",
     lesson: "transactions/write-skew",
   },
   {
     names: ["lost update"],
-    says: "An anomaly in which two clients read a value and both write a new one. The second write overwrites the first without having observed it.",
+    description:
+      "An anomaly in which two clients read a value and both write a new one. The second write overwrites the first without having observed it.",
     lesson: "transactions/lost-update",
   },
   {
     names: ["commit wait"],
-    says: "A commit is acknowledged only when its timestamp has certainly passed. No later transaction can then get an earlier timestamp.",
+    description:
+      "A commit is acknowledged only when its timestamp has certainly passed. No later transaction can then get an earlier timestamp.",
     lesson: "transactions/commit-wait",
   },
   {
     names: ["Lamport clock", "Lamport timestamp"],
-    says: "A logical clock: a counter that increases with each event and is carried by each message. A cause always has a smaller timestamp than its effect.",
+    description:
+      "A logical clock: a counter that increases with each event and is carried by each message. A cause always has a smaller timestamp than its effect.",
     lesson: "clocks/lamport-and-vector",
   },
   {
     names: ["vector clock", "vector clocks"],
-    says: "A logical clock with one counter per node. It determines whether one event happened before another or the two are concurrent.",
+    description:
+      "A logical clock with one counter per node. It determines whether one event happened before another or the two are concurrent.",
     lesson: "clocks/lamport-and-vector",
   },
   {
     names: ["hybrid logical clock"],
-    says: "A clock whose timestamps stay close to physical time and still order causes before effects.",
+    description:
+      "A clock whose timestamps stay close to physical time and still order causes before effects.",
     lesson: "clocks/hybrid-logical-clock",
   },
   {
     names: ["last write wins", "last-write-wins"],
-    says: "Conflict resolution that keeps the write with the later timestamp and discards the other. Clock skew can make the older write win.",
+    description:
+      "Conflict resolution that keeps the write with the later timestamp and discards the other. Clock skew can make the older write win.",
     lesson: "consistency/lww-clock-skew",
   },
   {
     names: ["CRDT", "conflict-free"],
-    says: "Conflict-free replicated data type: a data type whose replicas can be merged in any order with the same result.",
+    description:
+      "Conflict-free replicated data type: a data type whose replicas can be merged in any order with the same result.",
     lesson: "consistency/or-set",
   },
   {
     names: ["retry storm"],
-    says: "A feedback loop in which clients retry requests that timed out, and the added load causes more timeouts.",
+    description:
+      "A feedback loop in which clients retry requests that timed out, and the added load causes more timeouts.",
     lesson: "overload/retry-storm",
   },
   {
     names: ["metastable failure", "metastable"],
-    says: "A failure that persists after its trigger is gone, because a feedback loop such as retries sustains it.",
+    description:
+      "A failure that persists after its trigger is gone, because a feedback loop such as retries sustains it.",
     lesson: "overload/retry-storm",
   },
   {
     names: ["backoff"],
-    says: "A delay before a retry, usually increasing with each attempt.",
+    description: "A delay before a retry, usually increasing with each attempt.",
     lesson: "overload/thundering-herd",
   },
   {
     names: ["jitter"],
-    says: "Random variation added to a delay so that clients do not all retry at the same time.",
+    description: "Random variation added to a delay so that clients do not all retry at the same time.",
     lesson: "overload/thundering-herd",
   },
   {
     names: ["circuit breaker", "breaker"],
-    says: "A client-side mechanism that stops calling a service that fails too often. After a delay, it allows a few trial requests to test for recovery.",
+    description:
+      "A client-side mechanism that stops calling a service that fails too often. After a delay, it allows a few trial requests to test for recovery.",
     lesson: "overload/circuit-breaker-false-trip",
   },
   {
     names: ["retry budget"],
-    says: "A limit on retries, typically as a fraction of all requests. It bounds the extra load when most requests fail.",
+    description:
+      "A limit on retries, typically as a fraction of all requests. It bounds the extra load when most requests fail.",
     lesson: "overload/retry-storm-mitigations",
   },
   {
     names: ["goodput"],
-    says: "The rate of requests that succeed while the client is still waiting for them. It excludes errors and late responses.",
+    description:
+      "The rate of requests that succeed while the client is still waiting for them. It excludes errors and late responses.",
     lesson: "overload/load-shedding",
   },
   {
     names: ["timeout"],
-    says: "The maximum time to wait for a response or other event. A request that times out may still take effect.",
+    description:
+      "The maximum time to wait for a response or other event. A request that times out may still take effect.",
     lesson: "overload/aggressive-timeouts",
   },
   {
     names: ["deadline propagation"],
-    says: "Passing a request's deadline to downstream calls, so that services can skip work whose result is no longer needed.",
+    description:
+      "Passing a request's deadline to downstream calls, so that services can skip work whose result is no longer needed.",
     lesson: "overload/deadline-propagation",
   },
   {
     names: ["load shedding"],
-    says: "Rejecting some requests during overload so that the rest complete in time.",
+    description: "Rejecting some requests during overload so that the rest complete in time.",
     lesson: "overload/load-shedding",
   },
   {
     names: ["bulkhead"],
-    says: "A limit on concurrent calls to one dependency. It keeps a slow dependency from exhausting the caller's capacity.",
+    description:
+      "A limit on concurrent calls to one dependency. It keeps a slow dependency from exhausting the caller's capacity.",
     lesson: "overload/thread-pool-exhaustion",
   },
   {
     names: ["hedged request", "hedging"],
-    says: "A second copy of a request, sent when the first has not completed after a delay. The first response wins, which reduces tail latency.",
+    description:
+      "A second copy of a request, sent when the first has not completed after a delay. The first response wins, which reduces tail latency.",
     lesson: "overload/hedged-requests",
   },
   {
     names: ["tail latency"],
-    says: "The latency of the slowest requests, measured at a high percentile such as p99.",
+    description: "The latency of the slowest requests, measured at a high percentile such as p99.",
     lesson: "overload/hedged-requests",
   },
   {
     names: ["thundering herd"],
-    says: "A load spike caused by many clients sending or retrying requests at the same time.",
+    description: "A load spike caused by many clients sending or retrying requests at the same time.",
     lesson: "overload/thundering-herd",
   },
   {
     names: ["SLO", "service level objective"],
-    says: "Service level objective: a target for the fraction of requests that succeed, often within a latency limit. The fraction allowed to fail is the error budget.",
+    description:
+      "Service level objective: a target for the fraction of requests that succeed, often within a latency limit. The fraction allowed to fail is the error budget.",
     lesson: "caches/stampede",
   },
   {
     names: ["TTL", "time to live"],
-    says: "Time to live: how long an entry remains valid before it expires.",
+    description: "Time to live: how long an entry remains valid before it expires.",
     lesson: "caches/synchronized-expiry",
   },
   {
     names: ["cache stampede"],
-    says: "A load spike that occurs when a popular cache entry expires and many concurrent requests miss and recompute it.",
+    description:
+      "A load spike that occurs when a popular cache entry expires and many concurrent requests miss and recompute it.",
     lesson: "caches/stampede",
   },
   {
     names: ["consumer lag"],
-    says: "The number of messages in a stream that a consumer group has not yet processed.",
+    description: "The number of messages in a stream that a consumer group has not yet processed.",
     lesson: "messages/consumer-lag",
   },
   {
     names: ["rebalance", "rebalances"],
-    says: "The reassignment of a stream's partitions when a consumer joins or leaves its group. Consumption pauses until it completes.",
+    description:
+      "The reassignment of a stream's partitions when a consumer joins or leaves its group. Consumption pauses until it completes.",
     lesson: "messages/consumer-lag",
   },
   {
     names: ["write-ahead log"],
-    says: "A log on disk to which a server appends each command before responding. After a crash, replaying it restores every acknowledged write.",
+    description:
+      "A log on disk to which a server appends each command before responding. After a crash, replaying it restores every acknowledged write.",
     lesson: "replication/single-point-of-failure",
   },
   {
     names: ["sync", "syncs"],
-    says: "Flushing buffered writes to durable storage (fsync). Writes that were not synced may be lost in a crash.",
+    description:
+      "Flushing buffered writes to durable storage (fsync). Writes that were not synced may be lost in a crash.",
     lesson: "consensus/unsynced-entries",
   },
   {
     names: ["raft/election-safety"],
-    says: "At most one leader is elected in a term.",
+    description: "At most one leader is elected in a term.",
     lesson: "consensus/split-vote",
   },
   {
     names: ["raft/log-matching"],
-    says: "If two logs have an entry with the same index and term, they are identical up to that entry.",
+    description:
+      "If two logs have an entry with the same index and term, they are identical up to that entry.",
     lesson: "consensus/leader-partition",
   },
   {
     names: ["raft/leader-append-only"],
-    says: "A leader only appends to its log. It never overwrites or deletes an entry.",
+    description: "A leader only appends to its log. It never overwrites or deletes an entry.",
     lesson: "consensus/leader-partition",
   },
   {
     names: ["raft/leader-completeness"],
-    says: "An entry that was committed is in the log of every later leader.",
+    description: "An entry that was committed is in the log of every later leader.",
     lesson: "consensus/unsynced-entries",
   },
   {
     names: ["raft/state-machine-safety"],
-    says: "No two nodes apply different commands at the same log index.",
+    description: "No two nodes apply different commands at the same log index.",
     lesson: "consensus/random-nemesis",
   },
 ];

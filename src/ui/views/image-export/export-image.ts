@@ -55,7 +55,7 @@ export async function exportImage(
 
 /** Renders the displayed topology views, with run A first. */
 function topologies(maxCount: number): Drawing[] {
-  const shown = [...document.querySelectorAll("svg.stage-drawing")].slice(0, maxCount);
+  const shown = [...document.querySelectorAll("svg.topology-drawing")].slice(0, maxCount);
   return shown.flatMap((stage, index) => renderTopologySvg(stage, PREFIXES[index]!) ?? []);
 }
 

@@ -115,12 +115,12 @@ export function leaderCommands(name: string, others: readonly string[]): FaultCh
 /** Fault plan entries that heal network conditions. Each applies to the whole network. */
 const HEAL_ENTRIES: readonly {
   readonly yaml: string;
-  readonly words: readonly (readonly [Condition, string])[];
+  readonly labels: readonly (readonly [Condition, string])[];
   readonly label: (words: string) => string;
 }[] = [
   {
     yaml: "heal: partitions",
-    words: [
+    labels: [
       ["cut", "cuts"],
       ["partition", "partitions"],
     ],
@@ -128,7 +128,7 @@ const HEAL_ENTRIES: readonly {
   },
   {
     yaml: "heal: links",
-    words: [
+    labels: [
       ["slow-link", "slow"],
       ["packet-loss", "lossy"],
       ["duplicate", "duplicating"],
@@ -143,9 +143,9 @@ const HEAL_ENTRIES: readonly {
  * each label lists every condition in `inForce` that the item heals.
  */
 function healChoices(here: ReadonlySet<Condition>, inForce: ReadonlySet<Condition>): FaultChoice[] {
-  return HEAL_ENTRIES.filter(({ words }) => words.some(([kind]) => here.has(kind))).map(
-    ({ yaml, words, label }) => {
-      const lifted = words.filter(([kind]) => inForce.has(kind)).map(([, word]) => word);
+  return HEAL_ENTRIES.filter(({ labels }) => labels.some(([kind]) => here.has(kind))).map(
+    ({ yaml, labels, label }) => {
+      const lifted = labels.filter(([kind]) => inForce.has(kind)).map(([, word]) => word);
       return { label: label(formatWordList(lifted)), yaml };
     },
   );

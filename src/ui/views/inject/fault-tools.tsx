@@ -38,11 +38,11 @@ export function UndoRedo({ info }: { readonly info: RunInfo }): ReactNode {
     <>
       <button type="button" className="small" disabled={!info.canUndo} onClick={() => void undo()}>
         <Undo2Icon />
-        <span className="word">Undo</span>
+        <span className="button-label">Undo</span>
       </button>
       <button type="button" className="small" disabled={!info.canRedo} onClick={() => void redo()}>
         <Redo2Icon />
-        <span className="word">Redo</span>
+        <span className="button-label">Redo</span>
       </button>
     </>
   );

@@ -7,7 +7,7 @@ export function InjectLabel(): ReactNode {
     <>
       <ZapIcon />
       <span>
-        Inject<span className="word"> a fault</span>
+        Inject<span className="button-label"> a fault</span>
       </span>
     </>
   );

@@ -111,7 +111,7 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
           groups.map((group) => <GroupChoice key={group.name} {...{ group, first, put, choice }} />)
         )}
       </fieldset>
-      <p className="partition-words" aria-live="polite">
+      <p className="partition-label" aria-live="polite">
         {isPartition(sides, isReplica)
           ? formatPartitionSides(sides, names, groups)
           : "A partition needs replicas on both sides"}

@@ -29,7 +29,7 @@ export function Claims({ claims }: Pick<RunReport, "claims">): ReactNode {
             {isForOtherSettings ? (
               <span className="verdict second">changed</span>
             ) : (
-              <VerdictMark verdict={verdict} word={TRUTH_LABELS[verdict]} />
+              <VerdictMark verdict={verdict} label={TRUTH_LABELS[verdict]} />
             )}
             <span>
               {description}

@@ -66,7 +66,7 @@ function EventDetails({ event }: { readonly event: number }): ReactNode {
  * similar.
  */
 function EventViolations({ event }: { readonly event: number }): ReactNode {
-  const checks = useRun((state) => state.judgement?.checks);
+  const checks = useRun((state) => state.report?.checks);
   const isHidden = useLesson(isWithheld);
   const broken = checks?.filter((check) => check.verdict === "invalid" && check.event === event) ?? [];
   const [first] = broken;

@@ -88,14 +88,14 @@ function Direction({ from, to }: Endpoints): ReactNode {
             : [...new Set(conditions)].map((kind) => CONDITION_LABELS[kind]).join("; ")}
         </span>
       </h3>
-      <Traffic from={from} to={to} onWay={messages.length} />
+      <Traffic from={from} to={to} inFlight={messages.length} />
       <MessageList title="In flight" messages={messages} names="to" />
     </section>
   );
 }
 
 /** Shows message counts and recent latency for one direction of a link, up to the playhead. */
-function Traffic({ from, to, onWay }: Endpoints & { readonly onWay: number }): ReactNode {
+function Traffic({ from, to, inFlight }: Endpoints & { readonly inFlight: number }): ReactNode {
   const info = useRun((state) => state.info);
   const data = useRun((state) => state.data);
   useRun((state) => state.version);
@@ -106,12 +106,12 @@ function Traffic({ from, to, onWay }: Endpoints & { readonly onWay: number }): R
   records.link.extend(data.columns);
   const { arrived, dropped, last } = records.link.countsUntil(event);
   const delays = records.link.delaysUntil(event, data.columns);
-  const sent = arrived + dropped + onWay + queued;
+  const sent = arrived + dropped + inFlight + queued;
   const facts: Fact[] = [
     { label: "sent", value: formatInteger(sent) },
     { label: "arrived", value: formatInteger(arrived) },
     { label: "dropped", value: formatInteger(dropped) },
-    { label: "in flight", value: formatInteger(onWay) },
+    { label: "in flight", value: formatInteger(inFlight) },
   ];
   if (queued > 0) facts.push({ label: "queued at the receiver", value: formatInteger(queued) });
   if (delays.length > 0)

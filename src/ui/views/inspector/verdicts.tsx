@@ -32,7 +32,7 @@ const StrongestLine = onDemand(
 
 /** Shows the verdicts for the whole run, linking each violation to its evidence. */
 export function Verdicts(): ReactNode {
-  const judgement = useRun((state) => state.judgement);
+  const report = useRun((state) => state.report);
   const done = useRun((state) => state.done);
   const budget = useRun((state) => state.budget);
   const computedUs = useRun((state) => state.computedUs);
@@ -50,8 +50,8 @@ export function Verdicts(): ReactNode {
             Show them now
           </button>
         </p>
-      ) : judgement !== undefined ? (
-        <ReportDetails judgement={judgement} />
+      ) : report !== undefined ? (
+        <ReportDetails report={report} />
       ) : (
         <p className="quiet">
           {done ? "Checking…" : `Computed to ${formatSeconds(computedUs, 1)} s; checked at the end.`}
@@ -82,9 +82,9 @@ function Finding({ conclusion }: { readonly conclusion: Conclusion }): ReactNode
   );
 }
 
-function ReportDetails({ judgement }: { readonly judgement: RunReport }): ReactNode {
+function ReportDetails({ report }: { readonly report: RunReport }): ReactNode {
   const first = useRun((state) => state.data?.violations[0]);
-  const { summary } = judgement;
+  const { summary } = report;
   const uniqueKey = createUniqueKeys();
   return (
     <>
@@ -99,20 +99,20 @@ function ReportDetails({ judgement }: { readonly judgement: RunReport }): ReactN
         </p>
       )}
       <ul className="verdicts">
-        {judgement.checks.map((check) => (
+        {report.checks.map((check) => (
           <Check key={`${check.name} ${check.why}`} check={check} />
         ))}
       </ul>
-      {judgement.checks.length > 0 && <SearchButton />}
+      {report.checks.length > 0 && <SearchButton />}
       <Suspense fallback={null}>
         <StrongestLine />
       </Suspense>
       <Suspense fallback={null}>
-        <Claims claims={judgement.claims} />
+        <Claims claims={report.claims} />
       </Suspense>
-      <Operations operations={judgement.operations} />
-      {judgement.untriggered !== undefined && <Untriggered settings={judgement.untriggered} />}
-      {judgement.metrics.length > 0 && <Metrics {...judgement} />}
+      <Operations operations={report.operations} />
+      {report.untriggered !== undefined && <Untriggered settings={report.untriggered} />}
+      {report.metrics.length > 0 && <Metrics {...report} />}
     </>
   );
 }
@@ -150,14 +150,14 @@ function SearchButton(): ReactNode {
 }
 
 function Check({ check }: { readonly check: CheckView }): ReactNode {
-  const { name, says, verdict, why } = check;
+  const { name, description, verdict, why } = check;
   return (
     <li>
       <CheckMark check={check} />
       <div>
         <details className="check-name">
           <summary>{check.label ?? name}</summary>
-          <p className="quiet">{says}</p>
+          <p className="quiet">{description}</p>
         </details>
         {verdict !== "valid" && why !== "" && <span className="quiet">{why}</span>}
         <Unexpected check={check} />

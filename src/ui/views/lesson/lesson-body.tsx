@@ -30,8 +30,8 @@ export function LessonBody({ text }: { readonly text: string }): ReactNode {
 
 /** Links to the next lesson. `lesson` is a scenario name or the URL of an external lesson. */
 function NextLesson({ lesson }: { readonly lesson: string }): ReactNode {
-  const path = findCourse(useView((state) => state.path));
-  const coursePosition = positionInCourse(path, lesson) ?? coursePositionOfUrl(lesson);
+  const course = findCourse(useView((state) => state.course));
+  const coursePosition = positionInCourse(course, lesson) ?? coursePositionOfUrl(lesson);
   const next = findNextLesson(lesson, coursePosition);
   const untilUs = useRun((state) => state.info?.untilUs ?? Infinity);
   const isSeen = usePlayhead((state) => state.seenUs >= untilUs);
@@ -42,8 +42,8 @@ function NextLesson({ lesson }: { readonly lesson: string }): ReactNode {
   return (
     <p className="lesson-next">
       {coursePosition !== undefined && (
-        <a className="path-place" href="#/gallery">
-          {coursePosition.path.title}, {coursePosition.step} of {coursePosition.path.steps.length}
+        <a className="course-position" href="#/gallery">
+          {coursePosition.course.title}, {coursePosition.step} of {coursePosition.course.steps.length}
         </a>
       )}
       {next === undefined ? (

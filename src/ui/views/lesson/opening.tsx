@@ -12,16 +12,16 @@ import "./opening.css";
 export function Opening(): ReactNode {
   const line = useLesson((state) => state.opening);
   const predict = useLesson((state) => state.predict);
-  const isAsked = usePlayhead(({ timeUs, gateUs, event }) => timeUs === gateUs && event >= 0);
+  const isQuestionPending = usePlayhead(({ timeUs, gateUs, event }) => timeUs === gateUs && event >= 0);
   useEffect(loadLesson, []);
   if (line === undefined || predict === undefined) return null;
   const uniqueKey = createUniqueKeys();
   return (
     <section className="opening" aria-label="What this is" tabIndex={-1}>
       {/* With reduced motion, the run starts at the question, so show the opening line too. */}
-      {isAsked && prefersReducedMotion() && <p className="opening-line">{line}</p>}
-      <h2>{isAsked ? predict.question : line}</h2>
-      {isAsked && (
+      {isQuestionPending && prefersReducedMotion() && <p className="opening-line">{line}</p>}
+      <h2>{isQuestionPending ? predict.question : line}</h2>
+      {isQuestionPending && (
         <p className="opening-choices">
           {predict.choices.map((text, index) => (
             <button

@@ -19,10 +19,10 @@ import { goToEvent } from "../../run/state/go-to.ts";
 export function PredictionForm(): ReactNode {
   const predict = useLesson((state) => state.predict);
   const answer = useLesson((state) => state.answer);
-  const isAsked = usePlayhead(({ timeUs, gateUs }) => timeUs >= gateUs);
+  const isQuestionPending = usePlayhead(({ timeUs, gateUs }) => timeUs >= gateUs);
   if (predict === undefined) return null;
   if (answer !== undefined) return <Answer predict={predict} answer={answer} />;
-  return isAsked ? <Question predict={predict} /> : <UpcomingQuestion predict={predict} />;
+  return isQuestionPending ? <Question predict={predict} /> : <UpcomingQuestion predict={predict} />;
 }
 
 /** Announces a question without showing it, because the user has not yet seen the events that it depends on. */
@@ -145,7 +145,7 @@ function Answer({ predict, answer }: AnswerProps): ReactNode {
           <button
             type="button"
             className="textual second"
-            onClick={() => useLesson.setState({ isImpatient: true })}
+            onClick={() => useLesson.setState({ isRevealedEarly: true })}
           >
             Explain it now
           </button>
@@ -159,9 +159,9 @@ function Answer({ predict, answer }: AnswerProps): ReactNode {
 function RecentKeyEvents(): ReactNode {
   const data = useRun((state) => state.data);
   useRun((state) => state.version);
-  const kinds = data === undefined ? [] : narratedKinds(data.moments);
-  usePlayhead((state) => data?.moments.countUntil(state.event, kinds));
-  const lines = data === undefined ? [] : recentKeyEvents(data.moments, playheadNow().event, kinds);
+  const kinds = data === undefined ? [] : narratedKinds(data.keyEvents);
+  usePlayhead((state) => data?.keyEvents.countUntil(state.event, kinds));
+  const lines = data === undefined ? [] : recentKeyEvents(data.keyEvents, playheadNow().event, kinds);
   const uniqueKey = createUniqueKeys();
   return (
     <ol className="so-far" aria-label="So far">

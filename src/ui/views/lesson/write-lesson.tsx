@@ -91,9 +91,9 @@ function Question(): ReactNode {
           onChange={(event) => change({ answer: Number(event.currentTarget.value) })}
         />
       </label>
-      <TimeInput words="Asked at" value={draft.at} onValue={(at) => change({ at })} />
+      <TimeInput label="Asked at" value={draft.at} onValue={(at) => change({ at })} />
       <TimeInput
-        words="Answer revealed at"
+        label="Answer revealed at"
         value={draft.revealAt}
         onValue={(revealAt) => change({ revealAt })}
       />
@@ -114,15 +114,15 @@ function Question(): ReactNode {
 }
 
 interface TimeInputProps {
-  readonly words: string;
+  readonly label: string;
   readonly value: string | undefined;
   readonly onValue: (value: string) => void;
 }
 
 /** Input for a virtual time, which can be typed or copied from the playhead. */
-function TimeInput({ words, value = "", onValue }: TimeInputProps): ReactNode {
+function TimeInput({ label: words, value = "", onValue }: TimeInputProps): ReactNode {
   return (
-    <div className="write-moment">
+    <div className="write-time">
       <label>
         <span>{words}</span>
         <input

@@ -68,7 +68,7 @@ export function FaultHandles({ marks, x, rows, isPhone }: Props): ReactNode {
           handle={handle}
           near={overlappingEntries(handle, handles, x)}
           x={x}
-          place={{
+          bounds={{
             ...handleExtent(handle, isPhone ? handle.fromUs : handles[index + 1]?.fromUs, x),
             top: rows.bars - 8,
           }}
@@ -76,7 +76,7 @@ export function FaultHandles({ marks, x, rows, isPhone }: Props): ReactNode {
           helpId={helpId}
           onFocus={() => setCurrent(handle.entry)}
           onMove={(atUs) => mover.move({ entry: handle.entry, atUs })}
-          onLetGo={mover.settle}
+          onRelease={mover.settle}
           onCancel={mover.cancel}
           onKeyDown={(event) => onKeyDown(event, handle)}
         />
@@ -95,18 +95,18 @@ interface HandleProps {
   /** Entries whose handles overlap this one. */
   readonly near: readonly number[];
   readonly x: TimeScale;
-  readonly place: { readonly left: number; readonly width: number; readonly top: number };
+  readonly bounds: { readonly left: number; readonly width: number; readonly top: number };
   readonly isReachable: boolean;
   readonly helpId: string;
   readonly onFocus: () => void;
   readonly onMove: (atUs: number) => void;
-  readonly onLetGo: () => void;
+  readonly onRelease: () => void;
   readonly onCancel: () => void;
   readonly onKeyDown: (event: KeyboardEvent) => void;
 }
 
 /** A single fault handle. Dragging moves the fault in time, and clicking opens its menu. */
-function HandleButton({ handle, near, x, place, isReachable, helpId, ...on }: HandleProps): ReactNode {
+function HandleButton({ handle, near, x, bounds, isReachable, helpId, ...on }: HandleProps): ReactNode {
   const press = useRef<{ readonly x: number; readonly atUs: number; isDrag: boolean }>(undefined);
   const onPointerDown = (event: PointerEvent): void => {
     if (event.button !== 0) return;
@@ -124,7 +124,7 @@ function HandleButton({ handle, near, x, place, isReachable, helpId, ...on }: Ha
   const onClick = (event: { readonly currentTarget: Element; readonly detail: number }): void => {
     const wasDrag = press.current?.isDrag === true;
     press.current = undefined;
-    if (wasDrag) on.onLetGo();
+    if (wasDrag) on.onRelease();
     else openFaultMenu({ kind: "fault", fault: handle.entry, near }, event.currentTarget);
   };
   return (
@@ -132,13 +132,13 @@ function HandleButton({ handle, near, x, place, isReachable, helpId, ...on }: Ha
       type="button"
       className="fault-handle"
       data-entry={handle.entry}
-      style={{ ...place, height: MIN_TARGET_PX }}
+      style={{ ...bounds, height: MIN_TARGET_PX }}
       tabIndex={isReachable ? 0 : -1}
       aria-haspopup="menu"
       aria-label={accessibleName(handle)}
       aria-describedby={helpId}
       onFocus={on.onFocus}
-      onBlur={on.onLetGo}
+      onBlur={on.onRelease}
       onKeyDown={on.onKeyDown}
       onPointerDown={onPointerDown}
       onPointerMove={onPointerMove}
@@ -182,9 +182,9 @@ function overlappingEntries(handle: Handle, handles: readonly Handle[], x: TimeS
   return handles.flatMap((other) => (other !== handle && isNear(other) ? [other.entry] : []));
 }
 
-function accessibleName({ text, fromUs, isMuted, byHand, isOperation }: Handle): string {
+function accessibleName({ text, fromUs, isDisabled, isManual, isOperation }: Handle): string {
   const what = isOperation ? text.replace(/^operation/, "Manual operation:") : `Fault ${text}`;
-  const notes = `${isMuted ? ", disabled" : ""}${byHand && !isOperation ? ", manual" : ""}`;
+  const notes = `${isDisabled ? ", disabled" : ""}${isManual && !isOperation ? ", manual" : ""}`;
   return `${what} at ${formatSeconds(fromUs)} seconds${notes}`;
 }
 

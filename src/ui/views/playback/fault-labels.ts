@@ -80,7 +80,7 @@ function byPriority(a: FaultMark, b: FaultMark): number {
   return (
     Number(isPartition(b)) - Number(isPartition(a)) ||
     lengthOf(b) - lengthOf(a) ||
-    Number(b.byHand) - Number(a.byHand) ||
+    Number(b.isManual) - Number(a.isManual) ||
     a.fromUs - b.fromUs
   );
 }
@@ -93,8 +93,8 @@ function lengthOf({ fromUs, toUs, isInstant }: FaultMark): number {
   return isInstant ? 0 : toUs - fromUs;
 }
 
-function fullText({ label, isMuted, byHand }: FaultMark): string {
-  return label + (isMuted ? " (disabled)" : byHand ? " (manual)" : "");
+function fullText({ label, isDisabled, isManual }: FaultMark): string {
+  return label + (isDisabled ? " (disabled)" : isManual ? " (manual)" : "");
 }
 
 function firstWord({ label }: FaultMark): string {

@@ -12,8 +12,8 @@ export interface FaultMark {
   /** Whether this is a scheduled client operation rather than a failure. */
   readonly isOperation: boolean;
   readonly isInstant: boolean;
-  readonly byHand: boolean;
-  readonly isMuted: boolean;
+  readonly isManual: boolean;
+  readonly isDisabled: boolean;
   /**
    * Index of the fault's entry in the scenario's `faults` list, and the entry's YAML. If an entry produces several
    * marks, only the first has these fields.
@@ -38,7 +38,7 @@ export function faultMarks(
   for (const span of spans) push(affected, `${span.startUs} ${span.kind}`, span);
   const seen = new Set<number>();
   const planned = faults.map((fault, index): FaultMark => {
-    const { atUs, text, byHand, disabled, entry, yaml } = fault;
+    const { atUs, text, isManual, disabled, entry, yaml } = fault;
     const span = disabled ? undefined : affected.get(`${atUs} ${firstWord(text)}`)?.shift();
     const isFirst = entry !== undefined && !seen.has(entry);
     if (isFirst) seen.add(entry);
@@ -48,8 +48,8 @@ export function faultMarks(
       toUs: span === undefined ? atUs : (span.endUs ?? computedUs),
       ...labelsOf(span?.text ?? text),
       isInstant: span === undefined || isInstant(span),
-      byHand,
-      isMuted: disabled,
+      isManual,
+      isDisabled: disabled,
       ...(isFirst && yaml !== undefined ? { entry, yaml } : {}),
     };
   });
@@ -68,7 +68,9 @@ export function thinMarks(marks: readonly FaultMark[], untilUs: number): readonl
   for (const mark of marks) {
     const column = Math.floor(Math.min(1, mark.fromUs / untilUs) * MAX_MARKS);
     const key =
-      (mark.entry ?? MAX_MARKS) < MAX_MARKS ? mark.key : `${column} ${firstWord(mark.text)} ${mark.isMuted}`;
+      (mark.entry ?? MAX_MARKS) < MAX_MARKS
+        ? mark.key
+        : `${column} ${firstWord(mark.text)} ${mark.isDisabled}`;
     if (mark.toUs > (kept.get(key)?.toUs ?? -1)) kept.set(key, mark);
   }
   return [...kept.values()];
@@ -81,8 +83,8 @@ function unscheduledMark(span: FaultSpan, computedUs: number): FaultMark {
     toUs: span.endUs ?? computedUs,
     ...labelsOf(span.text),
     isInstant: isInstant(span),
-    byHand: false,
-    isMuted: false,
+    isManual: false,
+    isDisabled: false,
   };
 }
 

@@ -25,8 +25,8 @@ export function FaultMarks({ marks, labels, x, rows }: Props): ReactNode {
     const at = x(mark.fromUs);
     const label = labels.get(mark);
     return (
-      <g key={mark.key} className={mark.byHand ? "by-hand" : ""}>
-        {mark.isMuted ? (
+      <g key={mark.key} className={mark.isManual ? "manual-fault" : ""}>
+        {mark.isDisabled ? (
           <MutedMark x={at} y={rows.bars + BAR / 2} />
         ) : mark.isOperation ? (
           <path
@@ -47,9 +47,9 @@ export function FaultMarks({ marks, labels, x, rows }: Props): ReactNode {
         )}
         {label !== undefined && (
           <text
-            className={mark.isMuted ? "t3 muted-mark" : mark.isOperation ? "t2" : "tf"}
+            className={mark.isDisabled ? "t3 disabled-mark" : mark.isOperation ? "t2" : "tf"}
             x={label.x}
-            y={rows.faultWords - label.row * rows.wordPitch}
+            y={rows.faultLabels - label.row * rows.labelPitch}
           >
             {label.text}
           </text>
@@ -62,6 +62,6 @@ export function FaultMarks({ marks, labels, x, rows }: Props): ReactNode {
 /** Draws a disabled fault as a hollow, struck-through square. */
 function MutedMark({ x, y }: { readonly x: number; readonly y: number }): ReactNode {
   return (
-    <path className="fault-muted" d={`M${x - 4} ${y - 4}h8v8h-8zM${x - 7} ${y + 6}L${x + 7} ${y - 6}`} />
+    <path className="fault-disabled" d={`M${x - 4} ${y - 4}h8v8h-8zM${x - 7} ${y + 6}L${x + 7} ${y - 6}`} />
   );
 }

@@ -29,17 +29,17 @@ const BOOKMARK_WIDTH = 10;
  * hidden to avoid spoiling the prediction.
  */
 export function KeyEventMarks({ x, rows, isPhone, onPress }: Props): ReactNode {
-  const moments = useRun((state) => state.data?.moments);
+  const keyEvents = useRun((state) => state.data?.keyEvents);
   useRun((state) => state.version);
-  const leaders = usePlayhead((state) => moments?.rankFrom("leader", state.seenEvent + 1) ?? 0);
-  const violations = usePlayhead((state) => moments?.rankFrom("violation", state.seenEvent + 1) ?? 0);
+  const leaders = usePlayhead((state) => keyEvents?.rankFrom("leader", state.seenEvent + 1) ?? 0);
+  const violations = usePlayhead((state) => keyEvents?.rankFrom("violation", state.seenEvent + 1) ?? 0);
   const marks = useBookmarks((state) => state.marks);
   const hasServices = useRun((state) => state.data?.samples !== undefined);
   const size = useTheme((state) => state.isProjector) ? 20 : 12;
-  if (moments === undefined) return null;
+  if (keyEvents === undefined) return null;
   const groups = [
-    ...groupKeyEvents(moments, "leader", leaders, x),
-    ...groupKeyEvents(moments, "violation", violations, x),
+    ...groupKeyEvents(keyEvents, "leader", leaders, x),
+    ...groupKeyEvents(keyEvents, "violation", violations, x),
   ].sort((a, b) => a.first.event - b.first.event);
   const taken = marks.map(({ timeUs }) => [x(timeUs), x(timeUs) + BOOKMARK_WIDTH] as const);
   const widthOf = (group: KeyEventGroup): number => textWidth(labelOf(group), size);
@@ -94,7 +94,7 @@ const Mark = memo(function Mark({
   // A marker seeks to its exact event, whereas a click on the timeline is approximate. Keyboard users can use the
   // command palette.
   return (
-    <g className="moment-mark" onPointerDown={() => onPress(() => goToEvent(event))}>
+    <g className="key-event-mark" onPointerDown={() => onPress(() => goToEvent(event))}>
       <title>{title}</title>
       <circle cx={x} cy={rows.line} r="9" fill="transparent" />
       {isViolation ? (
@@ -106,7 +106,7 @@ const Mark = memo(function Mark({
         <circle className={isMany ? "leader-mark many" : "leader-mark"} cx={x} cy={rows.line} r="4" />
       )}
       {label !== "" && (
-        <text className={isViolation ? "tf tb halo" : "tl halo"} x={x - 4} y={rows.words}>
+        <text className={isViolation ? "tf tb halo" : "tl halo"} x={x - 4} y={rows.labels}>
           {label}
         </text>
       )}

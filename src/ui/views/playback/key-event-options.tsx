@@ -7,7 +7,7 @@ import { setView, useView } from "../../run/state/view-store.ts";
 const TITLES: Readonly<Record<KeyEventKind, string>> = {
   leader: "a node becomes leader",
   role: "another role changes",
-  told: "a protocol takes a notable step",
+  annotation: "a protocol takes a notable step",
   fault: "a fault begins or ends",
   violation: "an invariant is violated",
   commit: "an entry is committed",
@@ -28,9 +28,9 @@ export function KeyEventOptions(): ReactNode {
 }
 
 function Kinds(): ReactNode {
-  const chosen = useView((state) => state.momentKinds);
+  const chosen = useView((state) => state.keyEventKinds);
   const toggle = (kind: KeyEventKind, isOn: boolean): void =>
-    setView({ momentKinds: KEY_EVENT_KINDS.filter((one) => (one === kind ? isOn : chosen.includes(one))) });
+    setView({ keyEventKinds: KEY_EVENT_KINDS.filter((one) => (one === kind ? isOn : chosen.includes(one))) });
   return (
     <fieldset>
       <legend>A key event occurs when</legend>
@@ -49,7 +49,7 @@ function Kinds(): ReactNode {
 }
 
 function PlaybackBehavior(): ReactNode {
-  const stops = useView((state) => state.stopsAtMoments);
+  const stops = useView((state) => state.stopsAtKeyEvents);
   const isAuto = usePlayhead((state) => state.pace === "auto");
   return (
     <fieldset>
@@ -58,7 +58,7 @@ function PlaybackBehavior(): ReactNode {
         <input
           type="checkbox"
           checked={stops}
-          onChange={(event) => setView({ stopsAtMoments: event.currentTarget.checked })}
+          onChange={(event) => setView({ stopsAtKeyEvents: event.currentTarget.checked })}
         />
         stop at each of them
       </label>

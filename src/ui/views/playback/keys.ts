@@ -111,6 +111,6 @@ function selectedNode(): number | undefined {
 function nudge(direction: 1 | -1): void {
   pause();
   const { spanUs } = useView.getState();
-  const defaultStepUs = (runNow().data?.usualFlightUs ?? 5_000) * 5;
+  const defaultStepUs = (runNow().data?.medianFlightUs ?? 5_000) * 5;
   seek(playheadNow().timeUs + direction * (spanUs > 0 ? spanUs / 10 : defaultStepUs));
 }

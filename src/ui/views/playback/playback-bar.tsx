@@ -27,8 +27,8 @@ import "./playback-bar.css";
 /** The playback bar: play, step, and speed controls, and the timeline. */
 export function PlaybackBar(): ReactNode {
   return (
-    <footer className="transport" aria-label="Playback">
-      <div className="transport-bar">
+    <footer className="playback" aria-label="Playback">
+      <div className="playback-bar">
         <button type="button" className="icon wide" aria-label="To the start" onClick={toStart}>
           <SkipBackIcon fill="currentColor" />
         </button>
@@ -56,7 +56,7 @@ export function PlaybackBar(): ReactNode {
         <SpeedControl />
         <KeyEventControls />
         <ProjectedKeys />
-        <div className="transport-words">
+        <div className="playback-labels">
           <EventCounter />
           <button
             type="button"
@@ -155,14 +155,14 @@ function EventCounter(): ReactNode {
   );
 }
 
-const MomentChoice = onDemandWithoutSuspense(
+const KeyEventOptions = onDemandWithoutSuspense(
   async () => (await import("./key-event-options.tsx")).KeyEventOptions,
 );
 
 /** Buttons for stepping between key events, and a filter for their kinds. */
 function KeyEventControls(): ReactNode {
   return (
-    <div className="moment-controls">
+    <div className="key-event-controls">
       <button
         type="button"
         className="icon"
@@ -188,11 +188,11 @@ function KeyEventFilter(): ReactNode {
   return (
     <Popover
       trigger="Key events"
-      triggerClass="moments-word wide"
+      triggerClass="key-event-button wide"
       label="Key events"
-      className="moment-filter"
+      className="key-event-filter"
     >
-      <MomentChoice />
+      <KeyEventOptions />
     </Popover>
   );
 }

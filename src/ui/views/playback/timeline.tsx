@@ -160,14 +160,14 @@ function SimulationProgress({
   const y = rows.line;
   const words = `computed to ${formatSeconds(computedUs, 1)}`;
   // Keep the label inside the right edge.
-  const labelX = Math.min(x(computedUs) + 8, x(untilUs) + 24 - textWidth(words, rows.wordPitch));
+  const labelX = Math.min(x(computedUs) + 8, x(untilUs) + 24 - textWidth(words, rows.labelPitch));
   return (
     <>
       <line className="to-compute" x1={x(computedUs)} x2={x(untilUs)} y1={y} y2={y} />
       <line className="computed" x1={x(0)} x2={x(computedUs)} y1={y} y2={y} />
       {!done && <path className="computed" d={`M${x(computedUs)} ${y - 5}v10`} />}
       {!done && !isPhone && (
-        <text className="t3" x={labelX} y={rows.words}>
+        <text className="t3" x={labelX} y={rows.labels}>
           {words}
         </text>
       )}

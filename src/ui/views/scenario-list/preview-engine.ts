@@ -72,7 +72,7 @@ export function summaryOf(entry: GalleryEntry, isWanted: () => boolean): Promise
       const progress = await opened.mine.ask((api) => api.advance(ADVANCE_MS));
       if (progress === undefined) return undefined;
       if (progress.done || progress.budget !== undefined)
-        return (await opened.mine.ask((api) => api.judge()))?.summary;
+        return (await opened.mine.ask((api) => api.evaluate()))?.summary;
     }
     return undefined;
   };
@@ -120,16 +120,16 @@ async function compute(
  * Returns the time window around the first fault, falling back to the first election and then to the start of the run.
  */
 function windowOf(data: RunData, focusUs: number | undefined): { fromUs: number; toUs: number } {
-  const leader = data.moments.at("leader", 0);
+  const leader = data.keyEvents.at("leader", 0);
   const at = focusUs ?? leader?.timeUs ?? 0;
-  const typicalLatencyUs = data.usualFlightUs;
+  const typicalLatencyUs = data.medianFlightUs;
   const isElection = focusUs === undefined && leader !== undefined;
   const fromUs = Math.max(0, at - typicalLatencyUs * (isElection ? AFTER * 0.6 : BEFORE));
   return { fromUs, toUs: fromUs + typicalLatencyUs * (BEFORE + AFTER) };
 }
 
-function windowBefore({ usualFlightUs }: RunData, toUs: number): { fromUs: number; toUs: number } {
-  return { fromUs: Math.max(0, toUs - usualFlightUs * (BEFORE + AFTER)), toUs };
+function windowBefore({ medianFlightUs }: RunData, toUs: number): { fromUs: number; toUs: number } {
+  return { fromUs: Math.max(0, toUs - medianFlightUs * (BEFORE + AFTER)), toUs };
 }
 
 function parsePositiveUs(text: string | undefined): number | undefined {

@@ -13,16 +13,16 @@ interface Props {
   /** Whether to show the period before the lesson's question instead of the first fault. */
   readonly beforeQuestion?: boolean;
   /** Called when the preview is ready. If set, the preview is computed even while offscreen, as printing requires. */
-  readonly onMade?: () => void;
+  readonly onReady?: () => void;
 }
 
 /**
  * Draws an excerpt of a scenario's run, computed when it scrolls into view. It is decorative and hidden from screen
  * readers.
  */
-export function Preview({ entry, isLarge = false, beforeQuestion = false, onMade }: Props): ReactNode {
+export function Preview({ entry, isLarge = false, beforeQuestion = false, onReady }: Props): ReactNode {
   const canvas = useRef<HTMLCanvasElement>(null);
-  const run = usePreview(canvas, entry, beforeQuestion, onMade);
+  const run = usePreview(canvas, entry, beforeQuestion, onReady);
   const { width, height } = useSize(canvas);
   const theme = useTheme(themeKey);
   const textSize = useTheme(({ isProjector }) => (isProjector ? 20 : 12));
@@ -45,7 +45,7 @@ function usePreview(
   canvas: { current: HTMLCanvasElement | null },
   entry: GalleryEntry,
   beforeQuestion: boolean,
-  onMade: (() => void) | undefined,
+  onReady: (() => void) | undefined,
 ): PreviewRun | undefined {
   const [run, setRun] = useState<PreviewRun>();
   useEffect(() => {
@@ -57,7 +57,7 @@ function usePreview(
       const made = await previewOf(entry, beforeQuestion, () => isMounted);
       if (!isMounted) return;
       setRun(made);
-      onMade?.();
+      onReady?.();
     };
     const observer = new IntersectionObserver(
       ([seen]) => {
@@ -67,13 +67,13 @@ function usePreview(
       },
       { rootMargin: "200px" },
     );
-    if (onMade === undefined) observer.observe(element);
+    if (onReady === undefined) observer.observe(element);
     else void make();
     return () => {
       isMounted = false;
       observer.disconnect();
       release();
     };
-  }, [canvas, entry, beforeQuestion, onMade]);
+  }, [canvas, entry, beforeQuestion, onReady]);
   return run;
 }

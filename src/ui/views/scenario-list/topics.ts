@@ -22,7 +22,7 @@ export function compareScenarios(a: string, b: string): number {
   return rankIn(ORDER, a) - rankIn(ORDER, b);
 }
 
-export function describeTopic(topic: string): { readonly title: string; readonly says?: string } {
+export function describeTopic(topic: string): { readonly title: string; readonly description?: string } {
   const ownName = (topic[0] ?? "").toUpperCase() + topic.slice(1).replaceAll("-", " ");
   return findCourse(topic) ?? { title: topic === "" ? "Scenarios" : ownName };
 }

@@ -41,7 +41,7 @@ export function AlertMarks({ x, rows, isPhone, taken, onPress }: Props): ReactNo
   return labels.map(({ item, x: at, isShown }) => (
     <g
       key={uniqueKey(`${item.alert.name} ${item.fromUs}`)}
-      className="moment-mark"
+      className="key-event-mark"
       onPointerDown={() =>
         onPress(() => {
           pause();
@@ -53,7 +53,7 @@ export function AlertMarks({ x, rows, isPhone, taken, onPress }: Props): ReactNo
       <circle cx={x(item.fromUs)} cy={rows.line} r="9" fill="transparent" />
       <path className="alert-mark" d={`M${x(item.fromUs)} ${rows.line - 6}l6 10h-12z`} />
       {isShown && !isPhone && (
-        <text className="tf" x={at - 4} y={rows.words}>
+        <text className="tf" x={at - 4} y={rows.labels}>
           {formatAlertLabel(item)}
         </text>
       )}

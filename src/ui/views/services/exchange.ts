@@ -6,13 +6,13 @@ export interface Exchange {
   /** New operations. */
   readonly first: number;
   /** Retries. */
-  readonly again: number;
+  readonly retries: number;
   /** Attempts that leave the clients. */
   readonly sent: number;
   /** Attempts that a load balancer forwards to the system. Undefined if there is no load balancer. */
   readonly forwarded: Attempts | undefined;
-  readonly refused: number;
-  /** The part of `refused` that found the queue full. */
+  readonly rejected: number;
+  /** The part of `rejected` that found the queue full. */
   readonly overflowed: number;
   /** Successful responses that arrived after their request had ended. Only clients with a call policy count them. */
   readonly late: number;
@@ -23,7 +23,7 @@ export interface Exchange {
 }
 
 /** Attempts per second on one edge, and the retries among them. */
-type Attempts = Pick<Exchange, "sent" | "again">;
+type Attempts = Pick<Exchange, "sent" | "retries">;
 
 /** Formats the rate of successful requests. */
 export function formatGoodput({ inTime, hasTimeout }: Exchange, isWide = true): string {
@@ -31,25 +31,25 @@ export function formatGoodput({ inTime, hasTimeout }: Exchange, isWide = true): 
 }
 
 /** Describes why a service rejects requests. */
-export function rejectionCause({ refused, overflowed }: Exchange): string {
-  if (refused === overflowed) return "queue full";
+export function rejectionCause({ rejected, overflowed }: Exchange): string {
+  if (rejected === overflowed) return "queue full";
   return overflowed === 0 ? "throttled or shed" : "full, throttled or shed";
 }
 
 /**
- * Rounds the rates so that `first + again - heldBack = sent`.
+ * Rounds the rates so that `first + retries - heldBack = sent`.
  *
  * `heldBack` counts new requests that the client queued or rejected instead of sending. It is negative if the client
  * sends requests that it queued earlier, or sends several requests for one operation.
  */
 export function roundAttempts({
   first,
-  again,
+  retries,
   sent,
-}: Exchange): Record<"again" | "heldBack" | "sent", number> {
-  const firstSent = Math.round(Math.abs(first + again - sent) < 0.5 ? first : sent - again);
+}: Exchange): Record<"retries" | "heldBack" | "sent", number> {
+  const firstSent = Math.round(Math.abs(first + retries - sent) < 0.5 ? first : sent - retries);
   return {
-    again: Math.round(sent) - firstSent,
+    retries: Math.round(sent) - firstSent,
     heldBack: Math.round(first) - firstSent,
     sent: Math.round(sent),
   };
@@ -67,8 +67,8 @@ export function formatSent(exchange: Exchange, isWide: boolean): string | undefi
   // Requests in flight to the load balancer cause small differences.
   if (Math.abs(forwarded - exchange.sent) > Math.max(1, 0.05 * exchange.sent))
     return `${formatMean(forwarded)} forwarded`;
-  const { again, heldBack, sent } = roundAttempts(exchange);
-  if (again <= 0 && heldBack <= 0) return undefined;
+  const { retries, heldBack, sent } = roundAttempts(exchange);
+  if (retries <= 0 && heldBack <= 0) return undefined;
   const shown = formatInteger(sent);
   if (heldBack === 0) return `${shown} sent`;
   if (heldBack < 0) {
@@ -91,8 +91,8 @@ export function exchangeOf(load: RunLoad, clients: CallGroup, row: number): Exch
   const own = load.clients(clients.name, row);
   const balancer = clients.through.get(target);
   const known = {
-    first: own.begun,
-    again: own.repeated,
+    first: own.started,
+    retries: own.repeated,
     sent: own.sent,
     inTime: own.ok,
     errors: own.failed,
@@ -105,16 +105,17 @@ export function exchangeOf(load: RunLoad, clients: CallGroup, row: number): Exch
     return {
       ...known,
       forwarded: balancer === undefined ? undefined : estimateForwarded(load, balancer, known, row),
-      refused: 0,
+      rejected: 0,
       overflowed: 0,
     };
-  const { offered, repeated, refused, overflowed } = load.service(target, row);
+  const { offered, repeated, rejected, overflowed } = load.service(target, row);
   const begun = load.callerRequestRate(target, row);
-  const fraction = begun === 0 ? 1 / callers.length : own.begun / begun;
+  const fraction = begun === 0 ? 1 / callers.length : own.started / begun;
   return {
     ...known,
-    forwarded: balancer === undefined ? undefined : { sent: offered * fraction, again: repeated * fraction },
-    refused: refused * fraction,
+    forwarded:
+      balancer === undefined ? undefined : { sent: offered * fraction, retries: repeated * fraction },
+    rejected: rejected * fraction,
     overflowed: overflowed * fraction,
   };
 }
@@ -126,12 +127,12 @@ export function exchangeOf(load: RunLoad, clients: CallGroup, row: number): Exch
 function estimateForwarded(
   load: RunLoad,
   balancer: string,
-  { sent, again }: Attempts,
+  { sent, retries }: Attempts,
   row: number,
 ): Attempts {
   const rate = (measure: string): number => load.rate(balancer, measure, row) ?? 0;
   const offered = rate("offered");
-  if (offered === 0) return { sent: 0, again: 0 };
+  if (offered === 0) return { sent: 0, retries: 0 };
   const series = load.series(balancer);
   const from = load.rowAt(load.timeAt(row) - RATE_WINDOW_US);
   let admitted = 0;
@@ -140,5 +141,5 @@ function estimateForwarded(
       admitted += series.between("arrived", at - 1, at) - series.between("throttled", at - 1, at);
   const passed = admitted / series.between("offered", from, row);
   const retried = (rate("retried") * sent) / offered;
-  return { sent: sent * passed + retried, again: again * passed + retried };
+  return { sent: sent * passed + retried, retries: retries * passed + retried };
 }

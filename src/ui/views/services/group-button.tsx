@@ -8,7 +8,7 @@ import type { Box } from "./graph/graph-layout.ts";
 interface Props {
   readonly group: CallGroup;
   /** The group's current status, for screen readers. */
-  readonly says: string;
+  readonly status: string;
   readonly box: Box;
   readonly children: ReactNode;
 }
@@ -20,7 +20,7 @@ const SAMPLE_NOTE =
  * Makes a group in the topology view clickable. The first click selects it, and clicking a selected system opens its
  * fault menu.
  */
-export function GroupButton({ group, says, box, children }: Props): ReactNode {
+export function GroupButton({ group, status, box, children }: Props): ReactNode {
   const { name, kind } = group;
   const side = useSide();
   const isSelected = useSelection(({ selection }) => selection.kind === "group" && selection.name === name);
@@ -40,7 +40,7 @@ export function GroupButton({ group, says, box, children }: Props): ReactNode {
         role="button"
         tabIndex={0}
         aria-haspopup={hasFaults ? "menu" : undefined}
-        aria-label={`${name}, ${says}${!side.isPage ? ", in run B" : hasFaults ? ": faults" : ""}`}
+        aria-label={`${name}, ${status}${!side.isPage ? ", in run B" : hasFaults ? ": faults" : ""}`}
         onClick={open}
         onKeyDown={(event) => {
           if (event.key !== "Enter" && event.key !== " ") return;

@@ -45,9 +45,9 @@ function ownFacts(load: RunLoad, group: CallGroup, row: number): readonly Sample
 const rate = (value: number): string => `${formatMean(value)}/s`;
 
 function clientFacts(load: RunLoad, name: string, row: number): readonly SampledFact[] {
-  const { begun, ok, failed, repeated } = load.clients(name, row);
+  const { started, ok, failed, repeated } = load.clients(name, row);
   return [
-    { label: "requests", value: rate(begun) },
+    { label: "requests", value: rate(started) },
     { label: "retries", value: rate(repeated) },
     { label: "goodput", value: rate(ok) },
     { label: "errors", value: rate(failed) },
@@ -68,12 +68,26 @@ function balancerFacts(load: RunLoad, name: string, row: number): readonly Sampl
 }
 
 function serviceFacts(load: RunLoad, name: string, row: number): readonly SampledFact[] {
-  const { offered, repeated, refused, inside, staysUs, isSteady, busy, slots, waiting, room, capacity } =
-    load.service(name, row);
+  const {
+    offered,
+    repeated,
+    rejected,
+    inFlight,
+    residenceUs,
+    isSteady,
+    busy,
+    slots,
+    waiting,
+    maxInFlight,
+    capacity,
+  } = load.service(name, row);
   const littlesLaw =
-    staysUs === undefined || !isSteady ? "" : ` = ${rate((inside / staysUs) * 1e6)} × ${formatTime(staysUs)}`;
+    residenceUs === undefined || !isSteady
+      ? ""
+      : ` = ${rate((inFlight / residenceUs) * 1e6)} × ${formatTime(residenceUs)}`;
   // Requests waiting for the CPU or for a pause to end do not count toward the concurrency limit.
-  const capacitySuffix = room > 0 && waiting <= room - slots ? ` of ${formatInteger(room - slots)}` : "";
+  const capacitySuffix =
+    maxInFlight > 0 && waiting <= maxInFlight - slots ? ` of ${formatInteger(maxInFlight - slots)}` : "";
   return [
     {
       label: "busy now",
@@ -89,12 +103,12 @@ function serviceFacts(load: RunLoad, name: string, row: number): readonly Sample
     },
     {
       label: `in flight, ${load.windowUs(row) / 1e6} s mean`,
-      value: `${formatMean(inside)}${littlesLaw}`,
+      value: `${formatMean(inFlight)}${littlesLaw}`,
       isLong: true,
     },
     { label: "offered", value: rate(offered) },
     { label: "estimated capacity", isLevel: true, value: capacity === undefined ? "–" : rate(capacity) },
     { label: "retries", value: rate(repeated) },
-    { label: "rejected", value: rate(refused) },
+    { label: "rejected", value: rate(rejected) },
   ];
 }

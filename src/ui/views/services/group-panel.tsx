@@ -127,12 +127,12 @@ function StoreFacts({
   const nodes = useRun((state) => state.info?.nodes);
   const { playhead } = useSide();
   if (data === undefined || nodes === undefined) return null;
-  const { down, says } = systemAt(data, group.nodes, nodes, playhead.getState().timeUs);
+  const { down, status } = systemAt(data, group.nodes, nodes, playhead.getState().timeUs);
   const up = `${group.nodes.length - down} of ${group.nodes.length}`;
   return (
     <Facts
       facts={[
-        ...(says === "" ? [] : [{ label: "now", value: says }]),
+        ...(status === "" ? [] : [{ label: "now", value: status }]),
         { label: "up", value: up },
         ...measured,
       ]}

@@ -14,13 +14,13 @@ interface Props {
    * Whether the hops belong to different operations. If so, each hop shows its request and response instead of its
    * latency.
    */
-  readonly hasAsks: boolean;
+  readonly showsRequests: boolean;
   /** The selection to keep when a hop is clicked. */
   readonly selection: Selection;
 }
 
 /** Lists the requests played so far between nodes, with their responses. Clicking one seeks to its send event. */
-export function HopList({ label, hops, hasAsks, selection }: Props): ReactNode {
+export function HopList({ label, hops, showsRequests, selection }: Props): ReactNode {
   const names = useRun((state) => state.info?.nodes);
   const seenUs = usePlayhead((state) => state.seenUs);
   const now = usePlayhead((state) => state.event);
@@ -38,8 +38,8 @@ export function HopList({ label, hops, hasAsks, selection }: Props): ReactNode {
             <span>{formatSeconds(hop.sentUs)}</span>
             <span>
               {names?.[hop.from]?.name} → {names?.[hop.to]?.name}
-              {hasAsks && ` ${hop.asks}`}{" "}
-              <span className="second">{formatHopOutcome(hop, seenUs, hasAsks)}</span>
+              {showsRequests && ` ${hop.request}`}{" "}
+              <span className="second">{formatHopOutcome(hop, seenUs, showsRequests)}</span>
             </span>
           </button>
         </li>
@@ -49,11 +49,11 @@ export function HopList({ label, hops, hasAsks, selection }: Props): ReactNode {
 }
 
 function formatHopOutcome(
-  { isLost, sentUs, answer = "", answeredUs = Infinity }: HopInfo,
+  { isLost, sentUs, answer = "", respondedUs = Infinity }: HopInfo,
   seenUs: number,
   isShort: boolean,
 ): string {
   if (isLost) return "is lost";
-  if (answeredUs > seenUs) return isShort ? "no response yet" : "no response";
-  return isShort ? answer : `${answer}, ${formatTime(answeredUs - sentUs)}`;
+  if (respondedUs > seenUs) return isShort ? "no response yet" : "no response";
+  return isShort ? answer : `${answer}, ${formatTime(respondedUs - sentUs)}`;
 }

@@ -21,18 +21,18 @@ interface Props extends LoadNow {
  */
 export function IncidentList({ load, service, row, timeUs: nowUs }: Props): ReactNode {
   const data = useRun((state) => state.data);
-  const judgement = useRun((state) => state.judgement);
+  const report = useRun((state) => state.report);
   const untilUs = useRun((state) => state.info?.untilUs ?? 0);
   const isVerdictWithheld = useLesson(isWithheld);
   const outcome = usePlayhead(
-    ({ timeUs }) => judgement && !isVerdictWithheld && outcomeAt(judgement, timeUs, untilUs),
+    ({ timeUs }) => report && !isVerdictWithheld && outcomeAt(report, timeUs, untilUs),
   );
   if (data === undefined) return null;
-  const incidentEvents = incidentTimeline(load, data, service, nowUs, judgement?.skippedFaultIds);
+  const incidentEvents = incidentTimeline(load, data, service, nowUs, report?.skippedFaultIds);
   if (incidentEvents.length === 0) return null;
   const clients = clientsOf(load, service);
-  const times = formatMedianLatencies(load, data, service, row, judgement);
-  const { staysUs } = load.service(service, row);
+  const times = formatMedianLatencies(load, data, service, row, report);
+  const { residenceUs } = load.service(service, row);
   const hasNoGoodput = clients.length > 0 && clients.every(({ name }) => load.clients(name, row).ok === 0);
   const title =
     outcome === "invalid"
@@ -48,12 +48,12 @@ export function IncidentList({ load, service, row, timeUs: nowUs }: Props): Reac
       </h3>
       {times !== undefined && <p>median latency {times.now}</p>}
       {/* Until the run is evaluated, a warm-up cannot be distinguished from a fault. */}
-      {judgement !== undefined && times?.before !== undefined && times.before !== times.now && (
+      {report !== undefined && times?.before !== undefined && times.before !== times.now && (
         <p className="second">before the first fault: {times.before}</p>
       )}
-      {times === undefined && staysUs !== undefined && (
+      {times === undefined && residenceUs !== undefined && (
         <p>
-          mean time in system {formatTime(staysUs)}
+          mean time in system {formatTime(residenceUs)}
           {hasNoGoodput && "; no request succeeds"}
         </p>
       )}

@@ -55,11 +55,11 @@ function faultEvents(fault: FaultSpan, untilUs: number): readonly IncidentEvent[
   return isOver ? [begins, { kind: "fault", timeUs: endUs, text: `${words}: ended` }] : [begins];
 }
 
-function leaderEvents({ moments }: RunData, fromUs: number, untilUs: number): readonly IncidentEvent[] {
+function leaderEvents({ keyEvents }: RunData, fromUs: number, untilUs: number): readonly IncidentEvent[] {
   const events: IncidentEvent[] = [];
-  const end = moments.rankAfter("leader", untilUs);
-  for (let rank = moments.rankAfter("leader", fromUs); rank < end; rank++) {
-    const { timeUs, text } = moments.at("leader", rank)!;
+  const end = keyEvents.rankAfter("leader", untilUs);
+  for (let rank = keyEvents.rankAfter("leader", fromUs); rank < end; rank++) {
+    const { timeUs, text } = keyEvents.at("leader", rank)!;
     events.push({ kind: "leader", timeUs, text });
   }
   return events;

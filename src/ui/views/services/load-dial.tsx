@@ -144,7 +144,7 @@ async function applyLoadChange(name: string, perSecond: number): Promise<void> {
   const atUs = Math.ceil(playheadNow().timeUs);
   const yaml = entryOf(name, `${Number(perSecond.toPrecision(6))}/s`);
   const same = runNow().info?.faults.find(
-    (fault) => fault.byHand && fault.atUs === atUs && isLoadChangeFor(name, fault),
+    (fault) => fault.isManual && fault.atUs === atUs && isLoadChangeFor(name, fault),
   );
   const errors = await edit(
     same?.entry === undefined ? { do: "inject", atUs, yaml } : { do: "fault-text", fault: same.entry, yaml },

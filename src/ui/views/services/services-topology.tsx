@@ -55,15 +55,15 @@ export function ServicesTopology({
 
 /** Shows the recovery verdict and its reason, once the playhead has reached the time at which the verdict is known. */
 function Outcome(): ReactNode {
-  const judgement = useRun((state) => state.judgement);
-  const recovery = judgement?.recovery;
+  const report = useRun((state) => state.report);
+  const recovery = report?.recovery;
   const untilUs = useRun((state) => state.info?.untilUs ?? 0);
   const isVerdictWithheld = useLesson(isWithheld);
   const isHidden = useIsHidden("details");
   const outcome = usePlayhead((state) =>
-    judgement === undefined || isVerdictWithheld || isHidden
+    report === undefined || isVerdictWithheld || isHidden
       ? undefined
-      : outcomeAt(judgement, state.timeUs, untilUs),
+      : outcomeAt(report, state.timeUs, untilUs),
   );
   if (outcome === undefined || recovery === undefined) return <div className="outcome" />;
   const { title, reason } = formatRecovery(recovery);

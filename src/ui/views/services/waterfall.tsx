@@ -15,7 +15,7 @@ export function Waterfall({ operation }: { readonly operation: Operation }): Rea
   if (attempts.length === 0) return null;
   const { invokeUs } = operation;
   const overUs = isOver ? operation.completeUs : seenUs;
-  const endUs = Math.max(overUs, ...attempts.map(({ answeredUs = 0 }) => Math.min(answeredUs, seenUs)));
+  const endUs = Math.max(overUs, ...attempts.map(({ respondedUs = 0 }) => Math.min(respondedUs, seenUs)));
   const offsetPercent = (us: number): string => `${(100 * (us - invokeUs)) / Math.max(1, endUs - invokeUs)}%`;
   return (
     <>
@@ -26,30 +26,30 @@ export function Waterfall({ operation }: { readonly operation: Operation }): Rea
       <ol className="waterfall" aria-label="Attempts">
         {attempts.map((attempt, index) => {
           const { number, event, sentUs, to } = attempt;
-          const answeredUs = (attempt.answeredUs ?? Infinity) <= seenUs ? attempt.answeredUs : undefined;
+          const respondedUs = (attempt.respondedUs ?? Infinity) <= seenUs ? attempt.respondedUs : undefined;
           // A retry means that the previous attempt was abandoned, unless the two run concurrently.
           const abandonedUs = Math.min(attempts[index + 1]?.sentUs ?? Infinity, overUs);
-          const waitEndUs = Math.min(answeredUs ?? Infinity, abandonedUs);
+          const waitEndUs = Math.min(respondedUs ?? Infinity, abandonedUs);
           return (
             <li key={number}>
               <button type="button" onClick={() => goToEvent(event)}>
                 <span>
                   <b>{number}</b> {to}{" "}
                   <span className="second">
-                    {formatAttemptOutcome(attempt, answeredUs, abandonedUs, isOver)}
+                    {formatAttemptOutcome(attempt, respondedUs, abandonedUs, isOver)}
                   </span>
                 </span>
                 <span className="waterfall-lane" aria-hidden="true">
                   <i
-                    className={number > 1 ? "again" : ""}
+                    className={number > 1 ? "retry" : ""}
                     style={{ left: offsetPercent(sentUs), right: `calc(100% - ${offsetPercent(waitEndUs)})` }}
                   />
-                  {answeredUs !== undefined && answeredUs > abandonedUs && (
+                  {respondedUs !== undefined && respondedUs > abandonedUs && (
                     <i
                       className="late"
                       style={{
                         left: offsetPercent(abandonedUs),
-                        right: `calc(100% - ${offsetPercent(answeredUs)})`,
+                        right: `calc(100% - ${offsetPercent(respondedUs)})`,
                       }}
                     />
                   )}
@@ -65,15 +65,15 @@ export function Waterfall({ operation }: { readonly operation: Operation }): Rea
 
 function formatAttemptOutcome(
   { sentUs, isLost, answer = "" }: AttemptInfo,
-  answeredUs: number | undefined,
+  respondedUs: number | undefined,
   abandonedUs: number,
   isOver: boolean,
 ): string {
   if (isLost) return "is lost";
-  if (answeredUs === undefined) return isOver ? "never responds" : "is processing or queueing it";
+  if (respondedUs === undefined) return isOver ? "never responds" : "is processing or queueing it";
   const words = answer === "ok" ? "responds" : answer === "fail" || answer === "info" ? "fails" : answer;
-  const late = answeredUs > abandonedUs ? `, ${formatTime(answeredUs - abandonedUs)} too late` : "";
-  return `${words} after ${formatTime(answeredUs - sentUs)}${late}`;
+  const late = respondedUs > abandonedUs ? `, ${formatTime(respondedUs - abandonedUs)} too late` : "";
+  return `${words} after ${formatTime(respondedUs - sentUs)}${late}`;
 }
 
 function useAttempts(operation: Operation): readonly AttemptInfo[] {

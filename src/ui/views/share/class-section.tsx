@@ -26,7 +26,7 @@ export function ClassSection({ state }: { readonly state: LinkState }): ReactNod
   const [hidden, setHidden] = useState<readonly string[]>(["changes"]);
   const [group, setGroup] = useState("");
   const [startsAtPlayhead, setStartsAtPlayhead] = useState(false);
-  const [hasBranches, setHasBranches] = useState(state.place.compared !== undefined);
+  const [hasBranches, setHasBranches] = useState(state.position.compared !== undefined);
   const prepared = useMemo(() => {
     const shared = hasBranches ? state : withoutOtherBranches(state);
     return prepare(startsAtPlayhead ? shared : resetLinkPosition(shared), hidden.join(" "), group.trim());
@@ -67,7 +67,7 @@ export function ClassSection({ state }: { readonly state: LinkState }): ReactNod
           checked={startsAtPlayhead}
           onChange={() => setStartsAtPlayhead(!startsAtPlayhead)}
         />
-        Start at this time, {formatSeconds(state.place.timeUs)} s
+        Start at this time, {formatSeconds(state.position.timeUs)} s
       </label>
       {state.run.branches.length > 0 && (
         <label>
@@ -85,7 +85,7 @@ export function ClassSection({ state }: { readonly state: LinkState }): ReactNod
           onChange={(event) => setGroup(event.currentTarget.value)}
         />
       </label>
-      <p className="share-ways">
+      <p className="share-actions">
         <ClassLinkButton state={prepared} />
         <a className="textual second" href="#/class">
           Collect answers
@@ -96,18 +96,18 @@ export function ClassSection({ state }: { readonly state: LinkState }): ReactNod
 }
 
 function withoutOtherBranches(state: LinkState): LinkState {
-  const { compared: _, ...place } = state.place;
+  const { compared: _, ...position } = state.position;
   return {
     ...state,
-    place,
+    position,
     run: onlyShownBranch(state.run, runNow().info!, currentRunOrigin().entry !== undefined),
   };
 }
 
 function prepare(start: LinkState, hide: string, group: string): LinkState {
-  const { path } = useView.getState();
-  const view = { ...start.place.view, path, hide, group: group === "" ? undefined : group };
-  return { ...start, place: { ...start.place, view } };
+  const { course } = useView.getState();
+  const view = { ...start.position.view, course, hide, group: group === "" ? undefined : group };
+  return { ...start, position: { ...start.position, view } };
 }
 
 /** Offers a link, or a file download if the link would not work elsewhere or is long enough to be truncated. */

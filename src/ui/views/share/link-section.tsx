@@ -12,7 +12,7 @@ export function LinkSection({ shared }: { readonly shared: Shared }): ReactNode 
   const [startsAtPlayhead, setStartsAtPlayhead] = useState(true);
   const title = useRun((state) => state.info?.title ?? "");
   const link = startsAtPlayhead ? shared.here : shared.start;
-  const { run, place } = shared.state;
+  const { run, position } = shared.state;
   const why = whyNoLink(link);
   return (
     <section>
@@ -20,7 +20,7 @@ export function LinkSection({ shared }: { readonly shared: Shared }): ReactNode 
       {why !== undefined ? (
         <>
           <p>{why}</p>
-          <p className="share-ways">
+          <p className="share-actions">
             <DownloadRun state={shared.state}>Download run</DownloadRun>
           </p>
         </>
@@ -38,14 +38,14 @@ export function LinkSection({ shared }: { readonly shared: Shared }): ReactNode 
               Copy link
             </CopyButton>
           </p>
-          <p className="share-ways">
+          <p className="share-actions">
             <label>
               <input
                 type="checkbox"
                 checked={startsAtPlayhead}
                 onChange={(event) => setStartsAtPlayhead(event.currentTarget.checked)}
               />
-              Open at this time, {formatSeconds(place.timeUs)} s
+              Open at this time, {formatSeconds(position.timeUs)} s
             </label>
             <span className="quiet">
               {formatInteger(link.length)} characters{formatBranchCount(run.branches.length)}

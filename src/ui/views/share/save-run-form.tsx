@@ -9,11 +9,11 @@ export function SaveRunForm({ state }: { readonly state: LinkState }): ReactNode
   const title = useRun((run) => run.info?.title ?? "");
   const [names, setNames] = useState<readonly (string | undefined)[]>([]);
   const [typed, setTyped] = useState<string>();
-  const [outcome, setOutcome] = useState<{ readonly kept?: string; readonly trouble?: string }>({});
+  const [outcome, setOutcome] = useState<{ readonly saved?: string; readonly error?: string }>({});
   useEffect(() => {
     void listStoredRuns().then((kept) => {
       if (kept.ok) setNames(kept.value.map((run) => run.name));
-      else setOutcome({ trouble: kept.error });
+      else setOutcome({ error: kept.error });
     });
   }, []);
   const name = typed ?? unusedRunName(title, names);
@@ -22,7 +22,7 @@ export function SaveRunForm({ state }: { readonly state: LinkState }): ReactNode
     event.preventDefault();
     const wanted = name.trim();
     void storeNamedRun(wanted, state, historyEntryState().unsaved).then((kept) => {
-      setOutcome(kept.ok ? { kept: wanted } : { trouble: kept.error });
+      setOutcome(kept.ok ? { saved: wanted } : { error: kept.error });
       if (kept.ok) setNames([...names, wanted]);
       // Pin the name. Otherwise the field would switch to the next unused name after saving.
       setTyped(wanted);
@@ -41,14 +41,18 @@ export function SaveRunForm({ state }: { readonly state: LinkState }): ReactNode
             setOutcome({});
           }}
         />
-        <button type="submit" className="outline" disabled={name.trim() === "" || outcome.kept !== undefined}>
-          {outcome.kept !== undefined ? "Saved" : isTaken ? "Replace" : "Save"}
+        <button
+          type="submit"
+          className="outline"
+          disabled={name.trim() === "" || outcome.saved !== undefined}
+        >
+          {outcome.saved !== undefined ? "Saved" : isTaken ? "Replace" : "Save"}
         </button>
       </p>
       <output className="quiet">
-        {outcome.trouble ??
-          (outcome.kept !== undefined
-            ? `Saved as “${outcome.kept}”: it is in the gallery, on this device only.`
+        {outcome.error ??
+          (outcome.saved !== undefined
+            ? `Saved as “${outcome.saved}”: it is in the gallery, on this device only.`
             : isTaken
               ? "A saved run already has this name and will be replaced."
               : "It will be in the gallery, on this device only.")}

@@ -10,7 +10,7 @@ export function ShareButton({ className = "" }: { readonly className?: string })
   return (
     <button type="button" className={className} aria-label="Share" onClick={() => setShareOpen(true)}>
       <ShareIcon />
-      <span className="word">Share</span>
+      <span className="button-label">Share</span>
     </button>
   );
 }

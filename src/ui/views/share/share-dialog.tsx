@@ -47,7 +47,7 @@ function Files({ shared: { state } }: { readonly shared: Shared }): ReactNode {
   return (
     <section>
       <h3>Files</h3>
-      <p className="share-ways">
+      <p className="share-actions">
         <DownloadRun className="outline" state={state}>
           Download run
         </DownloadRun>
@@ -74,7 +74,7 @@ function ReproductionInfo({ shared: { state } }: { readonly shared: Shared }): R
   const info = useRun((run) => run.info);
   const fingerprint = useRun((run) => run.fingerprint);
   if (info === undefined) return null;
-  const { timeUs, stateHash } = state.place;
+  const { timeUs, stateHash } = state.position;
   return (
     <section>
       <h3>Reproduce this run</h3>

@@ -149,7 +149,7 @@ function EventRow({ info, data, event, row, isSelected, isNow, onChoose }: RowPr
       <td className="number">{formatInteger(event)}</td>
       <td className="number">{formatSeconds(columns.timeUs[event]!, 6)}</td>
       <td>{info.nodes[columns.node[event]!]?.name ?? "–"}</td>
-      <td className={kind === "dropped" || kind === "fault" ? "wide fault-word" : "wide second"}>{kind}</td>
+      <td className={kind === "dropped" || kind === "fault" ? "wide fault-label" : "wide second"}>{kind}</td>
       <td>
         <button type="button" className="row-button" aria-pressed={isSelected} onClick={() => onChoose(row)}>
           {formatEventLabel(info, data, event)}

@@ -77,10 +77,10 @@ const NONE: readonly Operation[] = [];
 
 /** Shows only the verdicts. The inspector has the explanations. */
 function Summary(): ReactNode {
-  const judgement = useRun((state) => state.judgement);
+  const report = useRun((state) => state.report);
   const isHidden = useIsHidden("details");
   const withheld = useLesson(isWithheld) || isHidden;
-  const ofHistory = judgement?.checks.filter((check) => !check.name.includes("/")) ?? [];
+  const ofHistory = report?.checks.filter((check) => !check.name.includes("/")) ?? [];
   if (withheld) return null;
   return ofHistory.map((check) => (
     <span key={`${check.name} ${check.why}`} className="table-verdict">
@@ -172,7 +172,7 @@ function HistoryRow({ operation, row, event, isSelected, isWitness }: RowProps):
         <button type="button" className="row-button" aria-pressed={isSelected} onClick={choose}>
           {formatClientOperation(operation, outcome)}
         </button>
-        {isWitness && <span className="witness-word">witness</span>}
+        {isWitness && <span className="witness-label">witness</span>}
       </td>
       <td className={`outcome-${outcome}`}>
         <span className="outcome-sign">{OUTCOME_ICONS[outcome]}</span>{" "}
@@ -202,13 +202,13 @@ const OUTCOME_ICONS: Readonly<Record<Outcome, ReactNode>> = {
 
 /** Returns the indexes of the operations in the witnesses of all violations. */
 function useWitness(): ReadonlySet<number> {
-  const judgement = useRun((state) => state.judgement);
+  const report = useRun((state) => state.report);
   const data = useRun((state) => state.data);
   const isHidden = useIsHidden("details");
   const withheld = useLesson(isWithheld) || isHidden;
   const fromMap = useShownWitness((state) => witnessIn(state, data));
   return useMemo(() => {
-    const entries = withheld ? [] : (judgement?.checks.flatMap((check) => check.witness ?? []) ?? []);
+    const entries = withheld ? [] : (report?.checks.flatMap((check) => check.witness ?? []) ?? []);
     return new Set([...entries.flatMap((entry) => data?.operations.ofEntry(entry)?.index ?? []), ...fromMap]);
-  }, [judgement, data, withheld, fromMap]);
+  }, [report, data, withheld, fromMap]);
 }

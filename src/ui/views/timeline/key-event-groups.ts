@@ -15,7 +15,7 @@ const MIN_SPACING_PX = 9;
  * regardless of its size.
  */
 export function groupKeyEvents(
-  moments: KeyEventIndex,
+  keyEvents: KeyEventIndex,
   kind: KeyEventKind,
   count: number,
   x: Pick<TimeScale, "invert"> & ((us: number) => number),
@@ -23,9 +23,9 @@ export function groupKeyEvents(
 ): KeyEventGroup[] {
   const groups: KeyEventGroup[] = [];
   for (let rank = firstRank; rank < count;) {
-    const first = moments.at(kind, rank)!;
+    const first = keyEvents.at(kind, rank)!;
     const untilUs = x.invert(x(first.timeUs) + MIN_SPACING_PX);
-    const end = Math.min(count, Math.max(rank + 1, moments.rankAfter(kind, untilUs)));
+    const end = Math.min(count, Math.max(rank + 1, keyEvents.rankAfter(kind, untilUs)));
     groups.push({ first, count: end - rank });
     rank = end;
   }

@@ -10,11 +10,11 @@ export interface TimelineRows {
   readonly height: number;
   readonly top: number;
   /** Baseline of the lowest row of fault labels, and the spacing between label rows. */
-  readonly faultWords: number;
-  readonly wordPitch: number;
+  readonly faultLabels: number;
+  readonly labelPitch: number;
   readonly bars: number;
   readonly line: number;
-  readonly words: number;
+  readonly labels: number;
   /** Center of the first branch row, and the spacing between branch rows. */
   readonly branches: number;
   readonly pitch: number;
@@ -32,25 +32,25 @@ export function timelineRows(
   labelRows: number,
 ): TimelineRows {
   if (isPhone) {
-    const line = { top: 2, faultWords: 0, wordPitch: 0, bars: 10, line: 28, words: 0 };
+    const line = { top: 2, faultLabels: 0, labelPitch: 0, bars: 10, line: 28, labels: 0 };
     return { ...line, height: 56, branches: 0, pitch: 0, axis: 51 };
   }
-  const wordPitch = textSize + 2;
-  const faultWords = FOCUS_RING_PX + textSize - 1 + (labelRows - 1) * wordPitch;
-  const bars = faultWords + 6;
+  const labelPitch = textSize + 2;
+  const faultLabels = FOCUS_RING_PX + textSize - 1 + (labelRows - 1) * labelPitch;
+  const bars = faultLabels + 6;
   const line = bars + 18;
-  const words = line + textSize + 4;
+  const labels = line + textSize + 4;
   const pitch = textSize + 12;
-  const axis = words + 16 + (textSize - 12) * 1.5 + branchRows * pitch;
+  const axis = labels + 16 + (textSize - 12) * 1.5 + branchRows * pitch;
   return {
     height: axis + 5,
-    top: faultWords + 2,
-    faultWords,
-    wordPitch,
+    top: faultLabels + 2,
+    faultLabels,
+    labelPitch,
     bars,
     line,
-    words,
-    branches: words + pitch / 2 + 2,
+    labels,
+    branches: labels + pitch / 2 + 2,
     pitch,
     axis,
   };

@@ -33,7 +33,7 @@ export function ActiveFaults(): ReactNode {
   const shown = fitNames(names, width / letterWidth, 2);
   const hidden = spans.length - shown;
   return (
-    <div className="stage-faults" ref={line}>
+    <div className="topology-faults" ref={line}>
       {names.slice(0, shown).map((name, index) => (
         <span key={spans[index]!.id}>
           {name}
@@ -43,10 +43,10 @@ export function ActiveFaults(): ReactNode {
       {hidden > 0 && (
         <Popover
           label="Active faults"
-          triggerClass="stage-more"
+          triggerClass="topology-more"
           trigger={shown === 0 ? `${hidden} active` : `+${hidden} more`}
         >
-          <ul className="stage-all-faults">
+          <ul className="topology-all-faults">
             {spans.map(({ id, text, startUs }) => (
               <li key={id}>
                 {formatFaultLabel(text)} <span className="quiet">since {formatTimestamp(startUs)}</span>

@@ -99,7 +99,7 @@ export function Clients(props: Props): ReactNode {
             edge={edge}
             isPhone={isPhone}
             letters={letters}
-            most={lines[index]!}
+            maxLines={lines[index]!}
           />
         )}
       </g>
@@ -186,10 +186,10 @@ interface ClientLabelProps {
   /** Maximum characters per line. */
   readonly letters: number;
   /** Maximum number of lines. */
-  readonly most: number;
+  readonly maxLines: number;
 }
 
-function ClientLabel({ client, y, textSize, edge, isPhone, letters, most }: ClientLabelProps): ReactNode {
+function ClientLabel({ client, y, textSize, edge, isPhone, letters, maxLines }: ClientLabelProps): ReactNode {
   const data = useRun((state) => state.data);
   const event = usePlayhead((state) => state.event);
   // Subscribe to whole milliseconds, the resolution of the label, to avoid needless renders.
@@ -199,11 +199,15 @@ function ClientLabel({ client, y, textSize, edge, isPhone, letters, most }: Clie
   if (operation === undefined) return null;
   const outcome = outcomeAt(operation, event);
   const resultLines =
-    most === 1
+    maxLines === 1
       ? []
-      : wrapWords(formatResult(operation, event, timeMs, isPhone || most === 2), letters, most > 2 ? 2 : 1);
+      : wrapWords(
+          formatResult(operation, event, timeMs, isPhone || maxLines === 2),
+          letters,
+          maxLines > 2 ? 2 : 1,
+        );
   // The inspector and the history show any text that is truncated here.
-  const requestLines = wrapWords(formatRequest(operation, outcome), letters, most - resultLines.length);
+  const requestLines = wrapWords(formatRequest(operation, outcome), letters, maxLines - resultLines.length);
   const classOf = (line: number): string => (line < requestLines.length ? "t2" : "t3");
   return (
     <LabelLines lines={[...requestLines, ...resultLines]} {...{ y, textSize, edge, isPhone, classOf }} />

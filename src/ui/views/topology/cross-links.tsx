@@ -40,7 +40,7 @@ export function CrossLinks({ groups, points, radius, conditions, sideOf }: Props
         key={`${from.join()}-${to.join()}-${kind}`}
         kind={kind}
         {...ends}
-        share={findFreeLabelPosition(ends.from, ends.to, others(from, to))}
+        fraction={findFreeLabelPosition(ends.from, ends.to, others(from, to))}
       />
     );
   });

@@ -22,7 +22,7 @@ interface Props {
    * Whether a lesson question is pending. If so, titles do not say which side of a partition has a majority, because
    * that would reveal the answer.
    */
-  readonly isAsked: boolean;
+  readonly isQuestionPending: boolean;
   readonly textSize: number;
   /** Opens a system's fault menu. If undefined, the titles are not interactive. */
   readonly onOpen: ((system: string, target: Element) => void) | undefined;
@@ -40,7 +40,7 @@ const HIT = { width: 56, height: 24 };
  * - Otherwise, its leader, unless the node labels already show the leader.
  */
 export function GroupTitles(props: Props): ReactNode {
-  const { layout, points, phases, frames, marks, isAsked, textSize, onOpen } = props;
+  const { layout, points, phases, frames, marks, isQuestionPending, textSize, onOpen } = props;
   const titles = layout.parts.map((part) => {
     const { group, nodes, width } = part;
     const { x, y } = titlePoint(part, points, layout, textSize);
@@ -53,7 +53,7 @@ export function GroupTitles(props: Props): ReactNode {
       ownUp: nodes.filter(isUp).length,
       bridges: [],
       total: group.nodes.length,
-      needsMajority: !isAsked && props.nodes[nodes[0]!]!.needsMajority === true,
+      needsMajority: !isQuestionPending && props.nodes[nodes[0]!]!.needsMajority === true,
     });
     const details = !isSystem(group)
       ? []

@@ -108,15 +108,15 @@ interface FaultProps {
   readonly from: Point;
   readonly to: Point;
   /** Label position, as a fraction of the link's length. */
-  readonly share?: number | undefined;
+  readonly fraction?: number | undefined;
 }
 
 /**
  * Marks a fault in one direction of a link. A cut ends in a cross before the receiver, and other faults get a label.
  */
-export function LinkFault({ kind, from, to, share = 0.62 }: FaultProps): ReactNode {
+export function LinkFault({ kind, from, to, fraction = 0.62 }: FaultProps): ReactNode {
   const isCut = kind === "cut" || kind === "partition";
-  const at = pointAlongLink(from, to, isCut ? 0.78 : share, 0, 0);
+  const at = pointAlongLink(from, to, isCut ? 0.78 : fraction, 0, 0);
   return (
     <g className="link-fault">
       <line x1={from.x} y1={from.y} x2={at.x} y2={at.y} />

@@ -23,9 +23,9 @@ export function TopologyHeader({ children }: { readonly children?: ReactNode }):
   // Compared runs cannot be edited. On phones, the button appears in the settings.
   const hasEdit = hasRun && isPage && children === undefined && !isPhone && !isEmbedded;
   return (
-    <div className="stage-words">
+    <div className="topology-header">
       <Clock />
-      <div className="stage-now">
+      <div className="topology-now">
         {children ??
           (!isEditing && (
             <>
@@ -70,10 +70,10 @@ function withoutLongList(text: string): string {
 function LatestKeyEvent(): ReactNode {
   const data = useRun((state) => state.data);
   useRun((state) => state.version);
-  usePlayhead((state) => data?.moments.countUntil(state.event, NARRATED_KINDS));
+  usePlayhead((state) => data?.keyEvents.countUntil(state.event, NARRATED_KINDS));
   const groupTopology = useGroupTopology(useRun((state) => groupsOf(state.info?.nodes ?? []).length > 0));
   const { run, playhead } = useSide();
-  const moment = data?.moments.last(playhead.getState().event, NARRATED_KINDS);
+  const moment = data?.keyEvents.last(playhead.getState().event, NARRATED_KINDS);
   if (moment === undefined) return null;
   const words = (
     <>
@@ -83,7 +83,7 @@ function LatestKeyEvent(): ReactNode {
   // Only the main run's key events are links, because the playhead's event numbers do not apply to the compared run.
   const isPage = run.getState === useRun.getState;
   return (
-    <p className={`last-moment ${moment.kind === "violation" ? "broken" : ""}`}>
+    <p className={`last-key-event ${moment.kind === "violation" ? "broken" : ""}`}>
       {groupTopology !== undefined && <groupTopology.RivalLeaders />}
       {isPage ? (
         <button type="button" title="Go to this event" onClick={() => goToEvent(moment.event)}>

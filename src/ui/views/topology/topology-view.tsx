@@ -42,12 +42,12 @@ export function TopologyView(): ReactNode {
   const info = useRun((state) => state.info);
   const data = useRun((state) => state.data);
   return (
-    <section className="stage" aria-label="Topology">
+    <section className="topology" aria-label="Topology">
       <TopologyHeader />
       {info !== undefined && data !== undefined ? (
         <TopologyDrawing info={info} data={data} />
       ) : (
-        <p className="stage-opening quiet">Starting the engine…</p>
+        <p className="topology-opening quiet">Starting the engine…</p>
       )}
     </section>
   );
@@ -112,7 +112,7 @@ export function ClusterDrawing({
   const isEditing = useTopologyEdit((state) => state.isEditing) && isPage;
   const isPartitioning = usePartitioning((state) => state.by === "line") && isPage;
   // Showing majorities would often reveal the answer to the lesson's question.
-  const isAsked = useLesson(isWithheld);
+  const isQuestionPending = useLesson(isWithheld);
   const isLargeCluster = replicas.length > MAX_FULL_MESH_REPLICAS;
   const { frames, links, messages } = useRun(
     useShallow(({ frame }) => ({
@@ -168,7 +168,7 @@ export function ClusterDrawing({
         .filter(isUp)
         .map((id) => names[id]!),
       total: replicas.length,
-      needsMajority: needsMajority && !isAsked,
+      needsMajority: needsMajority && !isQuestionPending,
     }),
   );
 
@@ -176,7 +176,7 @@ export function ClusterDrawing({
     // The label summarizes the drawing for screen readers.
     <svg
       ref={svg}
-      className="stage-drawing"
+      className="topology-drawing"
       // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
       role="group"
       aria-label={summaryOf(names, replicas, phases)}
@@ -200,7 +200,7 @@ export function ClusterDrawing({
       <Walls
         layout={layout}
         // While the user is drawing a partition, the drawing tool shows its own caption in this space.
-        words={isPhone || isPartitioning || groups.length > 0 ? [] : words}
+        captions={isPhone || isPartitioning || groups.length > 0 ? [] : words}
         width={width}
         height={height}
         textSize={textSize}
@@ -297,7 +297,7 @@ export function ClusterDrawing({
           frames={frames}
           marks={marks}
           nodes={info.nodes}
-          isAsked={isAsked}
+          isQuestionPending={isQuestionPending}
           textSize={textSize}
           onOpen={isPage && !isEditing ? openSystem : undefined}
         />

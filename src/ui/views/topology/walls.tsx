@@ -6,7 +6,7 @@ import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 interface Props {
   readonly layout: TopologyLayout;
   /** Captions for the sides, from left to right. Empty if the space is unavailable. */
-  readonly words: readonly SideCaption[];
+  readonly captions: readonly SideCaption[];
   readonly width: number;
   readonly height: number;
   readonly textSize: number;
@@ -19,7 +19,7 @@ const CLEARANCE = 12;
  * Draws a partition as hatched walls between the sides, with a caption under each side that states whether it has a
  * majority.
  */
-export function Walls({ layout, words, width, height, textSize }: Props): ReactNode {
+export function Walls({ layout, captions, width, height, textSize }: Props): ReactNode {
   const { walls, columns, footLines } = layout;
   if (walls.length === 0) return null;
   const top = 2;
@@ -39,7 +39,7 @@ export function Walls({ layout, words, width, height, textSize }: Props): ReactN
           <path className="wall-edge" d={`M${x - halfWidth} ${top}V${y1}M${x + halfWidth} ${top}V${y1}`} />
         </g>
       ))}
-      {words.map((side, index) => {
+      {captions.map((side, index) => {
         const left = walls[index - 1]?.x ?? 0;
         const right = walls[index]?.x ?? width;
         const lines = fitCaptionLines(side, footLines, right - left - 2 * CLEARANCE, textSize);

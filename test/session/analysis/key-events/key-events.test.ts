@@ -28,25 +28,25 @@ const create = (): KeyEventIndex =>
   );
 
 test("describes a Paxos proposer without calling it a leader", () => {
-  const moments = create();
-  moments.addNote(note(1, "role", "preparing", 129));
-  moments.addNote(note(2, "role", "proposer", 129));
-  moments.addNote(note(4, "role", "acceptor", 130));
-  expect(moments.at("role", 0)?.text).toBe("n2 prepares ballot 129");
-  expect(moments.at("leader", 0)?.text).toBe("n3 passes phase 1 with ballot 129");
-  expect(moments.at("role", 1)?.text).toBe("n2 becomes an acceptor");
+  const keyEvents = create();
+  keyEvents.addNote(note(1, "role", "preparing", 129));
+  keyEvents.addNote(note(2, "role", "proposer", 129));
+  keyEvents.addNote(note(4, "role", "acceptor", 130));
+  expect(keyEvents.at("role", 0)?.text).toBe("n2 prepares ballot 129");
+  expect(keyEvents.at("leader", 0)?.text).toBe("n3 passes phase 1 with ballot 129");
+  expect(keyEvents.at("role", 1)?.text).toBe("n2 becomes an acceptor");
 });
 
 test("formats each kind of key event", () => {
-  const moments = create();
-  moments.addNote(note(1, "role", "leader"));
-  moments.addNote(note(2, "role", "candidate"));
-  moments.addNote(note(3, "commit", "commits 7", 7));
-  moments.addNote(note(4, "fault", "crash n1"));
-  moments.addNote(note(4, "held", "holds x 7 back"));
-  moments.addNote(note(4, "stamp", "nobody asked for this one"));
-  moments.addViolation({ event: 5, timeUs: 50, node: 0, invariant: "raft/x", message: "two leaders" });
-  expect(KEY_EVENT_KINDS.map((kind) => moments.at(kind, 0)?.text)).toEqual([
+  const keyEvents = create();
+  keyEvents.addNote(note(1, "role", "leader"));
+  keyEvents.addNote(note(2, "role", "candidate"));
+  keyEvents.addNote(note(3, "commit", "commits 7", 7));
+  keyEvents.addNote(note(4, "fault", "crash n1"));
+  keyEvents.addNote(note(4, "held", "holds x 7 back"));
+  keyEvents.addNote(note(4, "stamp", "nobody asked for this one"));
+  keyEvents.addViolation({ event: 5, timeUs: 50, node: 0, invariant: "raft/x", message: "two leaders" });
+  expect(KEY_EVENT_KINDS.map((kind) => keyEvents.at(kind, 0)?.text)).toEqual([
     "n2 leads",
     "n3 becomes a candidate",
     "n2: holds x 7 back",
@@ -58,17 +58,17 @@ test("formats each kind of key event", () => {
 });
 
 test('describes a resource manager\'s states with "is" rather than "becomes"', () => {
-  const moments = create();
-  moments.addNote(note(1, "role", "prepared"));
-  moments.addNote(note(2, "role", "committed"));
-  expect(moments.at("role", 0)?.text).toBe("n2 is prepared");
-  expect(moments.at("role", 1)?.text).toBe("n3 is committed");
+  const keyEvents = create();
+  keyEvents.addNote(note(1, "role", "prepared"));
+  keyEvents.addNote(note(2, "role", "committed"));
+  expect(keyEvents.at("role", 0)?.text).toBe("n2 is prepared");
+  expect(keyEvents.at("role", 1)?.text).toBe("n3 is committed");
 });
 
 test("does not treat starting as a follower as a key event", () => {
-  const moments = create();
-  moments.addNote(note(0, "role", "follower"));
-  expect(moments.count("role")).toBe(0);
+  const keyEvents = create();
+  keyEvents.addNote(note(0, "role", "follower"));
+  expect(keyEvents.count("role")).toBe(0);
 });
 
 const runs = fc.array(fc.record({ gap: fc.integer({ min: 0, max: 3 }), isCommit: fc.boolean() }), {
@@ -78,21 +78,21 @@ const runs = fc.array(fc.record({ gap: fc.integer({ min: 0, max: 3 }), isCommit:
 test("matches a naive list for navigation and counts", () => {
   fc.assert(
     fc.property(runs, (steps) => {
-      const moments = create();
+      const keyEvents = create();
       const naive: { readonly event: number; readonly kind: KeyEventKind }[] = [];
       let end = 0;
       for (const { gap, isCommit } of steps) {
         end += gap;
         naive.push({ event: end, kind: isCommit ? "commit" : "leader" });
-        moments.addNote(note(end, isCommit ? "commit" : "role", isCommit ? "commits" : "leader"));
+        keyEvents.addNote(note(end, isCommit ? "commit" : "role", isCommit ? "commits" : "leader"));
       }
-      expectSame(moments, naive, end);
+      expectSame(keyEvents, naive, end);
     }),
   );
 });
 
 function expectSame(
-  moments: KeyEventIndex,
+  keyEvents: KeyEventIndex,
   list: readonly { readonly event: number; readonly kind: KeyEventKind }[],
   end: number,
 ): void {
@@ -101,11 +101,11 @@ function expectSame(
     for (let at = -1; at <= end + 1; at++) {
       const before = events.filter((event) => event <= at);
       const after = events.find((event) => event > at);
-      expect(moments.next(at, kinds)?.event).toBe(after);
-      expect(moments.previous(at, kinds)?.event).toBe(events.findLast((event) => event < at));
-      expect(moments.last(at, kinds)?.event).toBe(before.at(-1));
-      expect(moments.countUntil(at, kinds)).toBe(before.length);
-      const around = moments.around(at * 10, kinds);
+      expect(keyEvents.next(at, kinds)?.event).toBe(after);
+      expect(keyEvents.previous(at, kinds)?.event).toBe(events.findLast((event) => event < at));
+      expect(keyEvents.last(at, kinds)?.event).toBe(before.at(-1));
+      expect(keyEvents.countUntil(at, kinds)).toBe(before.length);
+      const around = keyEvents.around(at * 10, kinds);
       expect(around.lastUs).toBe((before.at(-1) ?? -Infinity) * 10);
       expect(around.nextUs).toBe((after ?? Infinity) * 10);
     }
@@ -113,8 +113,8 @@ function expectSame(
 }
 
 test("sorts violations that are reported out of order", () => {
-  const moments = create();
+  const keyEvents = create();
   for (const event of [9, 4, 6])
-    moments.addViolation({ event, timeUs: event, node: 0, invariant: "x", message: `at ${event}` });
-  expect([0, 1, 2].map((rank) => moments.at("violation", rank)?.text)).toEqual(["at 4", "at 6", "at 9"]);
+    keyEvents.addViolation({ event, timeUs: event, node: 0, invariant: "x", message: `at ${event}` });
+  expect([0, 1, 2].map((rank) => keyEvents.at("violation", rank)?.text)).toEqual(["at 4", "at 6", "at 9"]);
 });

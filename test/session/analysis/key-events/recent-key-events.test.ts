@@ -21,7 +21,7 @@ test("lists the most recent key events up to the playhead in time order", () => 
     violations: [],
   });
   const events = (at: number): number[] =>
-    recentKeyEvents(data.moments, at, MAJOR_EVENT_KINDS).map(({ event }) => event);
+    recentKeyEvents(data.keyEvents, at, MAJOR_EVENT_KINDS).map(({ event }) => event);
   expect(events(5)).toEqual([0, 2, 4]);
   expect(events(39)).toEqual([24, 26, 28, 30, 32, 34, 36, 38]);
   expect(events(-1)).toEqual([]);

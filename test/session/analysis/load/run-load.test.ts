@@ -71,9 +71,9 @@ test("maps a time to the preceding sample and incorporates later samples", () =>
 
 test("takes the count of late responses from the clients", () => {
   const { load } = loadWith(40);
-  const { first, again, late, inTime, errors } = exchangeOf(load, load.groups[1]!, 39);
+  const { first, retries, late, inTime, errors } = exchangeOf(load, load.groups[1]!, 39);
   expect(first).toBeCloseTo(160);
-  expect(again).toBeCloseTo(40);
+  expect(retries).toBeCloseTo(40);
   expect(inTime).toBeCloseTo(30);
   expect(errors).toBeCloseTo(130);
   expect(late).toBeCloseTo(55);

@@ -11,11 +11,11 @@ const note = (timeUs: number, text: string, node = 0) => ({
 });
 
 test("marks a node as out of rotation from its removal until its return", () => {
-  const takenOut = new BackendHealthHistory();
-  takenOut.add(note(10, "shop2 is marked unhealthy"));
-  takenOut.add(note(20, "shop2 is back in rotation"));
-  takenOut.add(note(30, "shop2 is ejected"));
-  expect([9, 10, 19, 20, 29, 30].map((timeUs) => takenOut.isOut("shop2", timeUs))).toEqual([
+  const backendHealth = new BackendHealthHistory();
+  backendHealth.add(note(10, "shop2 is marked unhealthy"));
+  backendHealth.add(note(20, "shop2 is back in rotation"));
+  backendHealth.add(note(30, "shop2 is ejected"));
+  expect([9, 10, 19, 20, 29, 30].map((timeUs) => backendHealth.isOut("shop2", timeUs))).toEqual([
     false,
     true,
     true,
@@ -23,13 +23,13 @@ test("marks a node as out of rotation from its removal until its return", () => 
     false,
     true,
   ]);
-  expect(takenOut.isOut("shop1", 30)).toBe(false);
+  expect(backendHealth.isOut("shop1", 30)).toBe(false);
 });
 
 test("marks a node as out of rotation if any load balancer has removed it", () => {
-  const takenOut = new BackendHealthHistory();
-  takenOut.add(note(10, "shop2 is marked unhealthy", 0));
-  takenOut.add(note(10, "shop2 is marked unhealthy", 1));
-  takenOut.add(note(20, "shop2 is back in rotation", 0));
-  expect(takenOut.isOut("shop2", 20)).toBe(true);
+  const backendHealth = new BackendHealthHistory();
+  backendHealth.add(note(10, "shop2 is marked unhealthy", 0));
+  backendHealth.add(note(10, "shop2 is marked unhealthy", 1));
+  backendHealth.add(note(20, "shop2 is back in rotation", 0));
+  expect(backendHealth.isOut("shop2", 20)).toBe(true);
 });

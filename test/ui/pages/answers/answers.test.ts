@@ -49,7 +49,7 @@ test("reports a truncated submission and imports the others", async () => {
     `${whole.slice(0, whole.length / 2)}\n${await encodeAnswers(answersOf("b", 2))}`,
   );
   expect(taken.students).toBe(1);
-  expect(taken.refused).toEqual([
+  expect(taken.errors).toEqual([
     expect.stringMatching(/^LCA1-.* cannot be read: it is truncated or corrupted/),
   ]);
   expect(useClass.getState().all.map(({ id }) => id)).toEqual(["b"]);
@@ -64,7 +64,7 @@ test("accepts a submission that an email client has wrapped and quoted", async (
   const lines = (await encodeAnswers(answers)).match(/.{1,60}/g)!;
   expect(lines.length).toBeGreaterThan(2);
   const taken = await importSubmissions(`Here it is:\n> ${lines.join("\r\n> ")}\nthanks\nKim`);
-  expect(taken).toEqual({ students: 1, refused: [] });
+  expect(taken).toEqual({ students: 1, errors: [] });
   expect(useClass.getState().all).toEqual([answers]);
 });
 

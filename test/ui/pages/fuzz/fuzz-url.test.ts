@@ -6,7 +6,7 @@ test.each([
   { of: "consensus/split-vote" },
   { of: "consensus/split-vote", seed: "7", set: [["loss", "0.1"]] as const },
   { of: "x/pVJNb9s-_w" },
-])("round-trips a fuzz URL: %j", (address) => {
-  const route = parseRoute(fuzzHash(address), "");
-  expect(route.page === "failures" && parseFuzzUrl(route.of, route.query)).toEqual(address);
+])("round-trips a fuzz URL: %j", (urlParams) => {
+  const route = parseRoute(fuzzHash(urlParams), "");
+  expect(route.page === "fuzz" && parseFuzzUrl(route.of, route.query)).toEqual(urlParams);
 });

@@ -3,8 +3,8 @@ import { expect, test } from "vitest";
 import { parseRoute, runHash } from "../../../../src/ui/shared/navigation/route.ts";
 
 test("routes an empty URL to the first scenario", () => {
-  expect(parseRoute("", "a/b")).toEqual({ page: "lab", isFirst: true, name: "a/b" });
-  expect(parseRoute("#/", "a/b")).toEqual({ page: "lab", isFirst: true, name: "a/b" });
+  expect(parseRoute("", "a/b")).toEqual({ page: "run", isFirst: true, name: "a/b" });
+  expect(parseRoute("#/", "a/b")).toEqual({ page: "run", isFirst: true, name: "a/b" });
 });
 
 test("round-trips a run URL with special characters", () => {
@@ -12,7 +12,7 @@ test("round-trips a run URL with special characters", () => {
     ["network.loss", "0.1"],
     ["latency", "lognormal(5ms, 0.4) & more=less"],
   ] as const;
-  const address = {
+  const urlParams = {
     name: "consensus/split-vote",
     seed: "seed 7",
     set,
@@ -23,19 +23,19 @@ test("round-trips a run URL with special characters", () => {
     tab: "events",
     v: "0.1.0",
   };
-  expect(parseRoute(runHash(address), "")).toEqual({ page: "lab", isFirst: false, ...address });
+  expect(parseRoute(runHash(urlParams), "")).toEqual({ page: "run", isFirst: false, ...urlParams });
 });
 
 test("routes packed links and saved runs", () => {
   expect(parseRoute("#/x/abc-_9", "a/b")).toEqual({ page: "link", packed: "abc-_9" });
   // A corrupted link is reported when it is unpacked.
   expect(parseRoute("#/x/", "a/b")).toEqual({ page: "link", packed: "" });
-  expect(parseRoute("#/kept/run-1", "a/b")).toEqual({ page: "kept", id: "run-1" });
+  expect(parseRoute("#/saved/run-1", "a/b")).toEqual({ page: "saved", id: "run-1" });
 });
 
 test("routes any other URL to the unknown page", () => {
   expect(parseRoute("#/gallery", "a/b")).toEqual({ page: "gallery" });
-  for (const hash of ["#/run/", "#/run/../../etc", "#/nowhere", "#/run/a b", "#/kept/"]) {
+  for (const hash of ["#/run/", "#/run/../../etc", "#/nowhere", "#/run/a b", "#/saved/"]) {
     expect(parseRoute(hash, "a/b").page).toBe("unknown");
   }
 });
@@ -45,10 +45,26 @@ test("resolves every URL that appears in the UI source", () => {
     /\.tsx?$/.test(file),
   );
   const addresses = files.flatMap((file) =>
-    Array.from(readFileSync(`src/ui/${file}`, "utf8").matchAll(/["`](#\/\w[^"`]*)/g), ([, address]) =>
-      address!.replace(/\$\{.*/, "x"),
+    Array.from(readFileSync(`src/ui/${file}`, "utf8").matchAll(/["`](#\/\w[^"`]*)/g), ([, urlParams]) =>
+      urlParams!.replace(/\$\{.*/, "x"),
     ),
   );
   expect(addresses.length).toBeGreaterThan(30);
-  expect(addresses.filter((address) => parseRoute(address, "").page === "unknown")).toEqual([]);
+  expect(addresses.filter((urlParams) => parseRoute(urlParams, "").page === "unknown")).toEqual([]);
+});
+
+test.each([
+  ["#/boundary/a/b?range=1..2", { page: "threshold", of: "a/b", query: "range=1..2" }],
+  ["#/failures/a/b", { page: "fuzz", of: "a/b", query: "" }],
+  ["#/kept/run-1", { page: "saved", id: "run-1" }],
+  ["#/mistake/raft-1", { page: "exercise", id: "raft-1" }],
+  ["#/path", { page: "course", packed: "" }],
+  ["#/path/abc", { page: "course", packed: "abc" }],
+  [
+    "#/run/a/path?set=path=1&path=caches",
+    { page: "run", isFirst: false, name: "a/path", set: [["path", "1"]], course: "caches" },
+  ],
+  ["#/sweep/a/b?keep=x&matter=true", { page: "sweep", of: "a/b", query: "constraint=x&sensitivity=true" }],
+])("resolves the old URL %s", (hash, route) => {
+  expect(parseRoute(hash, "")).toEqual(route);
 });

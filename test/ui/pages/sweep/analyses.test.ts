@@ -27,7 +27,7 @@ it("warns about skipped faults after each kind of search", async () => {
   const missed = { ...source, text: `${text}faults: [{ at: 1ms, crash: leader }]\n` };
   const question = {
     vary: [["cluster.nodes", ["3"]]],
-    keep: "metric(messages) < 0",
+    constraint: "metric(messages) < 0",
     cost: "cluster.nodes",
   } as const;
   let [cheapest, matter] = [INITIAL_OPTIMIZATION_STATE, INITIAL_SENSITIVITY_STATE];
@@ -52,11 +52,16 @@ it("warns about skipped faults after each kind of search", async () => {
 describe("optimization", () => {
   const vary = [["cluster.nodes", ["3", "5", "7"]]] as const;
 
-  async function ask(keep: string, cost: string): Promise<OptimizationState | string> {
+  async function ask(constraint: string, cost: string): Promise<OptimizationState | string> {
     let found = INITIAL_OPTIMIZATION_STATE;
-    const error = await runOptimization(createInlineWorkerPool(), source, { vary, keep, cost }, (news) => {
-      found = { ...found, ...news };
-    });
+    const error = await runOptimization(
+      createInlineWorkerPool(),
+      source,
+      { vary, constraint, cost },
+      (news) => {
+        found = { ...found, ...news };
+      },
+    );
     return error ?? found;
   }
 

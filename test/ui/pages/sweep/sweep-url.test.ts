@@ -15,22 +15,23 @@ test.each([
     show: "latency p99 of c1",
     against: "elections",
   },
-  { of: "x/pVJNb9s-_w", vary: [["loss", ""]] as const, matter: true as const },
-  { of: "a/b", vary: [["loss", "0, 1"]] as const, keep: "metric(latency p50) < 5ms", cost: "3*loss" },
-])("round-trips a sweep URL: %j", (address) => {
-  const route = parseRoute(sweepHash(address), "");
+  { of: "x/pVJNb9s-_w", vary: [["loss", ""]] as const, sensitivity: true as const },
+  { of: "a/b", vary: [["loss", "0, 1"]] as const, constraint: "metric(latency p50) < 5ms", cost: "3*loss" },
+])("round-trips a sweep URL: %j", (urlParams) => {
+  const route = parseRoute(sweepHash(urlParams), "");
   const read = route.page === "sweep" && parseSweepUrl(route.of, route.query);
-  expect(read).toEqual(address);
+  expect(read).toEqual(urlParams);
 });
 
 test("converts the metrics of a version 1 link", () => {
   const query =
     "metric=throughput&metric=delivered&show=delivered&against=inside+mean&keep=metric(answered)>0.9";
-  expect(parseSweepUrl("a/b", query)).toMatchObject({
+  const route = parseRoute(`#/sweep/a/b?${query}`, "");
+  expect(route.page === "sweep" && parseSweepUrl(route.of, route.query)).toMatchObject({
     metrics: ["goodput", "network-delivered"],
     show: "network-delivered",
     against: "in-flight mean",
-    keep: "metric(availability)>0.9",
+    constraint: "metric(availability)>0.9",
   });
   expect(parseSweepUrl("a/b", "show=delivered").show).toBe("at-least-once");
 });

@@ -34,12 +34,12 @@ function answerFor(comesBack: (load: number) => boolean | null, mostRuns = 400):
 }
 
 test("reports the safe load first, then the median", () => {
-  const { says, more } = answerFor((load) => load < 120);
-  expect(says).toMatch(/^Safe load: up to 1[01]\d requests per second, for runs of \d+\s?s\.$/);
+  const { sentence, more } = answerFor((load) => load < 120);
+  expect(sentence).toMatch(/^Safe load: up to 1[01]\d requests per second, for runs of \d+\s?s\.$/);
   expect(more).toMatch(
     /The estimated threshold, at which half of the runs recover, is about 1[12]\d .* lies between 1[01]\d and 12\d with 95% confidence\.$/,
   );
-  expect(answerFor((load) => load > 120).says).toMatch(/at least 1[23]\d requests per second/);
+  expect(answerFor((load) => load > 120).sentence).toMatch(/at least 1[23]\d requests per second/);
 });
 
 test("gives a one-sided bound while inconclusive runs leave the interval open", () => {
@@ -61,23 +61,23 @@ test("rounds the ends of an interval outward", () => {
 
 test("suggests another range if the current one has no single threshold", () => {
   expect(answerFor(() => true)).toMatchObject({
-    says: expect.stringContaining("Safe load: up to 250 requests per second"),
+    sentence: expect.stringContaining("Safe load: up to 250 requests per second"),
     next: { change: { range: "250/s..750/s" } },
   });
   expect(answerFor(() => false)).toMatchObject({
-    says: "Most runs do not recover, even at 50 requests per second.",
+    sentence: "Most runs do not recover, even at 50 requests per second.",
     next: { change: { range: "5/s..50/s" } },
   });
   expect(answerFor((load) => load < 90 || load > 180)).toMatchObject({
-    says: expect.stringContaining("not monotonic"),
+    sentence: expect.stringContaining("not monotonic"),
     next: { change: { range: "50/s..175/s" } },
   });
 });
 
 test("suggests doubling the length of runs that are too short", () => {
   expect(answerFor(() => null)).toMatchObject({
-    says: "The recovery threshold is inconclusive.",
-    next: { words: "Let it run for 40 s", change: { set: [["run.until", "40s"]] } },
+    sentence: "The recovery threshold is inconclusive.",
+    next: { text: "Let it run for 40 s", change: { set: [["run.until", "40s"]] } },
   });
   expect(conditionSettings(condition)).toContainEqual(["metrics", '["recovered"]']);
 });

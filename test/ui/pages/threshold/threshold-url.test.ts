@@ -6,7 +6,7 @@ test.each([
   { of: "overload/metastable-failure" },
   { of: "overload/retry-storm", seed: "7", set: [["load", "90/s"]] as const, range: "10/s..300/s" },
   { of: "x/pVJNb9s-_w", range: "10/s..300/s" },
-])("round-trips a threshold URL: %j", (address) => {
-  const route = parseRoute(thresholdHash(address), "");
-  expect(route.page === "boundary" && parseThresholdUrl(route.of, route.query)).toEqual(address);
+])("round-trips a threshold URL: %j", (urlParams) => {
+  const route = parseRoute(thresholdHash(urlParams), "");
+  expect(route.page === "threshold" && parseThresholdUrl(route.of, route.query)).toEqual(urlParams);
 });

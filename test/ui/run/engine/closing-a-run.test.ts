@@ -37,7 +37,7 @@ const withoutFrames: Methods = {
     done: true,
     fingerprint: "f",
   }),
-  judge: () => ({ verdicts: [] }),
+  evaluate: () => ({ verdicts: [] }),
 };
 const whole: Methods = { ...withoutFrames, frame: ({ event }: { event: number }) => ({ event, nodes: [] }) };
 
@@ -53,7 +53,7 @@ const worker = (): FakeWorker => FakeWorker.started.at(-1)!;
 test("requests frames for a new run after closing one with a pending frame request", async () => {
   FakeWorker.methods = withoutFrames;
   await openRun(source);
-  await vi.waitFor(() => expect(worker().asked).toContain("judge"));
+  await vi.waitFor(() => expect(worker().asked).toContain("evaluate"));
   seekEvent(5);
   expect(worker().asked).toContain("frame");
   closeRun();
@@ -114,7 +114,7 @@ test("settles pending requests when the engine crashes, and restarts it only on 
 async function startReplacing(): Promise<(response: unknown) => Promise<boolean>> {
   FakeWorker.methods = whole;
   await openRun(source);
-  await vi.waitFor(() => expect(useRun.getState().judgement).toBeDefined());
+  await vi.waitFor(() => expect(useRun.getState().report).toBeDefined());
   let respond: (response: unknown) => void;
   FakeWorker.methods = {
     ...whole,

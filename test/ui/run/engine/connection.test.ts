@@ -14,7 +14,7 @@ test("reports the error once if the browser cannot start a worker", async () => 
   vi.stubGlobal("Worker", function () {
     throw new Error("no workers here");
   });
-  expect(await queryEngine((api) => api.judge(0))).toBeUndefined();
-  expect(await queryEngine((api) => api.judge(0))).toBeUndefined();
+  expect(await queryEngine((api) => api.evaluate(0))).toBeUndefined();
+  expect(await queryEngine((api) => api.evaluate(0))).toBeUndefined();
   expect(failures).toEqual(["no workers here"]);
 });

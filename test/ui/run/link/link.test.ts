@@ -7,7 +7,7 @@ import type { Change, SavedRun } from "../../../../src/session/index.ts";
 import type { LinkState } from "../../../../src/ui/run/link/link-state.ts";
 import { toLinkJson } from "../../../../src/ui/run/link/link-json.ts";
 import { readLink, readState } from "../../../../src/ui/run/link/read-link.ts";
-import { savedFileName } from "../../../../src/ui/run/link/run-file.ts";
+import { savedFileName, readFile } from "../../../../src/ui/run/link/run-file.ts";
 import { linkHash } from "../../../../src/ui/run/link/write-link.ts";
 import { anyText } from "../../../any-text.ts";
 import { scaledRuns } from "../../../thorough.ts";
@@ -31,7 +31,7 @@ const opened: SavedRun = {
 };
 const start: LinkState = {
   run: opened,
-  place: {
+  position: {
     event: -1,
     timeUs: 0,
     selection: { kind: "none" },
@@ -81,7 +81,7 @@ const someRun: fc.Arbitrary<SavedRun> = someTree.chain((branches) =>
 );
 const someState: fc.Arbitrary<LinkState> = fc.record({
   run: someRun,
-  place: fc.record(
+  position: fc.record(
     {
       event: fc.integer({ min: -1, max: 1e9 }),
       timeUs: fc.double({ min: 0, max: 1e12, noNaN: true }),
@@ -161,7 +161,7 @@ test("returns an error message for JSON of any invalid shape", async () => {
   const shapes = fc.oneof(
     fc.jsonValue(),
     fc.jsonValue().map((run) => ({ link: 1, run })),
-    fc.jsonValue().map((place) => ({ ...toLinkJson(start, text), place })),
+    fc.jsonValue().map((position) => ({ ...toLinkJson(start, text), position })),
     fc.record({ link: fc.oneof(fc.integer(), fc.double()), run: fc.jsonValue() }),
   );
   await fc.assert(
@@ -193,9 +193,18 @@ test("includes the selected branch in the saved file name", () => {
 });
 
 test("rejects a link in a newer format with both format versions", async () => {
-  const read = await readLink(packJson({ ...toLinkJson(start, text), link: 2 }), gallery);
+  const read = await readLink(packJson({ ...toLinkJson(start, text), link: 3 }), gallery);
   expect(read).toMatchObject({ ok: false });
-  expect(!read.ok && read.error).toContain("newer Lightcone (format 2; this version supports up to 1)");
+  expect(!read.ok && read.error).toContain("newer Lightcone (format 3; this version supports up to 2)");
+});
+
+test("converts the position in a version 1 link and in an old run file", async () => {
+  const place = { timeUs: 2_000, view: { tab: "events", path: "start-here" } };
+  const position = { timeUs: 2_000, view: { tab: "events", course: "start-here" } };
+  const link = await readLink(packJson({ link: 1, run: opened, place }), gallery);
+  expect(link).toMatchObject({ value: { state: { position } } });
+  const runFile = readFile(JSON.stringify({ ...opened, page: { place } }), "old.run.json");
+  expect(runFile).toMatchObject({ value: { position } });
 });
 
 test("converts the change list of a version 0 link to a branch", async () => {
@@ -207,7 +216,7 @@ test("converts the change list of a version 0 link to a branch", async () => {
     value: {
       state: {
         run: { ...opened, branches: [{ name: "changed", parent: 0, changes }], shown: 1 },
-        place: { timeUs: 2_000, selection: { kind: "none" }, view: start.place.view },
+        position: { timeUs: 2_000, selection: { kind: "none" }, view: start.position.view },
       },
     },
   });
@@ -255,8 +264,8 @@ test("keeps every scenario's link under 1,000 characters with five edits", async
       changes: [{ do: "inject" as const, atUs: 1_234_567 + index * 98_765, yaml }],
     }));
     const run = { ...opened, file: path, text: document, branches, shown: branches.length };
-    const place = { ...start.place, event: 12_345, timeUs: 2_173_000, stateHash: "9f3c01ab77e2d410" };
-    const link = await linkHash({ run: { ...run, fingerprint: "0123456789abcdef" }, place }, document);
+    const position = { ...start.position, event: 12_345, timeUs: 2_173_000, stateHash: "9f3c01ab77e2d410" };
+    const link = await linkHash({ run: { ...run, fingerprint: "0123456789abcdef" }, position }, document);
     expect([path, link.length < 1_000]).toEqual([path, true]);
   }
 });

@@ -10,7 +10,7 @@ const known: ReadableUrlContext = { name: "a/b", seed: "42", selection: { kind: 
 const view = { tab: "", isLessonOpen: true, isFollowing: true, fromUs: 0, spanUs: 0 };
 const start: RunPosition = { event: -1, timeUs: 0, selection: known.selection, view };
 
-function stateAt(place: RunPosition, seed = "42"): LinkState {
+function stateAt(position: RunPosition, seed = "42"): LinkState {
   const run = {
     lightcone: "run" as const,
     version: 1 as const,
@@ -22,7 +22,7 @@ function stateAt(place: RunPosition, seed = "42"): LinkState {
     branches: [],
     shown: 0,
   };
-  return { run, place };
+  return { run, position };
 }
 
 const someNode = fc.nat(nodes.length - 1);
@@ -52,7 +52,7 @@ test("round-trips a position through a readable URL", () => {
   fc.assert(
     fc.property(somePlace, (place) => {
       const route = parseRoute(runHash(toReadable(stateAt(place), known, false)!), "");
-      expect(route.page === "lab" && fromReadable(route, known)).toEqual({ ok: true, value: place });
+      expect(route.page === "run" && fromReadable(route, known)).toEqual({ ok: true, value: place });
     }),
   );
 });
@@ -68,7 +68,7 @@ test("returns no readable URL for state that requires a packed link", () => {
   const { run } = stateAt(start);
   const branches = [{ name: "a", parent: 0, changes: [] }];
   const unreadable: LinkState[] = [
-    { run: { ...run, branches }, place: start },
+    { run: { ...run, branches }, position: start },
     stateAt({ ...start, compared: 1 }),
     stateAt({ ...start, marks: [{ event: 1, timeUs: 5, name: "here" }] }),
     stateAt({ ...start, view: { ...view, isFollowing: false, fromUs: 5, spanUs: 10 } }),

@@ -4,19 +4,19 @@ import { paceAt } from "../../../../src/ui/run/state/pace.ts";
 const FRAME_S = 1 / 60;
 
 /** Returns the playback speed of each animation frame for a run with key events at the given times. */
-function speedsOf(moments: readonly number[], toUs: number, flightUs: number, seconds: number): number[] {
-  const way = { toUs, seconds, moments: moments.length };
+function speedsOf(keyEvents: readonly number[], toUs: number, flightUs: number, seconds: number): number[] {
+  const way = { toUs, seconds, keyEvents: keyEvents.length };
   const speeds: number[] = [];
   for (let us = 0; us < toUs && speeds.length < 100_000; us += speeds.at(-1)! * FRAME_S * 1e6) {
-    const lastUs = Math.max(-Infinity, ...moments.filter((at) => at <= us));
-    const nextUs = Math.min(Infinity, ...moments.filter((at) => at > us));
+    const lastUs = Math.max(-Infinity, ...keyEvents.filter((at) => at <= us));
+    const nextUs = Math.min(Infinity, ...keyEvents.filter((at) => at > us));
     speeds.push(paceAt({ lastUs, nextUs }, us, flightUs, way));
   }
   return speeds;
 }
 
 test("slows down at a key event so that a message takes about a third of a second", () => {
-  const way = { toUs: 3_000_000, moments: 1, seconds: 60 };
+  const way = { toUs: 3_000_000, keyEvents: 1, seconds: 60 };
   const pace = paceAt({ lastUs: 1_000_000, nextUs: Infinity }, 1_000_000, 5_000, way);
   expect(5_000 / 1e6 / pace).toBeCloseTo(0.33, 2);
 });
@@ -37,8 +37,8 @@ test.for([
   ["many moments", Array.from({ length: 200 }, (_, index) => index * 1e6 + 1), 200e6, 1_000, 60],
 ] as const)(
   "plays a run of any length in about the target duration or less: %s",
-  ([, moments, toUs, flightUs, seconds]) => {
-    const speeds = speedsOf(moments, toUs, flightUs, seconds);
+  ([, keyEvents, toUs, flightUs, seconds]) => {
+    const speeds = speedsOf(keyEvents, toUs, flightUs, seconds);
     expect(speeds.length * FRAME_S).toBeGreaterThan(1);
     expect(speeds.length * FRAME_S).toBeLessThan(seconds * 1.2);
   },
@@ -46,7 +46,7 @@ test.for([
 
 test("keeps the speed within the slider's range at any time scale", () => {
   const none = { lastUs: -Infinity, nextUs: Infinity };
-  const way = { toUs: 1e6, moments: 0, seconds: 60 };
+  const way = { toUs: 1e6, keyEvents: 0, seconds: 60 };
   expect(paceAt(none, 0, 1, way)).toBeGreaterThanOrEqual(0.001);
   expect(paceAt(none, 0, 1e12, way)).toBeLessThanOrEqual(1000);
 });

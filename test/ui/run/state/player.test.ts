@@ -55,7 +55,7 @@ beforeEach(() => {
   });
   useRun.setState({ info, data, computedUs: 1_000_000, done: true });
   usePlayhead.setState(startOfRun);
-  setView({ momentKinds: KEY_EVENT_KINDS, stopsAtMoments: false });
+  setView({ keyEventKinds: KEY_EVENT_KINDS, stopsAtKeyEvents: false });
   setSpeed(1);
 });
 
@@ -94,7 +94,7 @@ test("stops at the end of the run, and restarts from the beginning when played a
 });
 
 test.for([1, -1] as const)("stops at each key event if that option is on (direction %i)", (direction) => {
-  setView({ stopsAtMoments: true });
+  setView({ stopsAtKeyEvents: true });
   seek(direction > 0 ? 0 : 990_000);
   const stops: number[] = [];
   for (let round = 0; round < 3; round++) {
@@ -127,7 +127,7 @@ test("steps to key events of the selected kinds", () => {
   expect(stepKeyEvent(1)?.event).toBe(60);
   expect(stepKeyEvent(1)).toBeUndefined();
   expect(stepKeyEvent(-1)?.event).toBe(20);
-  setView({ momentKinds: ["fault"] });
+  setView({ keyEventKinds: ["fault"] });
   expect(stepKeyEvent(1)).toBeUndefined();
   expect(playheadNow().event).toBe(20);
 });

@@ -7,11 +7,11 @@ const FLIGHT_US = 5_000;
 const MINUTE_US = 60e6;
 
 function momentsOf(notes: readonly (readonly [timeUs: number, kind: string, text: string])[]): KeyEventIndex {
-  const moments = new KeyEventIndex(String, () => undefined, []);
+  const keyEvents = new KeyEventIndex(String, () => undefined, []);
   notes.forEach(([timeUs, kind, text], event) =>
-    moments.addNote({ event, timeUs, node: 0, kind, text, value: 0 }),
+    keyEvents.addNote({ event, timeUs, node: 0, kind, text, value: 0 }),
   );
-  return moments;
+  return keyEvents;
 }
 
 /** A run with a crash after 10 minutes, and a 2-minute partition during which the minority keeps starting elections. */
@@ -55,7 +55,7 @@ test("plays an hour in about a minute, slowly enough to show an election", () =>
     const lastUs = points.findLast((at) => at <= us) ?? -Infinity;
     const nextUs = points.find((at) => at > us) ?? Infinity;
     us +=
-      (paceAt({ lastUs, nextUs }, us, FLIGHT_US, { toUs, seconds: 60, moments: points.length }) * 1e6) / 60;
+      (paceAt({ lastUs, nextUs }, us, FLIGHT_US, { toUs, seconds: 60, keyEvents: points.length }) * 1e6) / 60;
     seconds.push(us / 1e6);
   }
   expect(seconds.length / 60).toBeGreaterThan(30);

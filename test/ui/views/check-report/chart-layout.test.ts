@@ -6,7 +6,7 @@ import { drawnOperations } from "../../../../src/ui/views/check-report/drawn-ope
 import { zoomRange } from "../../../../src/ui/views/check-report/axis-range.ts";
 import { staleReadReport, violatedLevel, withoutTimes } from "./fixtures.ts";
 
-const room = { width: 800, textSize: 12, widthOf: (words: string) => words.length * 6, hasWords: false };
+const room = { width: 800, textSize: 12, widthOf: (words: string) => words.length * 6, hasLabels: false };
 const witness = violatedLevel.witness!;
 const drawn = drawnOperations(witness, witness.around);
 const axis = createAxis("time", drawn, staleReadReport.read.startUs);
@@ -21,7 +21,7 @@ test("puts the witness's clients above the others and orders operations by time"
   const [write, read] = ["write 2", "read = 1"].map((text) =>
     bars.find((bar) => bar.drawn.operation.text === text),
   );
-  expect(write!.words).toBe("write 2");
+  expect(write!.label).toBe("write 2");
   expect(write!.x + write!.width).toBeLessThan(read!.x);
   // Both operations took 10 ms.
   expect(write!.width).toBeCloseTo(read!.width);
@@ -32,7 +32,7 @@ test("draws a fault as a band from its start to its end, unless it is out of vie
   const [band] = layoutChart(drawn, [fault], axis, axis.whole, room).faults;
   const { bars } = layoutChart(drawn, [], axis, axis.whole, room);
   const write = bars.find((bar) => bar.drawn.operation.text === "write 2")!;
-  expect([band!.words, band!.x, band!.width]).toEqual(["partition", write.x, write.width]);
+  expect([band!.label, band!.x, band!.width]).toEqual(["partition", write.x, write.width]);
   const atEnd = { from: 41_000, to: 60_000 };
   expect(layoutChart(drawn, [fault], axis, atEnd, room).faults).toEqual([]);
 });
@@ -54,7 +54,7 @@ test("lays out operations by order and labels ticks with line numbers if there a
   const all = drawnOperations({ operations, relations }, around);
   expect(defaultAxisKind(all)).toBe("order");
   const order = createAxis("order", all);
-  const ends = all.flatMap(({ begin, end }) => [order.placeOf(begin), order.placeOf(end!)]);
+  const ends = all.flatMap(({ begin, end }) => [order.positionOf(begin), order.positionOf(end!)]);
   expect(ends).toEqual(ends.toSorted((a, b) => a - b));
   expect(order.ticks(order.whole, 3)[0]!.text).toBe(`line ${all[0]!.begin.line}`);
 });
@@ -80,6 +80,6 @@ test("keeps the bold label of a wrong result within the chart", () => {
   const long = drawn.map((one) => ({ ...one, operation: { ...one.operation, text: "read account-0 = 0" } }));
   const { bars } = layoutChart(long, [], axis, axis.whole, { ...room, width: 300 });
   const wrong = bars.find((bar) => bar.drawn.isWrong)!;
-  expect(wrong.words).not.toBe("");
-  expect(wrong.wordsX + room.widthOf(wrong.words) * 1.06).toBeLessThanOrEqual(300);
+  expect(wrong.label).not.toBe("");
+  expect(wrong.labelX + room.widthOf(wrong.label) * 1.06).toBeLessThanOrEqual(300);
 });

@@ -51,8 +51,8 @@ const barsOf = ({ rows }: HistoryLayout): number =>
 test("gives each process a lane and each operation a labeled bar", () => {
   const { layout, lanes } = layoutOf(historyOf(2, 3));
   expect(layout.rows.map(({ name }) => name)).toEqual(["process 0", "process 1"]);
-  expect(layout.rows[1]!.words.map(({ text }) => text)).toEqual(["write 0", "write 1", "write 2"]);
-  const [first] = layout.rows[1]!.words;
+  expect(layout.rows[1]!.labels.map(({ text }) => text)).toEqual(["write 0", "write 1", "write 2"]);
+  const [first] = layout.rows[1]!.labels;
   expect(operationAt(layout, lanes, { x: first!.x, y: layout.rows[1]!.y })).toMatchObject({ index: 1 });
   expect(operationAt(layout, lanes, { x: first!.x, y: layout.height + 50 })).toBeUndefined();
 });
@@ -70,7 +70,7 @@ test("merges operations that are too close into one bar, and separates them when
   const operations = historyOf(2, 500);
   expect(barsOf(layoutOf(operations).layout)).toBeLessThan(10);
   const near = layoutOf(operations, 10_000).layout;
-  expect(near.rows[0]!.words.length).toBe(5);
+  expect(near.rows[0]!.labels.length).toBe(5);
 });
 
 test("puts processes that replace each other in one lane", () => {

@@ -72,7 +72,7 @@ test("sets the convergence state only from the convergence check", () => {
       name: "convergence",
       verdict,
       why: "",
-      says: "",
+      description: "",
     })["convergence"]!.status;
   expect(of("valid")).toBe("holds");
   expect(of("invalid")).toBe("violated");

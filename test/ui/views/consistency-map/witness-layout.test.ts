@@ -10,11 +10,11 @@ const measures = { width: 336, textSize: 12, widthOf: (words: string): number =>
 const someBar: fc.Arbitrary<WitnessBar> = fc
   .record({
     caller: fc.constantFrom("c1", "c2", "c3"),
-    words: fc.constantFrom("write x 2", "read x = 17", "cas x 3 to 4: fail"),
+    label: fc.constantFrom("write x 2", "read x = 17", "cas x 3 to 4: fail"),
     fromUs: fc.nat(1e6),
     lengthUs: fc.oneof(fc.nat(1e5), fc.constant(Infinity)),
   })
-  .map(({ caller, words, fromUs, lengthUs }) => ({ caller, words, fromUs, endUs: fromUs + lengthUs }));
+  .map(({ caller, label, fromUs, lengthUs }) => ({ caller, label, fromUs, endUs: fromUs + lengthUs }));
 
 const someBars = fc.array(someBar, { minLength: 1, maxLength: 10 });
 
@@ -38,9 +38,9 @@ test("keeps bars and labels within bounds, without overlapping labels", () => {
   fc.assert(
     fc.property(someBars, (bars) => {
       const { bars: placed, height, left } = layoutWitness(bars, [], measures);
-      const words = placed.map(({ wordsX, y }, index) => ({
-        from: wordsX,
-        end: wordsX + measures.widthOf(bars[index]!.words),
+      const words = placed.map(({ labelX, y }, index) => ({
+        from: labelX,
+        end: labelX + measures.widthOf(bars[index]!.label),
         y,
       }));
       for (const [index, { from, end, y }] of words.entries()) {
@@ -59,13 +59,13 @@ test("keeps bars and labels within bounds, without overlapping labels", () => {
 
 test("gives each client one lane and draws a bracket from one bar's end to another's start", () => {
   const bars: WitnessBar[] = [
-    { caller: "c1", words: "write x 2", fromUs: 0, endUs: 100 },
-    { caller: "c2", words: "read x = 2", fromUs: 10, endUs: 40 },
-    { caller: "c3", words: "read x = 1", fromUs: 60, endUs: 90 },
+    { caller: "c1", label: "write x 2", fromUs: 0, endUs: 100 },
+    { caller: "c2", label: "read x = 2", fromUs: 10, endUs: 40 },
+    { caller: "c3", label: "read x = 1", fromUs: 60, endUs: 90 },
   ];
   const layout = layoutWitness(
     bars,
-    [{ from: 1, to: 2, words: "ended 20 µs before", isBracket: true }],
+    [{ from: 1, to: 2, label: "ended 20 µs before", isBracket: true }],
     measures,
   );
   expect(layout.lanes.map(({ caller }) => caller)).toEqual(["c1", "c2", "c3"]);
@@ -76,27 +76,27 @@ test("gives each client one lane and draws a bracket from one bar's end to anoth
 
 test("keeps the label of an arrow below the last lane within bounds and above the brackets", () => {
   const bars: WitnessBar[] = [
-    { caller: "c1", words: "a", fromUs: 0, endUs: 10 },
-    { caller: "c1", words: "b", fromUs: 200, endUs: 210 },
+    { caller: "c1", label: "a", fromUs: 0, endUs: 10 },
+    { caller: "c1", label: "b", fromUs: 200, endUs: 210 },
   ];
-  const arrow = { from: 0, to: 1, words: "process order", isBracket: false };
-  const bracket = { from: 0, to: 1, words: "ended before", isBracket: true };
+  const arrow = { from: 0, to: 1, label: "process order", isBracket: false };
+  const bracket = { from: 0, to: 1, label: "ended before", isBracket: true };
   const { height, joins } = layoutWitness(bars, [arrow, bracket], measures);
   const [below, lowest] = joins;
-  expect(height).toBeGreaterThan(lowest!.wordsY + measures.textSize / 3);
-  expect(lowest!.wordsY).toBeGreaterThan(below!.wordsY + measures.textSize);
+  expect(height).toBeGreaterThan(lowest!.labelY + measures.textSize / 3);
+  expect(lowest!.labelY).toBeGreaterThan(below!.labelY + measures.textSize);
   const alone = layoutWitness(bars, [arrow], measures);
-  expect(alone.height).toBeGreaterThan(alone.joins[0]!.wordsY + measures.textSize / 3);
+  expect(alone.height).toBeGreaterThan(alone.joins[0]!.labelY + measures.textSize / 3);
 });
 
 test("ends a downward arrow to an earlier bar at its side, clear of its label", () => {
   const bars: WitnessBar[] = [
-    { caller: "c1", words: "a", fromUs: 100, endUs: 210 },
-    { caller: "c2", words: "b", fromUs: 0, endUs: 110 },
+    { caller: "c1", label: "a", fromUs: 100, endUs: 210 },
+    { caller: "c2", label: "b", fromUs: 0, endUs: 110 },
   ];
   const { joins, bars: placed } = layoutWitness(
     bars,
-    [{ from: 0, to: 1, words: "rw", isBracket: false }],
+    [{ from: 0, to: 1, label: "rw", isBracket: false }],
     measures,
   );
   const { x, y } = placed[1]!;
@@ -105,37 +105,37 @@ test("ends a downward arrow to an earlier bar at its side, clear of its label", 
 
 test("draws a two-operation cycle as two arrows that do not cross their labels", () => {
   const bars: WitnessBar[] = [
-    { caller: "c1", words: "r x, w y", fromUs: 0, endUs: 100 },
-    { caller: "c2", words: "r y, w x", fromUs: 10, endUs: 90 },
+    { caller: "c1", label: "r x, w y", fromUs: 0, endUs: 100 },
+    { caller: "c2", label: "r y, w x", fromUs: 10, endUs: 90 },
   ];
   const joins = [
-    { from: 0, to: 1, words: "rw", isBracket: false },
-    { from: 1, to: 0, words: "rw", isBracket: false },
+    { from: 0, to: 1, label: "rw", isBracket: false },
+    { from: 1, to: 0, label: "rw", isBracket: false },
   ];
   const { joins: placed, bars: drawn } = layoutWitness(bars, joins, measures);
   const [down, up] = placed.map(({ path }) => Number(/^M([\d.]+)/.exec(path)![1]));
   expect(down).toBeLessThan(drawn[1]!.x);
-  expect(up).toBeGreaterThan(drawn[1]!.wordsEnd);
-  for (const { wordsX, words } of placed) {
-    const half = measures.widthOf(words) / 2;
-    for (const x of [down!, up!]) expect(Math.abs(wordsX - x)).toBeGreaterThan(half);
+  expect(up).toBeGreaterThan(drawn[1]!.labelEnd);
+  for (const { labelX, label } of placed) {
+    const half = measures.widthOf(label) / 2;
+    for (const x of [down!, up!]) expect(Math.abs(labelX - x)).toBeGreaterThan(half);
   }
 });
 
 test("routes an upward arrow around a label that fills the lower bar, and keeps the arrow labels apart", () => {
-  const words = "r ann = in, r ben = in, w ben out";
+  const label = "r ann = in, r ben = in, w ben out";
   const bars: WitnessBar[] = [
-    { caller: "ann", words, fromUs: 0, endUs: 100 },
-    { caller: "ben", words, fromUs: 10, endUs: 110 },
+    { caller: "ann", label, fromUs: 0, endUs: 100 },
+    { caller: "ben", label, fromUs: 10, endUs: 110 },
   ];
   const joins = [
-    { from: 0, to: 1, words: "read before (rw)", isBracket: false },
-    { from: 1, to: 0, words: "read before (rw)", isBracket: false },
+    { from: 0, to: 1, label: "read before (rw)", isBracket: false },
+    { from: 1, to: 0, label: "read before (rw)", isBracket: false },
   ];
   const { joins: placed, bars: drawn } = layoutWitness(bars, joins, measures);
   expect(placed[1]!.path.startsWith(`M${drawn[1]!.x + drawn[1]!.width} `)).toBe(true);
   const half = measures.widthOf("read before (rw)") / 2;
   const [down, up] = placed as [(typeof placed)[number], (typeof placed)[number]];
-  const isApart = Math.abs(down.wordsX - up.wordsX) > 2 * half || Math.abs(down.wordsY - up.wordsY) >= 12;
+  const isApart = Math.abs(down.labelX - up.labelX) > 2 * half || Math.abs(down.labelY - up.labelY) >= 12;
   expect(isApart).toBe(true);
 });

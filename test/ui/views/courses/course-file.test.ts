@@ -8,6 +8,7 @@ import {
   serializeCourse,
 } from "../../../../src/ui/views/courses/course-file.ts";
 import { findCourse, findNextLesson, coursePositionOfUrl } from "../../../../src/ui/views/courses/courses.ts";
+import { isCourseFile, migrateSavedCourses } from "../../../../src/scenario/migrate/v1-web-app.ts";
 
 beforeEach(() => {
   for (const { name } of savedCourses()) deleteCourse(name);
@@ -26,8 +27,18 @@ test("round-trips a course through a file and a link, and parses a built-in cour
   const read = parseCourseFile(text);
   if (!read.ok) throw new Error(read.error);
   const hash = await courseHash(read.value);
-  expect(await unpackCourse(hash.slice("#/path/".length))).toEqual(read);
+  expect(await unpackCourse(hash.slice("#/course/".length))).toEqual(read);
   expect(parseCourseFile(readFileSync("courses/start-here.yaml", "utf8")).ok).toBe(true);
+});
+
+test("reads the old keys of a course file and of stored courses", () => {
+  const steps = [{ lesson: "a/b" }];
+  const old = "lightcone-path: 1\ntitle: Mine\nsays: About\nsteps: [{ lesson: a/b }]";
+  expect(isCourseFile(old)).toBe(true);
+  expect(parseCourseFile(old)).toMatchObject({ value: { title: "Mine", description: "About", steps } });
+  const stored = { courses: [{ name: "own-1", description: "About", steps }] };
+  expect(migrateSavedCourses({ paths: [{ name: "own-1", says: "About", steps }] })).toEqual(stored);
+  expect(migrateSavedCourses(stored)).toEqual(stored);
 });
 
 test("links a custom lesson to the next step of its course", () => {
@@ -45,10 +56,10 @@ test("links a custom lesson to the next step of its course", () => {
 });
 
 test.each([
-  ["title: Mine", "lightcone-path"],
-  ["lightcone-path: 1\ntitle: Mine\nsteps: []", "steps"],
-  ["lightcone-path: 1\ntitle: Mine\nsteps: [{ lessen: a }]", "steps.0"],
-  ["lightcone-path: 1\ntitle: [", "line 2"],
+  ["title: Mine", "lightcone-course"],
+  ["lightcone-course: 1\ntitle: Mine\nsteps: []", "steps"],
+  ["lightcone-course: 1\ntitle: Mine\nsteps: [{ lessen: a }]", "steps.0"],
+  ["lightcone-course: 1\ntitle: [", "line 2"],
 ])("reports the location of an error in a course file: %s", (wrong, place) => {
   expect(parseCourseFile(wrong)).toMatchObject({
     ok: false,
@@ -60,7 +71,7 @@ test("reports a truncated link", async () => {
   const read = parseCourseFile(text);
   if (!read.ok) throw new Error(read.error);
   const hash = await courseHash(read.value);
-  expect(await unpackCourse(hash.slice("#/path/".length, -20))).toEqual({
+  expect(await unpackCourse(hash.slice("#/course/".length, -20))).toEqual({
     ok: false,
     error: "it is truncated or corrupted",
   });

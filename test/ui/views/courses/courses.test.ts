@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { paths } from "virtual:gallery-details";
+import { courses } from "virtual:gallery-details";
 import { describe, expect, test } from "vitest";
 import {
   findCourse,
@@ -13,7 +13,7 @@ test("has a ten-lesson introductory course that starts with a single point of fa
   expect(START_COURSE?.steps[0]?.lesson).toBe("replication/single-point-of-failure");
 });
 
-describe.each(paths.map((path) => [path.name, path] as const))("%s", (_, { steps }) => {
+describe.each(courses.map((path) => [path.name, path] as const))("%s", (_, { steps }) => {
   test("lists existing lessons once each, with a reason for all but the first", () => {
     for (const { lesson } of steps) expect(existsSync(`scenarios/${lesson}.md`), lesson).toBe(true);
     expect(new Set(steps.map(({ lesson }) => lesson)).size).toBe(steps.length);
@@ -26,7 +26,7 @@ test("takes the next lesson from the active course, or else from the topic", () 
   const onPath = findNextLesson(lesson, positionInCourse(START_COURSE, lesson));
   expect(onPath).toMatchObject({
     title: "Split brain",
-    href: "#/run/replication/split-brain?path=start-here",
+    href: "#/run/replication/split-brain?course=start-here",
   });
   const alone = findNextLesson(lesson, undefined);
   expect(alone?.href).toBe("#/run/replication/stale-primary");

@@ -66,9 +66,9 @@ test("draws one bar for pending operations that cover the same pixels", () => {
 });
 
 test("draws a ring around a witness operation and moves its label clear of the ring", () => {
-  const wordsY = (svg: string): number => Number(/<text[^>]* y="([\d.]+)"/.exec(svg)?.[1]);
+  const labelY = (svg: string): number => Number(/<text[^>]* y="([\d.]+)"/.exec(svg)?.[1]);
   expect(drawnAt(9, [1])).toBe(drawnAt(9));
   const ringed = drawnAt(9, [0]);
   expect(ringed).toContain('stroke="fault"');
-  expect(wordsY(ringed)).toBeLessThan(wordsY(drawnAt(9)));
+  expect(labelY(ringed)).toBeLessThan(labelY(drawnAt(9)));
 });

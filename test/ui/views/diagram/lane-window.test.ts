@@ -26,7 +26,7 @@ afterEach(() => useLaneWindow.setState({ isTall: false, fromPx: undefined }));
 
 test("fits all lanes in view by default, and starts at the replicas when lanes are expanded", () => {
   expect(inSight()).toHaveLength(70);
-  expect(scrollLanes(shown().outOfSight, 50)).toBe(false);
+  expect(scrollLanes(shown().overflow, 50)).toBe(false);
   useLaneWindow.setState({ isTall: true });
   expect(inSight().slice(0, 3)).toEqual(["n1", "n2", "n3"]);
   const ys = shown().lanes.map(({ y }) => y);
@@ -35,11 +35,11 @@ test("fits all lanes in view by default, and starts at the replicas when lanes a
 
 test("stops scrolling at the first and last lanes", () => {
   useLaneWindow.setState({ isTall: true });
-  scrollLanes(shown().outOfSight, -1e6);
+  scrollLanes(shown().overflow, -1e6);
   expect(inSight()[0]).toBe("c1");
-  scrollLanes(shown().outOfSight, 45);
+  scrollLanes(shown().overflow, 45);
   expect(inSight()[0]).toBe("c4");
-  scrollLanes(shown().outOfSight, 1e6);
+  scrollLanes(shown().overflow, 1e6);
   expect(inSight().at(-1)).toBe("c40");
 });
 

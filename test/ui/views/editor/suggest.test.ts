@@ -108,7 +108,7 @@ describe("explanations", () => {
   test("give a key's description, default and accepted values", () => {
     expect(explained("network: { lo|ss: 0.1 }")).toMatchObject({
       path: "network.loss",
-      says: "Probability that a message is lost.",
+      description: "Probability that a message is lost.",
       kind: "a probability",
       fallback: "0",
       accepted: ["0.05", "5%"],
@@ -122,11 +122,11 @@ describe("explanations", () => {
     });
   });
   test("describe a fault's action", () =>
-    expect(explained(`${cluster}faults:\n  - { at: 2s, cr|ash: n1 }`)?.says).toBe(
+    expect(explained(`${cluster}faults:\n  - { at: 2s, cr|ash: n1 }`)?.description).toBe(
       "Nodes to crash. They lose their volatile state and unsynced writes.",
     ));
   test("describe a check", () =>
-    expect(explained(`${cluster}checks: [raft/election-sa|fety]`)?.says).toMatch(/leader/));
+    expect(explained(`${cluster}checks: [raft/election-sa|fety]`)?.description).toMatch(/leader/));
   test("are absent for an unknown key", () => expect(explained("netwrk|: {}")).toBeUndefined());
 });
 

@@ -27,15 +27,15 @@ const instead: Readonly<Record<string, readonly object[]>> = {
 
 test("has an exercise for every known bug", () => {
   const files = readdirSync(folder).map((file) => file.replace(".yaml", ""));
-  expect(all.map(({ mistake }) => mistake.scenario).toSorted()).toEqual(files);
-  expect(findExercise("raft-2")?.mistake.scenario).toBe("forget-vote-on-restart");
+  expect(all.map(({ bug }) => bug.scenario).toSorted()).toEqual(files);
+  expect(findExercise("raft-2")?.bug.scenario).toBe("forget-vote-on-restart");
   expect(exerciseAfter("raft-7")?.name).toBe("paxos-1");
   expect(exerciseAfter(all.at(-1)!.name)).toBeUndefined();
 });
 
 describe.each(all.map((exercise) => [exercise.name, exercise] as const))("%s", (_, exercise) => {
-  const { title, question, mistake } = exercise;
-  const data = parse(readFileSync(`${folder}/${mistake.scenario}.yaml`, "utf8")) as {
+  const { title, question, bug } = exercise;
+  const data = parse(readFileSync(`${folder}/${bug.scenario}.yaml`, "utf8")) as {
     readonly faults?: readonly object[];
     readonly params: Readonly<
       Record<string, { readonly path: string; readonly choices: readonly unknown[] }>
@@ -46,8 +46,8 @@ describe.each(all.map((exercise) => [exercise.name, exercise] as const))("%s", (
 
   test("includes the correct answer among four distinct choices", () => {
     expect(new Set(question.choices).size).toBe(4);
-    expect(question.choices[question.answer - 1]).toBe(mistake.does);
-    expect(mistake.right).not.toBe(mistake.wrong);
+    expect(question.choices[question.answer - 1]).toBe(bug.does);
+    expect(bug.right).not.toBe(bug.wrong);
   });
 
   test("does not reveal the bug except in the setting that the UI hides", () => {
@@ -57,7 +57,7 @@ describe.each(all.map((exercise) => [exercise.name, exercise] as const))("%s", (
   });
 
   test("violates a check under its fault schedule only with the bug enabled", () => {
-    const faults = instead[mistake.scenario] ?? data.faults ?? [];
+    const faults = instead[bug.scenario] ?? data.faults ?? [];
     expect(violated({ ...sealed, faults })).not.toEqual([]);
     const repaired = switched!.path.endsWith("bug") ? "none" : "true";
     expect(violated({ ...sealed, faults }, [switched!.path, repaired])).toEqual([]);

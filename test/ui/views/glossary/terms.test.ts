@@ -8,10 +8,10 @@ test("defines each term once, in at most two sentences, with a link to an existi
   expect(new Set(names).size).toBe(names.length);
   for (const {
     names: [name],
-    says,
+    description,
     lesson,
   } of terms) {
-    expect(says.match(/[.](?= |$)/g)?.length ?? 0, name).toBeLessThanOrEqual(2);
+    expect(description.match(/[.](?= |$)/g)?.length ?? 0, name).toBeLessThanOrEqual(2);
     expect(existsSync(`scenarios/${lesson}.md`), name).toBe(true);
   }
 });

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { faultLabels } from "../../../../src/ui/views/playback/fault-labels.ts";
 import type { FaultMark } from "../../../../src/ui/views/playback/fault-mark-list.ts";
 
-const mark = (label: string, fromUs: number, toUs = fromUs, byHand = false): FaultMark => ({
+const mark = (label: string, fromUs: number, toUs = fromUs, isManual = false): FaultMark => ({
   key: `${label} ${fromUs}`,
   text: label,
   label,
@@ -10,8 +10,8 @@ const mark = (label: string, fromUs: number, toUs = fromUs, byHand = false): Fau
   toUs,
   isInstant: toUs === fromUs,
   isOperation: false,
-  byHand,
-  isMuted: false,
+  isManual,
+  isDisabled: false,
 });
 
 /** Maps 10 s to 1,000 pixels. */

@@ -20,7 +20,7 @@ const fault = (atUs: number, text: string, entry?: number, disabled = false): Fa
   atUs,
   text,
   disabled,
-  byHand: false,
+  isManual: false,
   ...(entry === undefined ? {} : { entry, yaml: `{ ${text} }` }),
 });
 
@@ -39,7 +39,7 @@ test("shows an applied fault with its actual span, and future or disabled faults
     [9_000, 9_000, true],
   ]);
   expect(marks[0]!.text).toBe("crash leader");
-  expect(marks.map(({ isMuted }) => isMuted)).toEqual([false, true, false, false]);
+  expect(marks.map(({ isDisabled }) => isDisabled)).toEqual([false, true, false, false]);
 });
 
 test("makes only the first occurrence of a repeating fault editable, and no nemesis fault", () => {

@@ -6,15 +6,15 @@ import { groupKeyEvents } from "../../../../src/ui/views/timeline/key-event-grou
 const x = scaleLinear([0, 1_000_000], [0, 1_000]);
 
 function elections(times: readonly number[]): KeyEventIndex {
-  const moments = new KeyEventIndex(
+  const keyEvents = new KeyEventIndex(
     (node) => `n${node}`,
     () => undefined,
     [],
   );
   times.forEach((timeUs, event) =>
-    moments.addNote({ event, timeUs, node: 1, kind: "role", text: "leader", value: 1 }),
+    keyEvents.addNote({ event, timeUs, node: 1, kind: "role", text: "leader", value: 1 }),
   );
-  return moments;
+  return keyEvents;
 }
 
 test("groups nearby key events into one mark", () => {

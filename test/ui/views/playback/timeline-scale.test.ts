@@ -28,7 +28,7 @@ test("puts branch rows between the labels and the axis, each tall enough for a t
   const three = timelineRows(3, false, 12, 1);
   expect(three.height - none.height).toBe(3 * three.pitch);
   expect(three.pitch).toBeGreaterThanOrEqual(24);
-  expect(three.branches).toBeGreaterThan(three.words);
+  expect(three.branches).toBeGreaterThan(three.labels);
   expect(three.branches + 2 * three.pitch).toBeLessThan(three.axis - 8);
   expect(timelineRows(3, true, 12, 1).height).toBe(timelineRows(0, true, 12, 1).height);
 });
@@ -37,7 +37,7 @@ test("keeps the top labels clear of the focus ring, and shifts the rest down for
   const one = timelineRows(0, false, 12, 1);
   const two = timelineRows(0, false, 12, 2);
   // Letters rise about three quarters of the font size above the baseline, and brackets the full size.
-  expect(one.faultWords - 11).toBeGreaterThanOrEqual(3);
-  expect(two.faultWords - two.wordPitch).toBe(one.faultWords);
-  expect(two.line - one.line).toBe(two.wordPitch);
+  expect(one.faultLabels - 11).toBeGreaterThanOrEqual(3);
+  expect(two.faultLabels - two.labelPitch).toBe(one.faultLabels);
+  expect(two.line - one.line).toBe(two.labelPitch);
 });

@@ -36,8 +36,8 @@ test("shows and labels the mean latency if individual responses are not recorded
     chartFrom(value, isCounted)
       .rows()
       .find(({ id }) => id === "latency")!;
-  const { detail, says } = timesOf(true);
-  expect([detail, ...says(99)]).toEqual(["mean", "50 ms", ""]);
+  const { detail, format } = timesOf(true);
+  expect([detail, ...format(99)]).toEqual(["mean", "50 ms", ""]);
   expect(timesOf(false).detail).toBe("p50, p99");
 });
 
@@ -48,7 +48,7 @@ test("shows 3 s means at the playhead and counts the attempts of completed reque
     (_, name, row) => (perSample[name] ?? 0) * (row + 1) + (name === "offered" && row === 99 ? 60 : 0),
     false,
   );
-  expect(chart.rows()[0]!.says(99)[0]).toBe("900");
-  expect(chart.valuesAt(99).get("asked")![0]).toBe("320");
+  expect(chart.rows()[0]!.format(99)[0]).toBe("900");
+  expect(chart.valuesAt(99).get("offered")![0]).toBe("320");
   expect(chart.valuesAt(99).get("attempts")![0]).toBe("3.0 if completed");
 });

@@ -83,7 +83,7 @@ test.each([PAUSE, "{ at: 4s, crash: s1, for: 4s }", "{ at: 4s, partition: [[s1],
     const { load, data } = outage;
     // From 4 s to 7 s, there are 300 first attempts, 200 second attempts and 100 third attempts.
     const values = valuesAt(outage, 7e6);
-    expect(values.get("asked")).toEqual(["200", "100 of them new"]);
+    expect(values.get("offered")).toEqual(["200", "100 of them new"]);
     expect(values.get("attempts")![1]).toBe("2.0 sent per new");
     const retry = incidentTimeline(load, data, "s", 9e6).find(({ text }) => text === "callers retry");
     // The first retry follows the fault by one timeout, and appears in the next sample.
@@ -158,7 +158,7 @@ function exchangeAt({ load }: Run, timeUs: number): Exchange {
 
 test("does not apply Little's law while requests pile up at a paused node", async () => {
   const { load } = await run(PAUSE);
-  expect(load.service("s", load.rowAt(4e6)).staysUs).toBeCloseTo(1_000, -1);
+  expect(load.service("s", load.rowAt(4e6)).residenceUs).toBeCloseTo(1_000, -1);
   for (const timeUs of [5e6, 5.5e6, 6e6])
     expect(JSON.stringify(groupFacts(load, load.groups[0]!, timeUs))).not.toContain("×");
 });
@@ -173,7 +173,7 @@ test("charts the time in system of the requests that complete while a backlog dr
   const chart = createLoadChart(load, load.groups[0]!, 20e6, false);
   chart.extend(20e6);
   const { shapes } = chart.rows().find(({ id }) => id === "latency")!;
-  const { values } = shapes.find(({ look }) => look === "unheard")!;
+  const { values } = shapes.find(({ variant }) => variant === "unheard")!;
   const { widthUs } = chart.bins;
   for (let bin = Math.ceil(5e6 / widthUs); bin < chart.length; bin++) {
     // The nth queued request arrives at 1 s + n × 10 ms and completes at 5 s + n × 9 ms.
@@ -205,7 +205,7 @@ test("counts neither sent requests nor retries while a circuit breaker is open",
   const policy =
     "policy: { timeout: 100ms, circuitBreaker: { failureRateThreshold: 50%, window: 1s, openDuration: 1min } }";
   const { load } = await run(PAUSE, undefined, steady("p", `rate: 100/s, ${policy}`));
-  expect(load.clients("p", load.rowAt(9e6))).toMatchObject({ begun: 100, repeated: 0, sent: 0 });
+  expect(load.clients("p", load.rowAt(9e6))).toMatchObject({ started: 100, repeated: 0, sent: 0 });
 });
 
 test.each([
@@ -214,7 +214,7 @@ test.each([
 ])("names the cause of rejections with %s", async (settings, cause) => {
   const limited = await run("", `s: { ${settings} }`, steady("p", "rate: 100/s, policy: { timeout: 1s }"));
   const exchange = exchangeAt(limited, 9e6);
-  expect(exchange.refused).toBeCloseTo(50, -1);
+  expect(exchange.rejected).toBeCloseTo(50, -1);
   expect(rejectionCause(exchange)).toBe(cause);
 });
 
@@ -271,7 +271,7 @@ test("matches the trace's request count in each window, even if backoffs cross i
     const sent = Math.round(sentUs.filter((atUs) => atUs > toUs - 3e6 && atUs <= toUs).length / 3);
     const exchange = exchangeAt(storm, toUs);
     expect(formatSent(exchange, true)).toBe(`${sent} sent`);
-    expect(Math.round(exchange.first) + roundAttempts(exchange).again).toBe(sent);
+    expect(Math.round(exchange.first) + roundAttempts(exchange).retries).toBe(sent);
   }
 });
 
@@ -284,7 +284,7 @@ test("shows the requests that an open circuit breaker rejects", async () => {
 
 test("uses the singular for one other attempt", () => {
   const rest = {
-    refused: 0,
+    rejected: 0,
     overflowed: 0,
     forwarded: undefined,
     late: 0,
@@ -292,7 +292,7 @@ test("uses the singular for one other attempt", () => {
     hasTimeout: true,
     errors: 0,
   };
-  expect(formatSent({ first: 10, again: 5, sent: 16, ...rest }, true)).toBe("16 sent (1 other attempt)");
+  expect(formatSent({ first: 10, retries: 5, sent: 16, ...rest }, true)).toBe("16 sent (1 other attempt)");
 });
 
 test.each([
@@ -452,7 +452,7 @@ test("charts a final partial bin at its own rate", async () => {
   chart.extend(info.untilUs);
   // 75 bins of 200 ms, and one that ends with the last sample, at 15.1 s.
   expect(chart.length).toBe(76);
-  expect(chart.rows()[0]!.says(75)[0]).toBe("20");
+  expect(chart.rows()[0]!.format(75)[0]).toBe("20");
 });
 
 test("shows the capacity of shared cores once the slots are saturated", async () => {
@@ -507,7 +507,7 @@ test("does not attribute another service's calls to the clients", async () => {
     "s: { concurrency: 8, serviceTime: 10ms }, a: { concurrency: 50, serviceTime: 1ms, calls: s, policy: { timeout: 5ms, retry: { maxAttempts: 3, initialBackoff: 0s } } }",
     `${steady("p", "rate: 20/s")}, q: { calls: a, count: 1, rate: 50/s, arrivals: constant, policy: {} }`,
   );
-  expect(exchangeAt(shared, 9e6)).toMatchObject({ again: 0, sent: 20, late: 0 });
+  expect(exchangeAt(shared, 9e6)).toMatchObject({ retries: 0, sent: 20, late: 0 });
   expect(valuesAt(shared, 9e6).get("answered")).toEqual(["170", ""]);
   expect(limitAt(shared.load, 9e6)).toBeUndefined();
 });
@@ -593,7 +593,7 @@ test("takes the baseline latency from before the first of two outages", async ()
 test("takes the baseline latency from after a warm-up of the load, as the verdict does", async () => {
   const faults = "{ at: 3s, load: p, to: 200/s }, { at: 11s, crash: s1, for: 1s }";
   const { load, data, session } = await run(faults, undefined, undefined, "20s");
-  const times = formatMedianLatencies(load, data, "s", load.rowAt(19e6), await session.judge());
+  const times = formatMedianLatencies(load, data, "s", load.rowAt(19e6), await session.evaluate());
   expect(times?.before).toContain("from 8.0 s to 11.0 s");
 });
 
@@ -662,11 +662,11 @@ test.each([
     .map((event) => timeUs[cause[event]!]!)
     .filter((atUs) => atUs > 6e6 && atUs <= 9e6).length;
   const room = { width: 1200, height: 400, textSize: 12 };
-  const places = layoutCallLoop(load.groups, room)!;
-  const drawing = CallLoop({ load, row: load.rowAt(9e6), timeUs: 9e6, places, ...room });
-  const width = (sent / 3) * (places.band / scaleTop(load.peak));
+  const layout = layoutCallLoop(load.groups, room)!;
+  const drawing = CallLoop({ load, row: load.rowAt(9e6), timeUs: 9e6, layout, ...room });
+  const width = (sent / 3) * (layout.band / scaleTop(load.peak));
   expect(drawing).toHaveProperty("props.children.0.1.props.width", expect.closeTo(width));
-  expect(width).toBeLessThanOrEqual(places.band);
+  expect(width).toBeLessThanOrEqual(layout.band);
 });
 
 /** Returns the values that are drawn in a row of the chart of `s`. */

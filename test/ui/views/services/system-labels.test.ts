@@ -39,7 +39,7 @@ test("shows a cache's hit ratio, including stale hits", () => {
   const load = loadWith("cache", { hits: 80, stale: 10, misses: 10 }, { entries: 5, limit: 10 });
   expect(wordsOf(load)).toBe("90% hit ratio, 10 misses/s, 10 stale");
   const [ratio] = createLoadChart(load, load.groups[0]!, 10_000_000, false).rows();
-  expect(ratio!.says(0)[0]).toBe("–");
+  expect(ratio!.format(0)[0]).toBe("–");
 });
 
 test("shows 100% and 0% only for exact values", () => {
@@ -60,8 +60,8 @@ test("shows a queue's length, oldest message age and dead letters", () => {
   const now = queueLoad(load, load.groups[0]!, ROWS - 1);
   expect(queueFullScale(now, 12)).toEqual({ full: 50, isBound: true });
   // A maximum length of one million is not a useful scale for twelve messages.
-  expect(queueFullScale({ ...now, room: 1_000_000 }, 12)).toEqual({ full: 15, isBound: false });
-  expect(queueFullScale({ ...now, room: 0 }, 12)).toEqual({ full: 15, isBound: false });
+  expect(queueFullScale({ ...now, capacity: 1_000_000 }, 12)).toEqual({ full: 15, isBound: false });
+  expect(queueFullScale({ ...now, capacity: 0 }, 12)).toEqual({ full: 15, isBound: false });
 });
 
 test("shows the lag of a stream's slowest consumer group and charts each bin once", () => {
@@ -71,7 +71,7 @@ test("shows the lag of a stream's slowest consumer group and charts each bin onc
   chart.extend(5_000_000);
   chart.extend(10_000_000);
   expect(chart.length).toBe(chart.bins.count);
-  expect(chart.rows().map(({ title, says }) => [title, says(chart.length - 1)[0]])).toEqual([
+  expect(chart.rows().map(({ title, format }) => [title, format(chart.length - 1)[0]])).toEqual([
     ["arrivals", "100"],
     ["behind", "700 behind"],
     ["age", "age 7 s"],

@@ -24,7 +24,7 @@ test.each([
     await applyValidEdit(session, typed(text + QUESTION));
     const info = await applyValidEdit(session, pause);
     expect(info.hasOwnQuestion).toBe(true);
-    expect(info.faults.filter(({ byHand }) => byHand).map(({ atUs }) => atUs)).toEqual([500_000]);
+    expect(info.faults.filter(({ isManual }) => isManual).map(({ atUs }) => atUs)).toEqual([500_000]);
     const { last } = await finish(session);
 
     const restored = await session.restore(onlyShownBranch(await session.save(), info, true));

@@ -63,8 +63,8 @@ export function runItems(): PaletteItem[] {
     .marks.map((mark) =>
       createItem("bookmark", mark.name, formatSeconds(mark.timeUs), () => goToBookmark(mark)),
     );
-  const moments = KEY_EVENT_KINDS.filter((kind) => kind !== "operation")
-    .flatMap((kind) => newest(data.moments, kind, seenEvent))
+  const keyEvents = KEY_EVENT_KINDS.filter((kind) => kind !== "operation")
+    .flatMap((kind) => newest(data.keyEvents, kind, seenEvent))
     .sort((a, b) => b.event - a.event)
     .map((moment) =>
       createItem(
@@ -79,7 +79,7 @@ export function runItems(): PaletteItem[] {
     ...nodes,
     ...linkItems(info.nodes),
     ...marks,
-    ...moments,
+    ...keyEvents,
     ...operationItems(data.operations.all, seenEvent),
   ];
 }
@@ -100,10 +100,10 @@ function linkItems(nodes: RunInfo["nodes"]): PaletteItem[] {
   );
 }
 
-function newest(moments: KeyEventIndex, kind: KeyEventKind, seenEvent: number): KeyEvent[] {
-  const end = moments.rankFrom(kind, seenEvent + 1);
+function newest(keyEvents: KeyEventIndex, kind: KeyEventKind, seenEvent: number): KeyEvent[] {
+  const end = keyEvents.rankFrom(kind, seenEvent + 1);
   const first = Math.max(0, end - (NARRATED_KINDS.includes(kind) ? MAX_NOTABLE_ITEMS : MAX_ORDINARY_ITEMS));
-  return Array.from({ length: end - first }, (_, index) => moments.at(kind, first + index)!);
+  return Array.from({ length: end - first }, (_, index) => keyEvents.at(kind, first + index)!);
 }
 
 function operationItems(all: readonly Operation[], seenEvent: number): PaletteItem[] {

@@ -50,20 +50,20 @@ export function Curve(props: Props): ReactNode {
   const here = indices[axis]!;
   const cells = values.map((_, valueIndex) => cellAt(vary, indices.with(axis, valueIndex)));
   const summaries = cells.map((cell) => runs.summaryOf(cell));
-  const told = summaries.map((summary) => getCellEstimate(summary, measure));
+  const estimate = summaries.map((summary) => getCellEstimate(summary, measure));
   const isOrdered = isNumericAxis(values);
   const isProportionScale = isProportionMeasure(measure, units);
   const deciles = cells.map((cell) =>
     isProportionScale || !isOrdered ? undefined : worstDecile(runs.rowsOf(cell), measure),
   );
-  const y = estimateScale(told, deciles, isProportionScale, [height - bottom, textSize]);
+  const y = estimateScale(estimate, deciles, isProportionScale, [height - bottom, textSize]);
   const ticks = y.ticks(4);
   const left = leftMargin(
     ticks.map((tick) => formatMeasureNumber(tick, measure, units)),
     textSize,
   );
   const xs = axisPositions(values).map((fraction) => left + fraction * Math.max(0, width - left - RIGHT));
-  const points = told.flatMap(({ value }, index) =>
+  const points = estimate.flatMap(({ value }, index) =>
     value === undefined ? [] : [{ index, x: xs[index]!, y: y(value) }],
   );
   return (
@@ -71,7 +71,7 @@ export function Curve(props: Props): ReactNode {
       <input
         type="range"
         aria-label={`${measureTitle(measure, units)}, by ${name}`}
-        aria-valuetext={`${formatCombination([[name, values[here]!]])}: ${formatCellEstimate(told[here]!, measure, units, summaries[here]!.runs)}`}
+        aria-valuetext={`${formatCombination([[name, values[here]!]])}: ${formatCellEstimate(estimate[here]!, measure, units, summaries[here]!.runs)}`}
         min={0}
         max={values.length - 1}
         value={here}
@@ -87,7 +87,7 @@ export function Curve(props: Props): ReactNode {
               </text>
             </g>
           ))}
-          {isOrdered ? <Band {...{ told, xs }} toY={y} /> : <Intervals {...{ told, xs }} toY={y} />}
+          {isOrdered ? <Band {...{ estimate, xs }} toY={y} /> : <Intervals {...{ estimate, xs }} toY={y} />}
           <path
             className="tenth"
             d={lineOf(
@@ -104,7 +104,7 @@ export function Curve(props: Props): ReactNode {
               r={one.index === here ? 5 : 3}
             />
           ))}
-          {told.map(
+          {estimate.map(
             ({ value }, index) =>
               value === undefined &&
               summaries[index]!.runs > 0 && (
@@ -127,7 +127,7 @@ export function Curve(props: Props): ReactNode {
             return (
               <rect
                 key={cell}
-                className="room"
+                className="hit-area"
                 x={from}
                 width={Math.max(0, to - from)}
                 height={height}
@@ -165,15 +165,15 @@ export function estimateScale(
 }
 
 interface BandProps {
-  readonly told: readonly CellEstimate[];
+  readonly estimate: readonly CellEstimate[];
   readonly xs: readonly number[];
   readonly toY: ScaleLinear<number, number>;
 }
 
 /** Draws the confidence band between adjacent points that both have an interval. */
-function Band({ told, xs, toY }: BandProps): ReactNode {
-  return told.slice(1).map((next, index) => {
-    const before = told[index]!;
+function Band({ estimate, xs, toY }: BandProps): ReactNode {
+  return estimate.slice(1).map((next, index) => {
+    const before = estimate[index]!;
     if (before.low === undefined || next.low === undefined) return null;
     const [left, right] = [xs[index]!, xs[index + 1]!];
     const least = toY.domain()[0]!;
@@ -185,8 +185,8 @@ function Band({ told, xs, toY }: BandProps): ReactNode {
 }
 
 /** Draws separate error bars for values that are not numeric. */
-function Intervals({ told, xs, toY }: BandProps): ReactNode {
-  const d = told.flatMap(({ low, high }, index) => {
+function Intervals({ estimate, xs, toY }: BandProps): ReactNode {
+  const d = estimate.flatMap(({ low, high }, index) => {
     if (low === undefined || high === undefined) return [];
     const [x, from, to] = [xs[index]!, toY(Math.max(toY.domain()[0]!, low)), toY(high)];
     return [`M${x - 6} ${from}h12m-6 0V${to}m-6 0h12`];

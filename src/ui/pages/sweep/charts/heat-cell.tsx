@@ -7,7 +7,7 @@ import { formatMeasureNumber, formatCombination, formatCellEstimate } from "../m
 interface Props {
   readonly cell: number;
   readonly set: SweepSet;
-  readonly told: CellEstimate;
+  readonly estimate: CellEstimate;
   /** Number of completed runs in this cell. */
   readonly all: number;
   readonly measure: Measure;
@@ -23,21 +23,21 @@ interface Props {
 
 /** Renders one parameter combination. Memoized because a heat map can have thousands of cells. */
 export const HeatCell = memo(function HeatCell(props: Props): ReactNode {
-  const { cell, set, told, all, measure, units, step, isSelected, isFirst, onSelect, onKeyDown } = props;
+  const { cell, set, estimate, all, measure, units, step, isSelected, isFirst, onSelect, onKeyDown } = props;
   return (
     <button
       type="button"
       data-cell={cell}
       aria-pressed={isSelected}
       tabIndex={isFirst ? 0 : -1}
-      aria-label={`${formatCombination(set)}: ${formatCellEstimate(told, measure, units, all)}`}
+      aria-label={`${formatCombination(set)}: ${formatCellEstimate(estimate, measure, units, all)}`}
       className={step !== undefined && step < HEAT_STEPS / 2 ? "deep" : ""}
       style={step === undefined ? undefined : { background: `var(--q-${step})` }}
       onClick={() => onSelect(cell)}
       onKeyDown={onKeyDown}
     >
-      {told.value === undefined ? "–" : formatMeasureNumber(told.value, measure, units)}
-      {told.value !== undefined && told.runs! < all && "*"}
+      {estimate.value === undefined ? "–" : formatMeasureNumber(estimate.value, measure, units)}
+      {estimate.value !== undefined && estimate.runs! < all && "*"}
     </button>
   );
 });

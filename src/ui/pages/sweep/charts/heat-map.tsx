@@ -90,15 +90,15 @@ export function HeatMap(props: Props): ReactNode {
               {columns.map((other, column) => {
                 const cell = cellAt(vary, [column, valueIndex, ...rest]);
                 const summary = runs.summaryOf(cell);
-                const told = getCellEstimate(summary, measure);
+                const estimate = getCellEstimate(summary, measure);
                 const isSelected = cell === selected;
                 return (
                   <td key={uniqueKey(other)}>
                     <HeatCell
-                      {...{ cell, told, isSelected, measure, units, onSelect }}
+                      {...{ cell, estimate, isSelected, measure, units, onSelect }}
                       set={runs.points[cell]!}
                       all={summary.runs}
-                      step={told.value === undefined ? undefined : scale.stepOf(told.value)}
+                      step={estimate.value === undefined ? undefined : scale.stepOf(estimate.value)}
                       isFirst={isSelected || (!isHere && column === 0 && valueIndex === 0)}
                       onKeyDown={move}
                     />

@@ -78,7 +78,7 @@ export function TradeOff({ runs, measure, against, units, selected, onSelect }: 
             {points.map((point) => (
               <g key={point.cell} onClick={() => onSelect(point.cell)}>
                 <title>{formatPoint(point)}</title>
-                <circle className="room" cx={toX(point.x)} cy={toY(point.y)} r="12" />
+                <circle className="hit-area" cx={toX(point.x)} cy={toY(point.y)} r="12" />
                 <circle
                   className={point.cell === selected ? "here" : front.includes(point) ? "" : "beaten"}
                   cx={toX(point.x)}

@@ -43,12 +43,12 @@ interface Props {
   readonly document: SweepScenario;
   readonly draft: Draft;
   /** The previous optimization constraint and cost. */
-  readonly asked: Pick<SweepUrl, "keep" | "cost">;
+  readonly query: Pick<SweepUrl, "constraint" | "cost">;
   readonly onChange: (draft: Draft) => void;
   readonly onRun: (variations: Variations) => void;
   /** Starts a sensitivity analysis. */
   readonly onScreen: () => void;
-  readonly onCheapest: (question: { readonly keep: string; readonly cost: string }) => void;
+  readonly onOptimize: (question: { readonly constraint: string; readonly cost: string }) => void;
   /** Returns to the existing results. */
   readonly onLeave?: (() => void) | undefined;
 }
@@ -57,11 +57,11 @@ interface Props {
 export function SweepForm({
   document,
   draft,
-  asked,
+  query,
   onChange,
   onRun,
   onScreen,
-  onCheapest,
+  onOptimize,
   onLeave,
 }: Props): ReactNode {
   const id = useId();
@@ -177,10 +177,10 @@ export function SweepForm({
       </p>
       {vary.length > 0 && (
         <OptimizeForm
-          {...asked}
+          {...query}
           example={vary[0]![0]}
           isReady={isReady && sample === undefined}
-          onSubmit={onCheapest}
+          onSubmit={onOptimize}
         />
       )}
     </form>
@@ -213,7 +213,7 @@ function Forecast({ document, draft, plan, preview, isReadable }: ForecastProps)
   const runs = lengths.reduce((product, length) => product * length, seeds);
   if (runs > MAX_SWEEP_RUNS) {
     return (
-      <div className="sweep-forecast refused" role="alert">
+      <div className="sweep-forecast has-error" role="alert">
         <p>
           That would be {formatInteger(runs)} runs; the browser limit is {formatInteger(MAX_SWEEP_RUNS)}.
           Choose fewer values or seeds, or run it from a terminal:
@@ -227,7 +227,7 @@ function Forecast({ document, draft, plan, preview, isReadable }: ForecastProps)
   const { prepared, runMs, error } = preview ?? {};
   if (error !== undefined || prepared?.ok === false)
     return (
-      <p className="sweep-forecast refused" role="alert">
+      <p className="sweep-forecast has-error" role="alert">
         {error ?? formatRejection(prepared!)}
       </p>
     );

@@ -114,7 +114,7 @@ export function VaryField({
           ))}
         </p>
       )}
-      <p id={`${id}-values`} className={values.ok ? "vary-values" : "vary-values refused"}>
+      <p id={`${id}-values`} className={values.ok ? "vary-values" : "vary-values has-error"}>
         {values.ok
           ? isSampled && form.kind !== "list"
             ? "Any value in the range"

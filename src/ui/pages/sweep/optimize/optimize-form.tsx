@@ -1,20 +1,20 @@
 import { useState, type ReactNode } from "react";
 import type { SweepUrl } from "../../../views/experiments/sweep-url.ts";
 
-interface Props extends Pick<SweepUrl, "keep" | "cost"> {
+interface Props extends Pick<SweepUrl, "constraint" | "cost"> {
   /** Name of a varied parameter, shown as an example of a cost. */
   readonly example: string;
   readonly isReady: boolean;
-  readonly onSubmit: (question: { readonly keep: string; readonly cost: string }) => void;
+  readonly onSubmit: (question: { readonly constraint: string; readonly cost: string }) => void;
 }
 
 /** Form for finding the lowest-cost combination that meets a constraint. */
 export function OptimizeForm({ example, isReady, onSubmit, ...first }: Props): ReactNode {
-  const [keep, setKeep] = useState(first.keep ?? "");
+  const [constraint, setConstraint] = useState(first.constraint ?? "");
   const [cost, setCost] = useState(first.cost ?? "");
-  const isComplete = keep.trim() !== "" && cost.trim() !== "";
+  const isComplete = constraint.trim() !== "" && cost.trim() !== "";
   return (
-    <details className="sweep-cheapest" open={first.keep !== undefined}>
+    <details className="sweep-optimize" open={first.constraint !== undefined}>
       <summary>Optimize cost under a constraint</summary>
       <label>
         Constraint
@@ -23,8 +23,8 @@ export function OptimizeForm({ example, isReady, onSubmit, ...first }: Props): R
           spellCheck={false}
           autoComplete="off"
           placeholder="metric(latency p50) < 50ms"
-          value={keep}
-          onChange={(event) => setKeep(event.currentTarget.value)}
+          value={constraint}
+          onChange={(event) => setConstraint(event.currentTarget.value)}
         />
       </label>
       <label>
@@ -42,7 +42,7 @@ export function OptimizeForm({ example, isReady, onSubmit, ...first }: Props): R
         type="button"
         className="outline"
         disabled={!isReady || !isComplete}
-        onClick={() => onSubmit({ keep: keep.trim(), cost: cost.trim() })}
+        onClick={() => onSubmit({ constraint: constraint.trim(), cost: cost.trim() })}
       >
         Optimize
       </button>

@@ -29,33 +29,33 @@ import {
 
 interface Props {
   readonly document: SweepScenario;
-  readonly address: SweepUrl;
+  readonly urlParams: SweepUrl;
   readonly vary: Variations;
   /** Returns to the form. */
   readonly onChange: () => void;
 }
 
 /** Finds and shows the lowest-cost combination that meets a constraint in at least 95% of runs. */
-export function OptimizeView({ document, address, vary, onChange }: Props): ReactNode {
-  const { keep = "", cost = "" } = address;
+export function OptimizeView({ document, urlParams, vary, onChange }: Props): ReactNode {
+  const { constraint = "", cost = "" } = urlParams;
   const { source } = document.from;
   const work = useExperiment(INITIAL_OPTIMIZATION_STATE, (pool, onProgress) =>
-    runOptimization(pool, source, { vary, keep, cost }, onProgress),
+    runOptimization(pool, source, { vary, constraint, cost }, onProgress),
   );
   const { result } = work.found;
   const flags = [
-    `--constraint ${shellQuote(keep)}`,
+    `--constraint ${shellQuote(constraint)}`,
     `--minimize ${shellQuote(cost)}`,
     `--max-runs ${MAX_RUNS_PER_COMBINATION}`,
   ];
-  const sweep = sweepCommand(source, { vary: address.vary }, document.params);
+  const sweep = sweepCommand(source, { vary: urlParams.vary }, document.params);
   const command = [sweep.replace("lightcone sweep", "lightcone optimize"), ...flags].join(" ");
   return (
     <>
       <aside aria-label="What was run">
         <h2>{document.title}</h2>
         <h3>Constraint, in 95% of runs</h3>
-        <p>{keep}</p>
+        <p>{constraint}</p>
         <h3>Minimize</h3>
         <p>{cost}</p>
         <ExperimentProgress work={work} />
@@ -77,10 +77,10 @@ export function OptimizeView({ document, address, vary, onChange }: Props): Reac
           </p>
         ) : (
           <>
-            <p className="sweep-answer">{formatOptimizeResult(result, formatCombination)}</p>
+            <p className="sweep-result">{formatOptimizeResult(result, formatCombination)}</p>
             {result.best?.evidence !== undefined && <p>In one example run, {result.best.evidence}.</p>}
             <CandidateTable {...{ document }} found={work.found} />
-            {parseSearchCondition(keep).kind === "expression" && <p>{COUNTING_NOTE}</p>}
+            {parseSearchCondition(constraint).kind === "expression" && <p>{COUNTING_NOTE}</p>}
           </>
         )}
       </main>
@@ -145,7 +145,7 @@ function CandidateTable({
                 )}
               </td>
               <td>
-                <VerdictMark verdict={VERDICTS[one.verdict]} word={VERDICT_LABELS[one.verdict]} />
+                <VerdictMark verdict={VERDICTS[one.verdict]} label={VERDICT_LABELS[one.verdict]} />
               </td>
               <td className="number wide-only">{formatPassCount(one)}</td>
               <td>

@@ -17,7 +17,7 @@ import { formatErrorLines } from "../sensitivity/run-sensitivity.ts";
 export interface OptimizationProblem {
   readonly vary: Variations;
   /** The constraint: a claim expression or a boolean metric. */
-  readonly keep: string;
+  readonly constraint: string;
   /** A formula over the varied parameters, or a metric. */
   readonly cost: string;
 }
@@ -53,12 +53,12 @@ const FIELD_LABELS: Readonly<Record<string, string>> = {
 export async function runOptimization(
   pool: WorkerPool,
   document: SweepSource,
-  { vary, keep, cost }: OptimizationProblem,
+  { vary, constraint, cost }: OptimizationProblem,
   onProgress: (news: Partial<OptimizationState>) => void,
 ): Promise<string | undefined> {
   const plan = parseOptimization({
     vary,
-    constraint: keep,
+    constraint,
     minimize: cost,
     probability: REQUIRED_PROBABILITY,
     maxRuns: MAX_RUNS_PER_COMBINATION,

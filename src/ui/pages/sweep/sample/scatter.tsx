@@ -124,7 +124,7 @@ function Scatter({
             return (
               <g key={cell} onClick={() => onSelect(cell)}>
                 <title>{formatPoint(cell)}</title>
-                <circle className="room" {...at} r="8" />
+                <circle className="hit-area" {...at} r="8" />
                 <circle
                   className={`${cell === selected ? "here" : ""} ${partial}`}
                   {...at}

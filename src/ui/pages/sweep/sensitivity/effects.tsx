@@ -84,14 +84,14 @@ export function Effects({ factors, result, metric, units }: Props): ReactNode {
         </tbody>
       </table>
       {hasSobolIndices && (
-        <p className="sweep-told">
+        <p className="sweep-estimate">
           {pairs.length === 0
             ? "No interaction of two settings was detected."
             : `Interactions: ${pairs.join("; ")}.`}
         </p>
       )}
       {sensitivityNotes(factors, result, metric, format).map((note) => (
-        <p key={uniqueKey(note)} className="sweep-told">
+        <p key={uniqueKey(note)} className="sweep-estimate">
           {note}
         </p>
       ))}

@@ -20,7 +20,7 @@ import {
 
 interface Props {
   readonly document: SweepScenario;
-  readonly address: SweepUrl;
+  readonly urlParams: SweepUrl;
   /** Opens the form with these parameters to vary. */
   readonly onVary: (vary: Settings) => void;
 }
@@ -31,7 +31,7 @@ const TOP = 2;
 /** Ranks parameters by their effect on each metric, for when a full sweep would take too long. */
 export function SensitivityView(props: Props): ReactNode {
   const [effort, setEffort] = useState(1);
-  const [shown, setShown] = useState(props.address.show);
+  const [shown, setShown] = useState(props.urlParams.show);
   return (
     <Analysis
       key={effort}
@@ -51,9 +51,9 @@ interface AnalysisProps extends Props {
   readonly onMore: () => void;
 }
 
-function Analysis({ document, address, onVary, effort, shown, onShow, onMore }: AnalysisProps): ReactNode {
+function Analysis({ document, urlParams, onVary, effort, shown, onShow, onMore }: AnalysisProps): ReactNode {
   const id = useId();
-  const { vary, metrics = [] } = address;
+  const { vary, metrics = [] } = urlParams;
   const { source } = document.from;
   const work = useExperiment(INITIAL_SENSITIVITY_STATE, (pool, onProgress) =>
     runSensitivityAnalysis(pool, source, vary, metrics, effort, onProgress),
@@ -87,7 +87,7 @@ function Analysis({ document, address, onVary, effort, shown, onShow, onMore }: 
             Change
           </button>
         </p>
-        <Command {...{ document, address, effort }} />
+        <Command {...{ document, urlParams, effort }} />
       </aside>
       <main>
         <Warnings warnings={work.found.warnings} />
@@ -126,11 +126,11 @@ function Analysis({ document, address, onVary, effort, shown, onShow, onMore }: 
 
 function Command({
   document,
-  address,
+  urlParams,
   effort,
-}: Pick<AnalysisProps, "document" | "address" | "effort">): ReactNode {
+}: Pick<AnalysisProps, "document" | "urlParams" | "effort">): ReactNode {
   const { file, set } = document.from.source;
-  const { vary, metrics = [] } = address;
+  const { vary, metrics = [] } = urlParams;
   const command = [
     `npx lightcone sensitivity ${shellQuote(file)}`,
     ...constantSettings(

@@ -77,10 +77,10 @@ export function drawnPart({ operations, relations }: ResolvedWitness): {
   const joined = whole.filter(({ from, to }) => from >= 0 && to >= 0);
   const joins = dropImpliedRelations(joined, shown).map(({ from, to, kind }): WitnessJoin => {
     const isBracket = kind === "real time";
-    const words = isBracket
+    const label = isBracket
       ? `ended ${formatTime(shown[to]!.invokeUs - shown[from]!.completeUs)} before`
       : formatRelation(kind);
-    return { from, to, words, isBracket };
+    return { from, to, label, isBracket };
   });
   return { shown, joins };
 }
@@ -117,7 +117,7 @@ export function barOf(operation: Operation, caller: string): WitnessBar {
   const suffix = outcome === "fail" ? ": fail" : isKnown ? "" : ": unknown";
   return {
     caller,
-    words: formatClientOperation(operation, outcome) + suffix,
+    label: formatClientOperation(operation, outcome) + suffix,
     fromUs: invokeUs,
     endUs: isKnown ? completeUs : Infinity,
   };

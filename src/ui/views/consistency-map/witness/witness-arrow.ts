@@ -57,13 +57,13 @@ export function arrow(from: PlacedBar, to: PlacedBar, { textSize, width }: Viewp
     return {
       curve: [outX, from.y + edge, outX, to.y, (outX + to.x) / 2, to.y, to.x - 1, to.y],
       at: [
-        [Math.min(to.x, to.wordsX) - 10, "end", to.y - BAR_HEIGHT / 2 - BAR_LABEL_GAP],
+        [Math.min(to.x, to.labelX) - 10, "end", to.y - BAR_HEIGHT / 2 - BAR_LABEL_GAP],
         [outX + 8, "begin", from.y + BAR_HEIGHT / 2 + textSize + 1],
         [outX - 8, "end", middle],
       ],
     };
   // If the operations overlap, go straight up next to the label.
-  const upX = from.wordsEnd + 8;
+  const upX = from.labelEnd + 8;
   if (edge < 0 && upX >= to.x + 4 && upX <= Math.min(from.x + from.width, to.x + to.width) - 4)
     return {
       curve: [upX, from.y + edge, upX, from.y + edge, upX, to.y - edge, upX, to.y - edge],
@@ -74,7 +74,7 @@ export function arrow(from: PlacedBar, to: PlacedBar, { textSize, width }: Viewp
     };
   const [fromEnd, toEnd] = [from.x + from.width, to.x + to.width];
   const overlaps = from.x < toEnd && to.x < fromEnd;
-  const bend = Math.max(fromEnd, toEnd, from.wordsEnd) + ARROWHEAD_LENGTH;
+  const bend = Math.max(fromEnd, toEnd, from.labelEnd) + ARROWHEAD_LENGTH;
   if (edge < 0 && overlaps && bend <= width) return arcToTheRight(from, to, bend, middle);
   const inX = Math.max(to.x + 4, Math.min(to.x + to.width - 5, from.x - 2.5 * ARROWHEAD_LENGTH));
   if (edge < 0 && inX + 8 < from.x)

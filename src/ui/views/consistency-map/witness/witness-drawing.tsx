@@ -22,7 +22,7 @@ export function WitnessDrawing({ witness, callerOf }: Props): ReactNode {
   const { shown, joins } = drawnPart(witness);
   const whole = shown.map((operation) => barOf(operation, callerOf(operation)));
   const widthOf = (words: string): number => text.widthOf(words);
-  const bars = whole.map((bar) => ({ ...bar, words: clip(bar.words, width, widthOf) }));
+  const bars = whole.map((bar) => ({ ...bar, label: clip(bar.label, width, widthOf) }));
   const layout = layoutWitness(bars, joins, { width: Math.max(200, width), textSize: text.size, widthOf });
   return (
     <div ref={area} className="witness-drawing">
@@ -64,15 +64,15 @@ export function WitnessDrawing({ witness, callerOf }: Props): ReactNode {
             <Bar
               key={shown[index]!.index}
               bar={bar}
-              words={bars[index]!.words}
+              label={bars[index]!.label}
               operation={shown[index]!}
               isCulprit={shown[index] === witness.culprit}
             />
           ))}
           {layout.joins.map((join, index) => (
             // oxlint-disable-next-line react/no-array-index-key
-            <text key={index} className="t2 mid halo" x={join.wordsX} y={join.wordsY}>
-              {join.words}
+            <text key={index} className="t2 mid halo" x={join.labelX} y={join.labelY}>
+              {join.label}
             </text>
           ))}
         </svg>
@@ -83,13 +83,13 @@ export function WitnessDrawing({ witness, callerOf }: Props): ReactNode {
 
 /** Draws an operation. The one with the anomalous result is solid, like all violations. */
 function Bar({
-  bar: { x, y, width, wordsX },
-  words,
+  bar: { x, y, width, labelX },
+  label,
   operation: { outcome },
   isCulprit,
 }: {
   readonly bar: PlacedBar;
-  readonly words: string;
+  readonly label: string;
   readonly operation: Operation;
   readonly isCulprit: boolean;
 }): ReactNode {
@@ -103,8 +103,8 @@ function Bar({
         height={BAR_HEIGHT}
         rx={2}
       />
-      <text className={`halo ${isCulprit ? "tf tb" : ""}`} x={wordsX} y={y - BAR_HEIGHT / 2 - BAR_LABEL_GAP}>
-        {words}
+      <text className={`halo ${isCulprit ? "tf tb" : ""}`} x={labelX} y={y - BAR_HEIGHT / 2 - BAR_LABEL_GAP}>
+        {label}
       </text>
     </>
   );
@@ -123,11 +123,11 @@ function JoinLine({ join, arrow }: { readonly join: PlacedJoin; readonly arrow: 
 
 /** Returns the text alternative for the drawing. */
 function describe(
-  bars: readonly { readonly caller: string; readonly words: string }[],
-  joins: readonly { readonly from: number; readonly to: number; readonly words: string }[],
+  bars: readonly { readonly caller: string; readonly label: string }[],
+  joins: readonly { readonly from: number; readonly to: number; readonly label: string }[],
 ): string {
-  const name = (index: number): string => `${bars[index]!.caller} ${bars[index]!.words}`;
+  const name = (index: number): string => `${bars[index]!.caller} ${bars[index]!.label}`;
   const calls = bars.map((_, index) => name(index)).join(", ");
-  const joined = joins.map(({ from, to, words }) => `from ${name(from)} to ${name(to)}: ${words}`);
+  const joined = joins.map(({ from, to, label }) => `from ${name(from)} to ${name(to)}: ${label}`);
   return [calls, ...joined].join("; ");
 }

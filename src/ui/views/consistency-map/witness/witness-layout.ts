@@ -8,7 +8,7 @@ import { arrow, BAR_HEIGHT, pathOf, pointsOf, BAR_LABEL_GAP, type Arrow } from "
 export interface WitnessBar {
   /** Bars with the same caller share a lane. */
   readonly caller: string;
-  readonly words: string;
+  readonly label: string;
   readonly fromUs: number;
   /** Infinity if the end is unknown. */
   readonly endUs: number;
@@ -17,7 +17,7 @@ export interface WitnessBar {
 export interface WitnessJoin {
   readonly from: number;
   readonly to: number;
-  readonly words: string;
+  readonly label: string;
   /**
    * Whether this is a real-time edge from the end of one operation to the start of another, drawn as a bracket below
    * the lanes.
@@ -32,18 +32,18 @@ export interface PlacedBar {
   readonly width: number;
   readonly y: number;
   /** Start and end x coordinates of the label. */
-  readonly wordsX: number;
-  readonly wordsEnd: number;
+  readonly labelX: number;
+  readonly labelEnd: number;
 }
 
 export interface PlacedJoin {
   readonly path: string;
   /** Path of the vertical lines that connect a bracket to its bars. */
   readonly hangers?: string;
-  readonly words: string;
+  readonly label: string;
   /** Center and baseline of the label. */
-  readonly wordsX: number;
-  readonly wordsY: number;
+  readonly labelX: number;
+  readonly labelY: number;
 }
 
 export interface WitnessLayout {
@@ -75,17 +75,17 @@ export function layoutWitness(
   const pitch = textSize * 4;
   const rows = rowsOf(bars, callers, (bar) => {
     const from = labelXOf(bar, x, measures);
-    return [from, from + widthOf(bar.words)];
+    return [from, from + widthOf(bar.label)];
   });
   const placed = bars.map((bar, index): PlacedBar => {
     const barX = x(bar.fromUs);
-    const wordsX = labelXOf(bar, x, measures);
+    const labelX = labelXOf(bar, x, measures);
     return {
       x: barX,
       width: Math.max(3, x(bar.endUs) - barX),
       y: (rows.rowOf[index]! + 0.75) * pitch,
-      wordsX,
-      wordsEnd: wordsX + widthOf(bar.words),
+      labelX,
+      labelEnd: labelX + widthOf(bar.label),
     };
   });
   const lanesEnd = rows.count * pitch;
@@ -94,7 +94,7 @@ export function layoutWitness(
   const space = { ...measures, left };
   const placedArrows = placeArrows(arrows, placed, space);
   // Arrow labels may extend below the last lane.
-  const arrowsEnd = Math.max(lanesEnd, ...placedArrows.map(({ wordsY }) => wordsY + textSize / 2));
+  const arrowsEnd = Math.max(lanesEnd, ...placedArrows.map(({ labelY }) => labelY + textSize / 2));
   return {
     height: arrowsEnd + brackets.length * textSize * 2.6 + textSize,
     left,
@@ -131,7 +131,7 @@ function warpedTime(bars: readonly WitnessBar[], left: number, width: number): (
 }
 
 function labelXOf(bar: WitnessBar, x: (us: number) => number, { width, widthOf }: WitnessMeasures): number {
-  return Math.max(0, Math.min(x(bar.fromUs), width - widthOf(bar.words)));
+  return Math.max(0, Math.min(x(bar.fromUs), width - widthOf(bar.label)));
 }
 
 /** Assigns bars to rows. A caller's bars share a row unless their labels overlap. */
@@ -174,9 +174,9 @@ function placeBracket(
   return {
     path: `M${x1} ${y - 6}V${y}H${x2}V${y - 6}`,
     hangers: `M${x1} ${from.y + BAR_HEIGHT / 2}V${y - 6}M${x2} ${to.y + BAR_HEIGHT / 2}V${y - 6}`,
-    words: join.words,
-    wordsX: clampLabelX((x1 + x2) / 2, join.words, space),
-    wordsY: y + space.textSize * 1.4,
+    label: join.label,
+    labelX: clampLabelX((x1 + x2) / 2, join.label, space),
+    labelY: y + space.textSize * 1.4,
   };
 }
 
@@ -190,17 +190,17 @@ export function placeArrows(
   const taken: Box[] = [...bars.map(labelBox), ...arrows.map(boxOfHead)];
   const curves = arrows.flatMap(({ curve }) => pointsOf(curve));
   return arrows.map(({ curve, at }, index): PlacedJoin => {
-    const { words, isOptional = false } = joins[index]!;
+    const { label, isOptional = false } = joins[index]!;
     const path = pathOf(curve);
-    const { box, isFree } = placeLabel(words, at, { taken, curves }, space);
-    if (words === "" || (isOptional && !isFree)) return { path, words: "", wordsX: 0, wordsY: 0 };
+    const { box, isFree } = placeLabel(label, at, { taken, curves }, space);
+    if (label === "" || (isOptional && !isFree)) return { path, label: "", labelX: 0, labelY: 0 };
     taken.push(box);
-    return { path, words, wordsX: (box.left + box.right) / 2, wordsY: box.base };
+    return { path, label, labelX: (box.left + box.right) / 2, labelY: box.base };
   });
 }
 
-function labelBox({ wordsX, wordsEnd, y }: PlacedBar): Box {
-  return { left: wordsX, right: wordsEnd, base: y - BAR_HEIGHT / 2 - BAR_LABEL_GAP };
+function labelBox({ labelX, labelEnd, y }: PlacedBar): Box {
+  return { left: labelX, right: labelEnd, base: y - BAR_HEIGHT / 2 - BAR_LABEL_GAP };
 }
 
 /** Returns the box around an arrowhead, which labels must avoid. */

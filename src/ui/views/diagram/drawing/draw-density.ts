@@ -25,17 +25,17 @@ export function densityOpacity(scene: Scene): number {
  * messages as crosses. All are exact counts of played events.
  */
 export function drawDensity(scene: Scene): void {
-  const share = densityOpacity(scene);
-  if (share === 0) return;
+  const fraction = densityOpacity(scene);
+  if (fraction === 0) return;
   const { data, info, lanes, cone, isHidden } = scene;
   const columns = timeColumns(data.columns, scene, columnUs(scene));
   const query = { classes: data.classes, info, lanes, columns, cone, isHidden };
   const density = cachedDensity(data, query, scene.seenEvent);
   const edges = edgesOf(scene, columns);
-  const all = { density, edges, widthPx: widthPxOf(scene, columns), share };
+  const all = { density, edges, widthPx: widthPxOf(scene, columns), fraction };
   for (const family of FAMILIES) drawFlows(scene, all, family);
   drawHistograms(scene, all);
-  drawLosses(scene, density, edges, share);
+  drawLosses(scene, density, edges, fraction);
   scene.context.globalAlpha = 1;
 }
 
@@ -55,18 +55,18 @@ interface Columns {
   readonly density: Density;
   readonly edges: Float64Array;
   readonly widthPx: number;
-  readonly share: number;
+  readonly fraction: number;
 }
 
-function drawFlows(scene: Scene, { density, edges, widthPx, share }: Columns, family: Family): void {
+function drawFlows(scene: Scene, { density, edges, widthPx, fraction }: Columns, family: Family): void {
   const flow = density.flows.get(family);
   if (flow === undefined) return;
   const { context, palette, lanes } = scene;
   const count = edges.length - 1;
   context.fillStyle = palette.flows[family] ?? palette.ink2;
   for (const [counts, strength] of [
-    [flow.faded, share * palette.fade],
-    [flow.bright, share],
+    [flow.faded, fraction * palette.fade],
+    [flow.bright, fraction],
   ] as const) {
     for (let gap = 0; gap + 1 < lanes.length; gap++) {
       const [top, bottom] = [lanes[gap]!.y, lanes[gap + 1]!.y];
@@ -90,11 +90,11 @@ function weightOf(family: Family, step: number): number {
   return (isSolid ? 0.04 : 0.25) + (isSolid ? 0.34 : 0.5) * (step / STEPS);
 }
 
-function drawHistograms(scene: Scene, { density, edges, widthPx, share }: Columns): void {
+function drawHistograms(scene: Scene, { density, edges, widthPx, fraction }: Columns): void {
   const { context, palette, lanes } = scene;
   const count = edges.length - 1;
   context.fillStyle = palette.ink2;
-  context.globalAlpha = 0.4 * share;
+  context.globalAlpha = 0.4 * fraction;
   lanes.forEach((lane, index) => {
     if (lane.isClient) return;
     const maxHeight = Math.min(

@@ -25,7 +25,7 @@ export function drawDiagram(scene: Scene, width: number, height: number): boolea
   drawAxis(scene);
   context.save();
   context.beginPath();
-  if (scene.outOfSight === undefined) context.rect(plot.left, 0, plot.right - plot.left + 8, height);
+  if (scene.overflow === undefined) context.rect(plot.left, 0, plot.right - plot.left + 8, height);
   else context.rect(plot.left, plot.top, plot.right - plot.left + 8, plot.bottom - plot.top);
   context.clip();
   drawDensity(scene);
@@ -49,12 +49,12 @@ export function drawDiagram(scene: Scene, width: number, height: number): boolea
 }
 
 /** Draws a scroll indicator to the left of the lane names. */
-function drawScrollBar({ context, palette, plot, outOfSight }: Scene): void {
-  if (outOfSight === undefined) return;
+function drawScrollBar({ context, palette, plot, overflow }: Scene): void {
+  if (overflow === undefined) return;
   const visibleHeight = plot.bottom - plot.top;
-  const visibleFraction = visibleHeight / (visibleHeight + outOfSight.above + outOfSight.below);
+  const visibleFraction = visibleHeight / (visibleHeight + overflow.above + overflow.below);
   context.fillStyle = palette.ink3;
-  context.fillRect(0, plot.top + outOfSight.above * visibleFraction, 2, visibleHeight * visibleFraction);
+  context.fillRect(0, plot.top + overflow.above * visibleFraction, 2, visibleHeight * visibleFraction);
 }
 
 /** Registers hit targets for timer and disk events, which have no line but can be selected. */

@@ -12,7 +12,7 @@ export function MessageFilter(): ReactNode {
   const messages = tags.filter((tag) => tag.family !== "timer");
   const hidden = messages.filter(({ name }) => hiddenTags.includes(name)).length;
   return (
-    <Menu word="Messages" hidden={hidden} onAll={() => setFilter({ hiddenTags: [] })}>
+    <Menu label="Messages" hidden={hidden} onAll={() => setFilter({ hiddenTags: [] })}>
       {messages.map((tag) => (
         <label key={tag.name} className="filter-row">
           <input
@@ -35,7 +35,7 @@ export function NodeFilter(): ReactNode {
   const thinNodes = useFilter((state) => state.thinNodes);
   const hidden = nodes.filter(({ name }) => hiddenNodes.includes(name)).length;
   return (
-    <Menu word="Nodes" hidden={hidden} onAll={() => setFilter({ hiddenNodes: [], thinNodes: [] })}>
+    <Menu label="Nodes" hidden={hidden} onAll={() => setFilter({ hiddenNodes: [], thinNodes: [] })}>
       {nodes.map(({ name }) => (
         <div key={name} className="filter-row">
           <label>
@@ -65,18 +65,18 @@ export function NodeFilter(): ReactNode {
 const NONE: readonly never[] = [];
 
 interface MenuProps {
-  readonly word: string;
+  readonly label: string;
   readonly hidden: number;
   readonly onAll: () => void;
   readonly children: ReactNode;
 }
 
 /** Popover menu whose button shows the number of hidden items. */
-function Menu({ word, hidden, onAll, children }: MenuProps): ReactNode {
+function Menu({ label, hidden, onAll, children }: MenuProps): ReactNode {
   return (
     <Popover.Root>
       <Popover.Trigger className="small filter-menu-button">
-        {word}
+        {label}
         {hidden > 0 && (
           <span className="filter-hidden">
             − {hidden}
@@ -89,7 +89,7 @@ function Menu({ word, hidden, onAll, children }: MenuProps): ReactNode {
           className="filter-menu"
           align="end"
           sideOffset={4}
-          aria-label={`${word} in the diagram`}
+          aria-label={`${label} in the diagram`}
         >
           {children}
           <button type="button" className="textual xs" onClick={onAll}>

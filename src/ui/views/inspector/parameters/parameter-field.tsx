@@ -19,7 +19,7 @@ export interface Setting {
   readonly range?: readonly [low: string, high: string];
   readonly choices?: readonly string[];
   /** Description from the schema. */
-  readonly says?: string;
+  readonly description?: string;
   /** Example value, shown while the setting is unset. */
   readonly example?: string;
 }
@@ -88,13 +88,13 @@ const MAX_RADIO_CHARS = 12;
 
 function Control(props: ControlProps): ReactNode {
   const { id, setting, disabled, commit } = props;
-  const { choices, label, says } = setting;
+  const { choices, label, description } = setting;
   if (choices === undefined) return <QuantityControl {...props} />;
   const isShort = choices.length <= MAX_RADIOS && choices.join("").length <= MAX_RADIO_CHARS;
   if (isShort) return <Radios {...props} />;
   return (
     <>
-      <label htmlFor={id} title={says}>
+      <label htmlFor={id} title={description}>
         {label}
       </label>
       <select
@@ -113,10 +113,15 @@ function Control(props: ControlProps): ReactNode {
   );
 }
 
-function Radios({ id, setting: { label, says, value, choices }, disabled, commit }: ControlProps): ReactNode {
+function Radios({
+  id,
+  setting: { label, description, value, choices },
+  disabled,
+  commit,
+}: ControlProps): ReactNode {
   return (
     <fieldset className="parameter-radios" disabled={disabled}>
-      <legend title={says}>{label}</legend>
+      <legend title={description}>{label}</legend>
       <div>
         {listChoices(choices ?? [], value).map(({ value: choice, text }) => (
           <label key={choice}>
@@ -130,12 +135,12 @@ function Radios({ id, setting: { label, says, value, choices }, disabled, commit
 }
 
 function QuantityControl({ id, setting, disabled, commit }: ControlProps): ReactNode {
-  const { label, value, says, example } = setting;
+  const { label, value, description, example } = setting;
   const [text, setText] = useDraftText(value);
   const slider = sliderOf(setting);
   return (
     <>
-      <label htmlFor={id} title={says}>
+      <label htmlFor={id} title={description}>
         {label}
       </label>
       {slider !== undefined && (
@@ -145,7 +150,7 @@ function QuantityControl({ id, setting, disabled, commit }: ControlProps): React
           slider={slider}
           text={text}
           onTurn={setText}
-          onLetGo={() => commit(text)}
+          onRelease={() => commit(text)}
         />
       )}
       <input
@@ -182,10 +187,10 @@ interface SliderProps {
   readonly text: string;
   readonly disabled: boolean;
   readonly onTurn: (text: string) => void;
-  readonly onLetGo: () => void;
+  readonly onRelease: () => void;
 }
 
-function Slider({ label, slider, text, disabled, onTurn, onLetGo }: SliderProps): ReactNode {
+function Slider({ label, slider, text, disabled, onTurn, onRelease }: SliderProps): ReactNode {
   return (
     <input
       type="range"
@@ -196,8 +201,8 @@ function Slider({ label, slider, text, disabled, onTurn, onLetGo }: SliderProps)
       max={slider.steps}
       value={slider.toStep(text)}
       onChange={(event) => onTurn(slider.fromStep(event.currentTarget.valueAsNumber))}
-      onPointerUp={onLetGo}
-      onKeyUp={onLetGo}
+      onPointerUp={onRelease}
+      onKeyUp={onRelease}
     />
   );
 }
@@ -206,7 +211,7 @@ function Slider({ label, slider, text, disabled, onTurn, onLetGo }: SliderProps)
 function ValidationError({ id, error }: { readonly id: string; readonly error: InputError }): ReactNode {
   const { problem, nearest, accepted = [] } = error;
   return (
-    <p id={id} className="parameter-refused" role="alert">
+    <p id={id} className="parameter-error" role="alert">
       {problem}
       {nearest === undefined ? "" : `; did you mean ${nearest}?`}
       {nearest === undefined && accepted.length > 0 && <span> {accepted.slice(0, 4).join(", ")}</span>}

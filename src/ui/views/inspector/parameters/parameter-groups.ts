@@ -89,7 +89,7 @@ function settingAt(root: JsonSchema, path: Path, data: unknown, opened: unknown)
     path: path.join("."),
     value,
     opened: formatValue(valueAt(opened, path) ?? declared.default),
-    ...(declared.description === undefined ? {} : { says: declared.description }),
+    ...(declared.description === undefined ? {} : { description: declared.description }),
     ...(range === undefined ? {} : { range }),
     ...(choices === undefined ? {} : { choices }),
     ...(scalar.examples?.[0] === undefined ? {} : { example: formatValue(scalar.examples[0]) }),

@@ -13,7 +13,7 @@ interface Props {
   /** Number of bins played so far. */
   readonly shown: number;
   /** Describes a bin for screen readers. */
-  readonly words: (bin: number, isPointed: boolean) => string;
+  readonly describe: (bin: number, isPointed: boolean) => string;
   /**
    * Called after seeking to a bin. `height` ranges from 0 at the bottom of the plot to 1 at the top, and is undefined
    * for keyboard input.
@@ -24,7 +24,7 @@ interface Props {
 }
 
 /** Makes a time series chart interactive. The pointer or arrow keys inspect a bin, and a click or Enter seeks to it. */
-export function BinSlider({ label, bins, untilUs, shown, words, onChoose, children }: Props): ReactNode {
+export function BinSlider({ label, bins, untilUs, shown, describe, onChoose, children }: Props): ReactNode {
   const [pointed, setPointed] = useState({ bin: -1, height: 0 });
   const nowBin = usePlayhead((state) => binOf(bins, state.timeUs - 1));
   const last = Math.max(0, shown - 1);
@@ -53,7 +53,7 @@ export function BinSlider({ label, bins, untilUs, shown, words, onChoose, childr
       aria-valuemin={0}
       aria-valuemax={bins.count - 1}
       aria-valuenow={bin}
-      aria-valuetext={`${at} s: ${shown === 0 ? "not played yet" : words(bin, pointed.bin >= 0)}`}
+      aria-valuetext={`${at} s: ${shown === 0 ? "not played yet" : describe(bin, pointed.bin >= 0)}`}
       onKeyDown={onKeyDown}
       onBlur={() => setPointed({ bin: -1, height: 0 })}
       onClick={() => pointed.bin >= 0 && seekToBin(pointed.height)}

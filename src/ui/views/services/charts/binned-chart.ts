@@ -21,7 +21,7 @@ import { gaugeRow, loadRowsOf, type LoadRow, type Peaks } from "./load-rows.ts";
 import { queueFullScale } from "../data/queue-labels.ts";
 import { formatInteger, formatMean } from "../../../shared/format/time.ts";
 
-export type RowValues = ReadonlyMap<string, ReturnType<LoadRow["says"]>>;
+export type RowValues = ReadonlyMap<string, ReturnType<LoadRow["format"]>>;
 
 /** A system's binned time series. It is built incrementally as the run progresses, and each bin is computed once. */
 export interface Chart {
@@ -106,8 +106,8 @@ function createBinnedChart<T>(
         isReplicated,
       });
       return new Map(
-        rows.map(({ id, says, isLevel }) => {
-          const [strong, more] = says(all.length);
+        rows.map(({ id, format, isLevel }) => {
+          const [strong, more] = format(all.length);
           return [id, [isStale && isLevel === true ? "–" : strong, more]];
         }),
       );
@@ -125,26 +125,26 @@ function streamRowsOf(all: readonly StreamLoad[], peaks: Peaks): readonly LoadRo
       title: "arrivals",
       detail: "per second",
       shapes: [
-        { look: "flow", values: valuesOf("arrived") },
-        { look: "outline", values: valuesOf("processed") },
+        { variant: "flow", values: valuesOf("arrived") },
+        { variant: "outline", values: valuesOf("processed") },
       ],
-      says: (bin) => [text("arrived", bin), `${text("processed", bin)} processed`],
+      format: (bin) => [text("arrived", bin), `${text("processed", bin)} processed`],
     },
     gaugeRow("behind", "consumer-lag", valuesOf("lag"), peaks),
     gaugeRow("age", "age", valuesOf("ageUs"), peaks),
     {
-      id: "again",
+      id: "retries",
       title: "redelivered",
       detail: "per second",
-      shapes: [{ look: "again", values: valuesOf("redelivered") }],
-      says: (bin) => [text("redelivered", bin), ""],
+      shapes: [{ variant: "retries", values: valuesOf("redelivered") }],
+      format: (bin) => [text("redelivered", bin), ""],
     },
     {
       id: "rebalances",
       title: "rebalances",
       detail: "so far",
-      shapes: [{ look: "line", values: valuesOf("rebalances") }],
-      says: (bin) => [text("rebalances", bin), ""],
+      shapes: [{ variant: "line", values: valuesOf("rebalances") }],
+      format: (bin) => [text("rebalances", bin), ""],
     },
   ];
 }
@@ -161,8 +161,8 @@ function cacheRowsOf(all: readonly CacheLoad[], peaks: Peaks): readonly LoadRow[
       id,
       title: id,
       detail: "per second",
-      shapes: [{ look: "flow", values }],
-      says: (bin) => [text(values, bin), ""],
+      shapes: [{ variant: "flow", values }],
+      format: (bin) => [text(values, bin), ""],
     };
   };
   return [
@@ -170,19 +170,19 @@ function cacheRowsOf(all: readonly CacheLoad[], peaks: Peaks): readonly LoadRow[
       id: "hit-ratio",
       title: "hit ratio",
       detail: "of all reads",
-      shapes: [{ look: "line", values: ratio }],
+      shapes: [{ variant: "line", values: ratio }],
       top: 1,
-      says: (bin) => [formatWholePercent(ratio[bin]), ""],
+      format: (bin) => [formatWholePercent(ratio[bin]), ""],
     },
     {
       id: "misses",
       title: "misses",
       detail: "per second",
       shapes: [
-        { look: "flow", values: misses },
-        { look: "outline", values: reads },
+        { variant: "flow", values: misses },
+        { variant: "outline", values: reads },
       ],
-      says: (bin) => [text(misses, bin), `of ${text(reads, bin)} reads`],
+      format: (bin) => [text(misses, bin), `of ${text(reads, bin)} reads`],
     },
     row("stale"),
     row("evicted"),
@@ -203,11 +203,11 @@ function queueRowsOf(all: readonly QueueLoad[], peaks: Peaks): readonly LoadRow[
   const waiting = valuesOf((now) => now.waiting);
   const ages = valuesOf((now) => now.ageUs);
   const redeliveries = valuesOf((now) => now.redelivered);
-  const rejectedOrDropped = valuesOf((now) => now.refused + now.dropped);
+  const rejectedOrDropped = valuesOf((now) => now.rejected + now.dropped);
   const length = gaugeRow("waiting", "queued", waiting, peaks);
   const longest = Math.max(0, ...peaks.byBin.map(({ queued }) => queued));
-  const bound = all.map(({ replicaRoom: room }) =>
-    queueFullScale({ room }, longest).isBound ? room : undefined,
+  const bound = all.map(({ replicaCapacity: capacity }) =>
+    queueFullScale({ capacity }, longest).isBound ? capacity : undefined,
   );
   const text = (values: readonly number[], bin: number): string => formatMean(values[bin] ?? 0);
   return [
@@ -216,34 +216,34 @@ function queueRowsOf(all: readonly QueueLoad[], peaks: Peaks): readonly LoadRow[
       title: "arrivals",
       detail: "per second",
       shapes: [
-        { look: "flow", values: arrived },
-        { look: "outline", values: done },
+        { variant: "flow", values: arrived },
+        { variant: "outline", values: done },
       ],
-      says: (bin) => [text(arrived, bin), `${text(done, bin)} done`],
+      format: (bin) => [text(arrived, bin), `${text(done, bin)} done`],
     },
     {
       ...length,
-      shapes: [...length.shapes, { look: "limit", values: bound, label: "limit" }],
-      says(bin) {
-        const [current, peak] = length.says(bin);
+      shapes: [...length.shapes, { variant: "limit", values: bound, label: "limit" }],
+      format(bin) {
+        const [current, peak] = length.format(bin);
         // The per-replica peak label is longer and leaves no space for the in-flight count.
         return [current, peaks.isReplicated ? peak : `${peak}, ${formatInteger(all[bin]?.out ?? 0)} out`];
       },
     },
     gaugeRow("age", "age", ages, peaks),
     {
-      id: "again",
+      id: "retries",
       title: "redelivered",
       detail: "per second",
-      shapes: [{ look: "again", values: redeliveries }],
-      says: (bin) => [text(redeliveries, bin), `${formatInteger(all[bin]?.dead ?? 0)} dead-lettered`],
+      shapes: [{ variant: "retries", values: redeliveries }],
+      format: (bin) => [text(redeliveries, bin), `${formatInteger(all[bin]?.dead ?? 0)} dead-lettered`],
     },
     {
       id: "away",
       title: "rejected",
       detail: "per second",
-      shapes: [{ look: "flow", values: rejectedOrDropped }],
-      says: (bin) => [text(rejectedOrDropped, bin), ""],
+      shapes: [{ variant: "flow", values: rejectedOrDropped }],
+      format: (bin) => [text(rejectedOrDropped, bin), ""],
     },
   ];
 }

@@ -43,13 +43,13 @@ export function LatencyChart({ load, group: { name: service } }: Props): ReactNo
       formatCovered(all.length / (all.length + (grid.failed[bin] ?? 0))),
     ];
   };
-  const words = (bin: number): string =>
+  const describe = (bin: number): string =>
     `${latencyStats(bin).join(", ")}, ${grid.failed[bin] ?? 0} without a response`;
   const ids = clients.flatMap(({ nodes }) => nodes);
   return (
     <BinSlider
       label={`Latencies of ${service}`}
-      {...{ bins, untilUs, shown, words }}
+      {...{ bins, untilUs, shown, describe }}
       onChoose={(bin, height) => {
         const [low, high] = grid.span(shown);
         const row = height === undefined ? undefined : rowAt(height, low, high);
@@ -62,7 +62,7 @@ export function LatencyChart({ load, group: { name: service } }: Props): ReactNo
       }}
     >
       {(bin, area) => (
-        <LatencyPlot {...{ grid, shown, says: shown === 0 ? [] : latencyStats(bin), ...area }} />
+        <LatencyPlot {...{ grid, shown, statistics: shown === 0 ? [] : latencyStats(bin), ...area }} />
       )}
     </BinSlider>
   );
@@ -77,10 +77,10 @@ function selectFirstOperation(
 ): void {
   const { data } = runNow();
   if (data === undefined) return;
-  const { moments, operations } = data;
-  const end = moments.rankAfter("operation", toUs);
-  for (let rank = moments.rankAfter("operation", fromUs); rank < end; rank++) {
-    const operation = operations.all[moments.valueAt("operation", rank)]!;
+  const { keyEvents, operations } = data;
+  const end = keyEvents.rankAfter("operation", toUs);
+  for (let rank = keyEvents.rankAfter("operation", fromUs); rank < end; rank++) {
+    const operation = operations.all[keyEvents.valueAt("operation", rank)]!;
     if (!clients.includes(operation.node) || !isWanted(operation)) continue;
     select({ kind: "operation", index: operation.index });
     return;

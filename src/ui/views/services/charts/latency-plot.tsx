@@ -8,14 +8,14 @@ interface Props extends PlotArea {
   /** Number of bins played so far. */
   readonly shown: number;
   /** Formatted latency statistics for the current bin. */
-  readonly says: readonly string[];
+  readonly statistics: readonly string[];
 }
 
 /** Minimum count for each color of the heat map. */
 const COLOR_THRESHOLDS = [1, 3, 10, 30, 100, 300];
 
 /** Draws a latency heat map, with time on the x-axis, latency on the y-axis, and counts as color. */
-export function LatencyPlot({ grid, shown, says, ...room }: Props): ReactNode {
+export function LatencyPlot({ grid, shown, statistics, ...room }: Props): ReactNode {
   const { x, top, right, textSize: size, isPhone } = room;
   const [low, high] = grid.span(shown);
   const height = (room.bottom - top) / heightInRows(low, high);
@@ -54,11 +54,11 @@ export function LatencyPlot({ grid, shown, says, ...room }: Props): ReactNode {
           </text>
         </g>
       ))}
-      {says.map((words, index) => (
+      {statistics.map((words, index) => (
         <text
           key={words}
           x={right + 10}
-          y={room.bottom - size * (0.1 + (says.length - 1 - index) * 1.3)}
+          y={room.bottom - size * (0.1 + (statistics.length - 1 - index) * 1.3)}
           className={index < 2 ? "tb" : "t2"}
         >
           {words}

@@ -102,15 +102,15 @@ function Rows({ load, group }: RowsProps): ReactNode {
   const { row = -1, timeUs = 0 } = useLoad() ?? {};
   const now = chart.valuesAt(row, load.isStale(group.nodes, timeUs));
   const valuesOf = (bin: number, isPointed: boolean): RowValues =>
-    isPointed ? new Map(rows.map(({ id, says }) => [id, says(bin)])) : now;
-  const words = (bin: number, isPointed: boolean): string => {
+    isPointed ? new Map(rows.map(({ id, format }) => [id, format(bin)])) : now;
+  const describe = (bin: number, isPointed: boolean): string => {
     const values = valuesOf(bin, isPointed);
     return rows
       .map(({ id, title }) => `${title} ${(values.get(id) ?? []).filter(Boolean).join(", ")}`)
       .join("; ");
   };
   return (
-    <BinSlider label={`${group.name} over time`} {...{ bins, untilUs, shown, words }}>
+    <BinSlider label={`${group.name} over time`} {...{ bins, untilUs, shown, describe }}>
       {(bin, area, isPointed) => (
         <LoadPlot {...{ rows, bins, shown, ...area }} values={valuesOf(bin, isPointed)} />
       )}

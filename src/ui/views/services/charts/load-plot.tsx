@@ -97,22 +97,22 @@ const Curves = memo(
         <path className="load-base" d={`M${from} ${Math.round(base) + 0.5}H${to}`} />
         {row.shapes.map((shape) => (
           <path
-            key={shape.look}
-            className={`load-${shape.look}`}
+            key={shape.variant}
+            className={`load-${shape.variant}`}
             d={pathOf(shape, bins, shown, x, y)}
-            {...(shape.look === "again" ? { fill: "url(#rungs)" } : {})}
+            {...(shape.variant === "retries" ? { fill: "url(#rungs)" } : {})}
           />
         ))}
         {row.shapes
-          .filter(({ look }) => !AREAS.includes(look) && look !== "outline")
-          .flatMap(({ look, values }) =>
+          .filter(({ variant }) => !AREAS.includes(variant) && variant !== "outline")
+          .flatMap(({ variant, values }) =>
             isolatedBins(values, shown).map((bin) => (
               <circle
-                key={`${look} ${bin}`}
-                className={`load-dot load-${look}`}
+                key={`${variant} ${bin}`}
+                className={`load-dot load-${variant}`}
                 cx={x((bin + 0.5) * bins.widthUs)}
                 cy={y(values[bin]!)}
-                r={look === "line" ? 1.25 : 2.5}
+                r={variant === "line" ? 1.25 : 2.5}
               />
             )),
           )}
@@ -151,14 +151,14 @@ function Labels({ row, bins, shown, x, base, height }: CurvesProps): ReactNode {
   });
 }
 
-const AREAS: readonly Shape["look"][] = ["flow", "again", "good", "burn"];
+const AREAS: readonly Shape["variant"][] = ["flow", "retries", "good", "burn"];
 
 /**
  * Returns the SVG path for a series. Areas and outlines are stepped because they show per-bin counts. Lines connect bin
  * centers and break at missing values.
  */
 function pathOf(
-  { look, values, from }: Shape,
+  { variant, values, from }: Shape,
   { widthUs }: TimeBins,
   shown: number,
   x: Scale,
@@ -167,7 +167,7 @@ function pathOf(
   const at = (bin: number): string => x(bin * widthUs).toFixed(1);
   const heightOf = (all: Shape["values"], bin: number): string => y(all[bin] ?? 0).toFixed(1);
   if (shown === 0) return "";
-  if (AREAS.includes(look)) {
+  if (AREAS.includes(variant)) {
     let path = `M${at(0)} ${from === undefined ? y(0) : heightOf(from, 0)}`;
     for (let bin = 0; bin < shown; bin++) path += `V${heightOf(values, bin)}H${at(bin + 1)}`;
     if (from === undefined) return `${path}V${y(0)}Z`;
@@ -178,7 +178,7 @@ function pathOf(
   let isOpen = false;
   for (let bin = 0; bin < shown; bin++) {
     if (values[bin] === undefined) isOpen = false;
-    else if (look === "outline") {
+    else if (variant === "outline") {
       path += isOpen
         ? `V${heightOf(values, bin)}H${at(bin + 1)}`
         : `M${at(bin)} ${heightOf(values, bin)}H${at(bin + 1)}`;

@@ -7,7 +7,16 @@ type Values = readonly (number | undefined)[];
 
 /** One series in a chart row. */
 export interface Shape {
-  readonly look: "flow" | "again" | "good" | "burn" | "outline" | "line" | "dashed" | "unheard" | "limit";
+  readonly variant:
+    | "flow"
+    | "retries"
+    | "good"
+    | "burn"
+    | "outline"
+    | "line"
+    | "dashed"
+    | "unheard"
+    | "limit";
   readonly values: Values;
   /** Baseline of a stacked area. Default: the axis. */
   readonly from?: Values;
@@ -31,7 +40,7 @@ export interface LoadRow {
   /** Whether the primary value is a gauge reading rather than a rate. */
   readonly isLevel?: boolean;
   /** Formats the value at a bin as primary and secondary text. */
-  readonly says: (bin: number) => readonly [strong: string, more: string];
+  readonly format: (bin: number) => readonly [strong: string, more: string];
 }
 
 /** The maximum of each gauge in each bin, at any single replica. */
@@ -58,10 +67,10 @@ export function gaugeRow(
     id: title,
     title,
     detail: isReplicated ? "peak per replica" : "peak",
-    shapes: [{ look: isAge ? "line" : "flow", values }],
+    shapes: [{ variant: isAge ? "line" : "flow", values }],
     isQualified: true,
     isLevel: true,
-    says: (bin) => [
+    format: (bin) => [
       isAge ? `age ${current[bin] ? format(current[bin]) : "–"}` : `${format(current[bin])} ${title}`,
       `${isReplicated ? "replica peak" : "peak"} ${format(values[bin])}`,
     ],
@@ -80,13 +89,13 @@ export function loadRowsOf(
   const of = <Name extends keyof ServicePoint>(name: Name): ServicePoint[Name][] =>
     points.map((point) => point[name]);
   const [offered, retries, done, inTime, waiting] = [
-    of("asked"),
-    of("again"),
+    of("offered"),
+    of("retries"),
     of("done"),
     of("inTime"),
     of("waiting"),
   ];
-  const [capacity, p50, p99, residenceUs] = [of("capacity"), of("p50"), of("p99"), of("stays")];
+  const [capacity, p50, p99, residenceUs] = [of("capacity"), of("p50"), of("p99"), of("residenceUs")];
   const [attempts, burn, coverage] = [of("attempts"), of("burn"), of("coverage")];
   const first = offered.map((all, bin) => all - retries[bin]!);
   const rate = (values: Values, bin: number): string => formatMean(values[bin] ?? 0);
@@ -95,15 +104,15 @@ export function loadRowsOf(
   const allowed = burn.map(() => ALLOWED);
   const rows: LoadRow[] = [
     {
-      id: "asked",
+      id: "offered",
       title: "offered",
       detail: "per second",
       shapes: [
-        { look: "flow", values: first },
-        { look: "again", values: offered, from: first },
-        { look: "limit", values: capacity, label: "capacity" },
+        { variant: "flow", values: first },
+        { variant: "retries", values: offered, from: first },
+        { variant: "limit", values: capacity, label: "capacity" },
       ],
-      says: (bin) => [rate(offered, bin), `${rate(first, bin)} of them new`],
+      format: (bin) => [rate(offered, bin), `${rate(first, bin)} of them new`],
     },
     {
       id: "answered",
@@ -111,11 +120,11 @@ export function loadRowsOf(
       detail: "per second",
       shapes: [
         ...(hasClients && inTime.some((value) => value !== undefined)
-          ? [{ look: "good", values: inTime } as const]
+          ? [{ variant: "good", values: inTime } as const]
           : []),
-        { look: "outline", values: done },
+        { variant: "outline", values: done },
       ],
-      says: (bin) =>
+      format: (bin) =>
         hasClients && inTime[bin] !== undefined
           ? [`${rate(inTime, bin)} ${hasTimeout ? "in time" : "succeeded"}`, `${rate(done, bin)} done`]
           : [rate(done, bin), ""],
@@ -130,8 +139,8 @@ export function loadRowsOf(
           id: "latency",
           title: "time in system",
           detail: "mean",
-          shapes: [{ look: "line", values: residenceUs }],
-          says: (bin) => [time(residenceUs[bin]), ""],
+          shapes: [{ variant: "line", values: residenceUs }],
+          format: (bin) => [time(residenceUs[bin]), ""],
         }
       : {
           id: "latency",
@@ -139,11 +148,11 @@ export function loadRowsOf(
           detail: "p50, p99",
           isQualified: true,
           shapes: [
-            { look: "line", values: p50 },
-            { look: "dashed", values: p99 },
-            { look: "unheard", values: residenceUs },
+            { variant: "line", values: p50 },
+            { variant: "dashed", values: p99 },
+            { variant: "unheard", values: residenceUs },
           ],
-          says: (bin) =>
+          format: (bin) =>
             residenceUs[bin] === undefined
               ? [
                   `${time(p50[bin])}, ${time(p99[bin])}`,
@@ -155,10 +164,10 @@ export function loadRowsOf(
       id: "attempts",
       title: "attempts",
       detail: "per request",
-      shapes: [{ look: "line", values: attempts }],
+      shapes: [{ variant: "line", values: attempts }],
       // Show two ratios. Attempts per completed request lags behind a stall, because stalled requests have not
       // completed yet. The ratio of all attempts to first attempts reacts immediately.
-      says: (bin) => [
+      format: (bin) => [
         attempts[bin] === undefined ? "none completed" : `${attempts[bin].toFixed(1)} if completed`,
         first[bin]! > 0 ? `${(offered[bin]! / first[bin]!).toFixed(1)} sent per new` : "",
       ],
@@ -168,12 +177,12 @@ export function loadRowsOf(
       title: "error budget",
       detail: "burn rate",
       shapes: [
-        { look: "burn", values: decades.map((value = 0) => Math.max(ALLOWED, value)), from: allowed },
-        { look: "line", values: decades },
-        { look: "limit", values: allowed, label: "1×" },
+        { variant: "burn", values: decades.map((value = 0) => Math.max(ALLOWED, value)), from: allowed },
+        { variant: "line", values: decades },
+        { variant: "limit", values: allowed, label: "1×" },
       ],
       top: DECADES,
-      says: (bin) => [formatBurnRate(burn[bin]), ""],
+      format: (bin) => [formatBurnRate(burn[bin]), ""],
     },
   ];
 }

@@ -104,11 +104,11 @@ function Faults({ x, top, bottom, textSize }: FrameProps): ReactNode {
   const seenUs = usePlayhead((state) => Math.floor(state.seenUs / 100_000) * 100_000);
   const spans = (data?.faults.spans ?? []).filter((span) => span.startUs <= seenUs && !isInstant(span));
   const marks = spans.map(({ id, startUs, endUs = Infinity, text }) => {
-    const words = shortName(formatFaultLabel(text).replace(/ \[.*\]$/, ""), 30);
-    return { id, words, x0: x(startUs), x1: x(Math.min(endUs, seenUs)) };
+    const label = shortName(formatFaultLabel(text).replace(/ \[.*\]$/, ""), 30);
+    return { id, label, x0: x(startUs), x1: x(Math.min(endUs, seenUs)) };
   });
   const labels = placeLabels(marks, x.range()[1] ?? 0, textSize * CHAR_WIDTH_EM);
-  return marks.map(({ id, words, x0, x1 }, index) => (
+  return marks.map(({ id, label, x0, x1 }, index) => (
     <g key={id}>
       <rect className="load-fault" x={x0} y={top} width={Math.max(1, x1 - x0)} height={bottom - top} />
       <rect
@@ -121,7 +121,7 @@ function Faults({ x, top, bottom, textSize }: FrameProps): ReactNode {
       />
       {labels[index] !== undefined && (
         <text className="tf mid" x={labels[index]} y={top - 11} style={{ fontSize: textSize }}>
-          {words}
+          {label}
         </text>
       )}
     </g>
@@ -129,7 +129,7 @@ function Faults({ x, top, bottom, textSize }: FrameProps): ReactNode {
 }
 
 interface FaultMark {
-  readonly words: string;
+  readonly label: string;
   readonly x0: number;
   readonly x1: number;
 }
@@ -141,8 +141,8 @@ function placeLabels(
   letter: number,
 ): readonly (number | undefined)[] {
   let freeFrom = 0;
-  return marks.map(({ words, x0, x1 }) => {
-    const half = (words.length * letter) / 2;
+  return marks.map(({ label, x0, x1 }) => {
+    const half = (label.length * letter) / 2;
     const at = Math.min((x0 + x1) / 2, right - half);
     if (at - half < freeFrom) return undefined;
     freeFrom = at + half + 8;

@@ -38,7 +38,9 @@ export function ServiceRows({ group, load, row, timeUs, box, now }: RowsProps): 
   const slotsX = queueX + inner * QUEUE_WIDTH_FRACTION + 8;
   // For an unbounded queue, scale the bar to the longest queue so far.
   const bound =
-    now.room > 0 ? now.room - now.slots : Math.max(now.slots, load.maxQueueLength(group.name, row));
+    now.maxInFlight > 0
+      ? now.maxInFlight - now.slots
+      : Math.max(now.slots, load.maxQueueLength(group.name, row));
   const each = Math.max(1, bound / waiting.length);
   const queueWidth = inner * QUEUE_WIDTH_FRACTION;
   return (
@@ -52,7 +54,7 @@ export function ServiceRows({ group, load, row, timeUs, box, now }: RowsProps): 
           // oxlint-disable-next-line react/no-array-index-key
           <g key={index} transform={`translate(0 ${y + (height - thick) / 2})`}>
             {hasRowPerReplica && running[index] === 1 && load.isEjected(group.nodes[index]!, row) && (
-              <path className="taken-out" d={`M${slotsX - 6.5} ${thick / 2 - 2.5}l5 5m0-5l-5 5`} />
+              <path className="ejected" d={`M${slotsX - 6.5} ${thick / 2 - 2.5}l5 5m0-5l-5 5`} />
             )}
             {running[index] === 0 ? (
               <path
@@ -60,11 +62,17 @@ export function ServiceRows({ group, load, row, timeUs, box, now }: RowsProps): 
                 d={`M${queueX} 0l${inner} ${thick}m0 ${-thick}l${-inner} ${thick}`}
               />
             ) : stale[index]! > 0 ? (
-              <rect className="queue-room" x={queueX} y={0.5} width={inner} height={Math.max(1, thick - 1)} />
+              <rect
+                className="queue-capacity"
+                x={queueX}
+                y={0.5}
+                width={inner}
+                height={Math.max(1, thick - 1)}
+              />
             ) : (
               <>
                 <rect
-                  className="queue-room"
+                  className="queue-capacity"
                   x={queueX}
                   y={0.5}
                   width={queueWidth}

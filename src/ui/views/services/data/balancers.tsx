@@ -8,7 +8,7 @@ import type { Box, CallLoopLayout } from "../graph/graph-layout.ts";
 interface Props {
   readonly load: RunLoad;
   readonly row: number;
-  readonly places: CallLoopLayout;
+  readonly layout: CallLoopLayout;
   readonly textSize: number;
 }
 
@@ -26,24 +26,24 @@ export function balancerX({ x0, x1 }: Box): number {
 }
 
 /** Draws load balancers as bars across the flows that they distribute. */
-export function Balancers({ load, row, places, textSize }: Props): ReactNode {
+export function Balancers({ load, row, layout, textSize }: Props): ReactNode {
   const named = new Map(load.groups.map((group) => [group.name, group]));
   const drawn = new Set<string>();
   return load.groups.flatMap((caller) =>
     Array.from(caller.through, ([to, by]) => {
       const group = named.get(by);
-      const target = places.systems.get(to);
+      const target = layout.systems.get(to);
       if (group === undefined || target === undefined || drawn.has(by)) return null;
       drawn.add(by);
-      const isFirst = places.loop.clients === caller;
-      const left = isFirst ? places.loop.box.x0 : (places.systems.get(caller.name)?.x1 ?? 0);
-      const isRoomy = target.x0 - left > MIN_PATH_CHARS * CHAR_WIDTH_EM * textSize;
-      const x = isFirst ? balancerX(places.loop.box) : left + (target.x0 - left) * 0.4;
+      const isFirst = layout.loop.clients === caller;
+      const left = isFirst ? layout.loop.box.x0 : (layout.systems.get(caller.name)?.x1 ?? 0);
+      const isSpacious = target.x0 - left > MIN_PATH_CHARS * CHAR_WIDTH_EM * textSize;
+      const x = isFirst ? balancerX(layout.loop.box) : left + (target.x0 - left) * 0.4;
       const servers = named.get(to)!.nodes.length;
       return (
         <Bar
           key={by}
-          {...{ group, load, row, servers, x, textSize, isRoomy }}
+          {...{ group, load, row, servers, x, textSize, isSpacious }}
           y0={target.y0}
           y1={target.y1}
         />
@@ -62,22 +62,22 @@ interface BarProps {
   readonly y0: number;
   readonly y1: number;
   readonly textSize: number;
-  readonly isRoomy: boolean;
+  readonly isSpacious: boolean;
 }
 
-function Bar({ group, load, row, servers, x, y0, y1, textSize: size, isRoomy }: BarProps): ReactNode {
+function Bar({ group, load, row, servers, x, y0, y1, textSize: size, isSpacious }: BarProps): ReactNode {
   const alive = load.serversInUse(group.name, row);
   const degradedLabel =
     row >= 0 && alive < servers ? `${formatInteger(alive)} of ${formatInteger(servers)}` : "";
-  const half = isRoomy ? (Math.min(group.name.length, 14) * CHAR_WIDTH_EM * size) / 2 + 4 : 12;
+  const half = isSpacious ? (Math.min(group.name.length, 14) * CHAR_WIDTH_EM * size) / 2 + 4 : 12;
   return (
     <GroupButton
       group={group}
-      says={`spreads over ${degradedLabel === "" ? formatInteger(alive) : degradedLabel}`}
+      status={`spreads over ${degradedLabel === "" ? formatInteger(alive) : degradedLabel}`}
       box={{ x0: x - half, x1: x + half, y0: y0 - size * 1.7, y1: Math.max(y1, y0 + 8) + 4 }}
     >
       <path className="balancer" d={`M${x} ${y0 - 4}V${Math.max(y1, y0 + 8)}`} />
-      {isRoomy && (
+      {isSpacious && (
         <text className="mid t2 halo" x={x} y={y0 - size * 0.65} style={{ fontSize: size }}>
           {shortName(group.name, 14)}
         </text>
@@ -86,7 +86,7 @@ function Bar({ group, load, row, servers, x, y0, y1, textSize: size, isRoomy }: 
         <text
           className="mid tf halo"
           x={x}
-          y={y0 - size * (isRoomy ? 1.95 : 0.65)}
+          y={y0 - size * (isSpacious ? 1.95 : 0.65)}
           style={{ fontSize: size }}
         >
           {degradedLabel}

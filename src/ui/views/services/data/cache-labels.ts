@@ -32,7 +32,7 @@ export function formatCacheLabels(now: CacheLoad): readonly LabelVariants[] {
 
 export function cacheFacts(now: CacheLoad): readonly SampledFact[] {
   // A cache that is down reports zero capacity.
-  const entries = now.room > 0 ? `${formatInteger(now.entries)} of ${formatInteger(now.room)}` : "–";
+  const entries = now.capacity > 0 ? `${formatInteger(now.entries)} of ${formatInteger(now.capacity)}` : "–";
   const rate = (value: number): string => `${formatMean(value)}/s`;
   return [
     { label: "entries", isLevel: true, value: entries, isLong: true },

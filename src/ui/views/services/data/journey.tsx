@@ -48,7 +48,7 @@ function UpdateHops({ operation }: Props): ReactNode {
       {hops.length === 0 ? (
         <p className="quiet">No consumer has received it yet.</p>
       ) : (
-        <HopList label={title} hops={hops} hasAsks={false} selection={selectionOf(operation)} />
+        <HopList label={title} hops={hops} showsRequests={false} selection={selectionOf(operation)} />
       )}
     </>
   );
@@ -62,7 +62,9 @@ function KeyRequests({ operation }: Props): ReactNode {
   const found = useFollowed(of);
   if (found === undefined) return <p className="quiet">Loading…</p>;
   const hops = found.hops.filter(({ sentUs }) => sentUs <= seenUs).toReversed();
-  return <HopList label={`Requests for ${key}`} hops={hops} hasAsks selection={selectionOf(operation)} />;
+  return (
+    <HopList label={`Requests for ${key}`} hops={hops} showsRequests selection={selectionOf(operation)} />
+  );
 }
 
 const selectionOf = ({ index }: Operation) => ({ kind: "operation", index }) as const;

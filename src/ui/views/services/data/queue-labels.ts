@@ -16,17 +16,17 @@ const MAX_CAPACITY_RATIO = 100;
  * capacity dwarfs `longest`. In those cases, it is `longest` rounded up.
  */
 export function queueFullScale(
-  { room }: Pick<QueueLoad, "room">,
+  { capacity }: Pick<QueueLoad, "capacity">,
   longest: number,
 ): { readonly full: number; readonly isBound: boolean } {
-  const isBound = room > 0 && room < MAX_CAPACITY_RATIO * Math.max(1, longest);
-  return { full: isBound ? room : scaleTop(longest), isBound };
+  const isBound = capacity > 0 && capacity < MAX_CAPACITY_RATIO * Math.max(1, longest);
+  return { full: isBound ? capacity : scaleTop(longest), isBound };
 }
 
 export function formatQueueLabels(now: QueueLoad): readonly LabelVariants[] {
   const { waiting, out, blocked, dead, redelivered, ageUs } = now;
   const [wait, inFlight, deadLetters, again] = [waiting, out, dead, redelivered].map(formatMean);
-  const rejectedOrDropped = now.refused + now.dropped;
+  const rejectedOrDropped = now.rejected + now.dropped;
   const age = formatTime(ageUs);
   return [
     waiting < 0.5 ? ["empty"] : [`${wait} queued`],
@@ -42,7 +42,8 @@ export function formatQueueLabels(now: QueueLoad): readonly LabelVariants[] {
 
 export function queueFacts(now: QueueLoad): readonly SampledFact[] {
   const rate = (value: number): string => `${formatMean(value)}/s`;
-  const capacitySuffix = now.room > 0 && now.waiting <= now.room ? ` of ${formatInteger(now.room)}` : "";
+  const capacitySuffix =
+    now.capacity > 0 && now.waiting <= now.capacity ? ` of ${formatInteger(now.capacity)}` : "";
   return [
     {
       label: "waiting",
@@ -60,7 +61,7 @@ export function queueFacts(now: QueueLoad): readonly SampledFact[] {
     { label: "arrivals", value: rate(now.arrived) },
     { label: "done", value: rate(now.acknowledged) },
     { label: "redelivered", value: rate(now.redelivered) },
-    { label: "rejected", value: rate(now.refused) },
+    { label: "rejected", value: rate(now.rejected) },
     { label: "dropped", value: rate(now.dropped) },
     { label: "dead letters", value: formatInteger(now.dead) },
     ...(now.lost > 0 ? [{ label: "lost", value: formatInteger(now.lost) }] : []),

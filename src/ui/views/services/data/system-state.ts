@@ -8,7 +8,7 @@ interface SystemState {
   readonly leader: number | undefined;
   readonly down: number;
   /** Status text, or an empty string if there is nothing to report. */
-  readonly says: string;
+  readonly status: string;
 }
 
 export function systemAt(
@@ -21,12 +21,12 @@ export function systemAt(
   const leader = group.find((_, index) => isActiveLeader(phases[index]));
   const hasRoles = group.some((node) => data.nodes.phases(node).some(({ role }) => isLeadingRole(role)));
   const down = phases.filter((phase) => phase?.status === "down").length;
-  if (group.length === 1) return { phases, leader, down, says: phases[0]?.status ?? "" };
+  if (group.length === 1) return { phases, leader, down, status: phases[0]?.status ?? "" };
   const leaderlessText = hasRoles ? "no leader" : down > 0 ? `${down} of ${phases.length} down` : "";
   return {
     phases,
     leader,
     down,
-    says: leader === undefined ? leaderlessText : `${names[leader]?.name} leads`,
+    status: leader === undefined ? leaderlessText : `${names[leader]?.name} leads`,
   };
 }

@@ -6,11 +6,11 @@ import type { LoadNow } from "../data/use-load.ts";
 import { createUniqueKeys } from "../../../shared/components/unique-keys.ts";
 
 interface Props extends LoadNow {
-  readonly places: CardLayout;
+  readonly layout: CardLayout;
 }
 
 /** Draws a multi-service call graph, with a card per group and a line per call edge. */
-export function CallCards({ load, row, timeUs, places: { cards, lines, textSize } }: Props): ReactNode {
+export function CallCards({ load, row, timeUs, layout: { cards, lines, textSize } }: Props): ReactNode {
   const uniqueKey = createUniqueKeys();
   return (
     <>

@@ -32,32 +32,32 @@ function CallDrawing({ load, row, timeUs }: LoadNow): ReactNode {
   const isAbridged = groups.length < load.groups.length;
   // Leave space for the caption that states the averaging window.
   const above = isPhone && !isAbridged ? 0 : textSize * 1.5;
-  const places = useMemo(
+  const layout = useMemo(
     () => layoutCallLoop(load.groups, { width, height, textSize }),
     [load, width, height, textSize],
   );
   const cards = useMemo(
     () =>
-      places === undefined
+      layout === undefined
         ? layoutCards(groups, { width, height: Math.max(0, height - above), textSize })
         : undefined,
-    [places, groups, width, height, above, textSize],
+    [layout, groups, width, height, above, textSize],
   );
   return (
     // The label summarizes the drawing for screen readers.
     <svg
       ref={svg}
-      className="stage-drawing call-drawing"
+      className="topology-drawing call-drawing"
       // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
       role="group"
       aria-label={summaryOf(load, groups, row, timeUs)}
     >
       {width > 0 && (
         <>
-          {places !== undefined && <CallLoop {...{ load, row, timeUs, places, width, height, textSize }} />}
+          {layout !== undefined && <CallLoop {...{ load, row, timeUs, layout, width, height, textSize }} />}
           {cards !== undefined && (
             <g transform={`translate(0 ${above})`}>
-              <CallCards {...{ load, row, timeUs }} places={cards} />
+              <CallCards {...{ load, row, timeUs }} layout={cards} />
             </g>
           )}
           <text x={isPhone ? 12 : 24} y={textSize} className="t3" style={{ fontSize: textSize }}>
@@ -93,9 +93,9 @@ function summaryOf(load: RunLoad, groups: readonly CallGroup[], row: number, tim
       if (own !== undefined)
         return `${name}: ${load.isStale(group.nodes, timeUs) ? NO_COUNTS[0] : formatForScreenReader(own)}`;
       if (kind !== "service") return [];
-      const { offered, repeated, refused, served } = load.service(name, row);
+      const { offered, repeated, rejected, served } = load.service(name, row);
       const [all, again] = [formatMean(offered), formatMean(repeated)];
-      return `${name}: ${all} requests per second, ${again} of them retries, ${formatMean(refused)} rejected, ${formatMean(served)} served`;
+      return `${name}: ${all} requests per second, ${again} of them retries, ${formatMean(rejected)} rejected, ${formatMean(served)} served`;
     })
     .join(". ");
 }

@@ -10,14 +10,14 @@ import { StoreMark } from "./store-mark.tsx";
 import type { LoadNow } from "../data/use-load.ts";
 
 interface Props extends LoadNow, GraphViewport {
-  readonly places: CallLoopLayout;
+  readonly layout: CallLoopLayout;
 }
 
 /** Draws a client group and the system that it calls, with flow widths proportional to their rates. */
-export function CallLoop({ load, row, timeUs, places, width, height, textSize }: Props): ReactNode {
-  const { loop, systems, listed } = places;
+export function CallLoop({ load, row, timeUs, layout, width, height, textSize }: Props): ReactNode {
+  const { loop, systems, listed } = layout;
   // The scale changes in coarse steps, so a wider flow normally means a higher rate.
-  const scale = places.band / scaleTop(load.peak);
+  const scale = layout.band / scaleTop(load.peak);
   const target = systems.get(loop.target)!;
   const { sent } = load.service(loop.target, row);
   return (
@@ -26,13 +26,13 @@ export function CallLoop({ load, row, timeUs, places, width, height, textSize }:
         box === target ? null : <CallEdge key={name} from={target} to={box} width={sent * scale} />,
       )}
       <ClientLoop
-        place={loop}
+        layout={loop}
         target={target}
         flows={exchangeOf(load, loop.clients, row)}
         scale={scale}
         textSize={textSize}
       />
-      <Balancers {...{ load, row, places, textSize }} />
+      <Balancers {...{ load, row, layout, textSize }} />
       {load.groups.map((group) => {
         const box = systems.get(group.name);
         if (box === undefined) return null;

@@ -13,7 +13,7 @@ interface Props {
 
 /** Draws bars for the clients' new requests and retries, with goodput below. Length is proportional to rate. */
 export function ClientBars({ flows, peak, box: { x0, x1, y0, y1 } }: Props): ReactNode {
-  const { first, again, inTime } = flows;
+  const { first, retries, inTime } = flows;
   const scale = (x1 - x0) / scaleTop(peak);
   const thick = Math.max(3, Math.min(12, (y1 - y0) / 3));
   const middle = (y0 + y1) / 2;
@@ -23,9 +23,9 @@ export function ClientBars({ flows, peak, box: { x0, x1, y0, y1 } }: Props): Rea
     );
   return (
     <>
-      <CallStart x0={x0 + (first + again) * scale} x1={x1} y={middle} />
+      <CallStart x0={x0 + (first + retries) * scale} x1={x1} y={middle} />
       {bar("flow", 0, first, middle)}
-      {bar("flow again", first, again, middle)}
+      {bar("flow retry", first, retries, middle)}
       {bar("flow good", 0, inTime, middle + thick + 1)}
     </>
   );

@@ -8,7 +8,7 @@ import { formatGoodput, formatSent, rejectionCause, roundAttempts, type Exchange
 import type { Box, ClientLoopLayout } from "./graph-layout.ts";
 
 interface Props {
-  readonly place: ClientLoopLayout;
+  readonly layout: ClientLoopLayout;
   readonly target: Box;
   /** Request rates, per second. */
   readonly flows: Exchange;
@@ -21,26 +21,26 @@ interface Props {
  * Draws the request and response flows between clients and a system. A flow's width shows its rate. Its fill shows
  * whether a client is still waiting for those requests.
  */
-export function ClientLoop({ place, target, flows, scale, textSize }: Props): ReactNode {
-  const widths = widthsOf(flows, scale, balancerX(place.box));
-  const paths = loopPaths(place.box, widths, target.x1, target.y1 + 4);
+export function ClientLoop({ layout, target, flows, scale, textSize }: Props): ReactNode {
+  const widths = widthsOf(flows, scale, balancerX(layout.box));
+  const paths = loopPaths(layout.box, widths, target.x1, target.y1 + 4);
   return (
     <>
       <g aria-hidden="true">
-        <Solid flow={paths.first[0]} look="flow" />
-        <Solid flow={paths.first[1]} look="flow" />
-        <Solid flow={paths.first[2]} look="flow" />
-        <Solid flow={paths.again[0]} look="flow again" />
-        <Solid flow={paths.again[1]} look="flow again" />
-        <Hollow flow={paths.late} look="late" />
-        <Solid flow={paths.inTime} look="flow good" />
+        <Solid flow={paths.first[0]} variant="flow" />
+        <Solid flow={paths.first[1]} variant="flow" />
+        <Solid flow={paths.first[2]} variant="flow" />
+        <Solid flow={paths.retries[0]} variant="flow retry" />
+        <Solid flow={paths.retries[1]} variant="flow retry" />
+        <Hollow flow={paths.late} variant="late" />
+        <Solid flow={paths.inTime} variant="flow good" />
         {/* A narrow flow is drawn as crosses only. */}
-        {paths.refused.width >= NARROW && <Hollow flow={paths.refused} look="" />}
-        {paths.errors.width >= NARROW && <Hollow flow={paths.errors} look="" />}
+        {paths.rejected.width >= NARROW && <Hollow flow={paths.rejected} variant="" />}
+        {paths.errors.width >= NARROW && <Hollow flow={paths.errors} variant="" />}
         <path className="crosses" d={paths.crosses.map(({ x, y }) => cross(x, y)).join("")} />
       </g>
-      <FlowLabels place={place} target={target} flows={flows} paths={paths} textSize={textSize} />
-      <Clients place={place} flows={flows} paths={paths} textSize={textSize} />
+      <FlowLabels layout={layout} target={target} flows={flows} paths={paths} textSize={textSize} />
+      <Clients layout={layout} flows={flows} paths={paths} textSize={textSize} />
     </>
   );
 }
@@ -54,30 +54,30 @@ function widthsOf(flows: Exchange, scale: number, x: number): LoopWidths {
   const width = (rate: number): number => (rate < 1e-9 ? 0 : Math.max(1.5, rate * scale));
   return {
     first: width(flows.first),
-    again: width(flows.again),
-    sent: width(flows.sent - flows.again),
+    retries: width(flows.retries),
+    sent: width(flows.sent - flows.retries),
     forwarded: forwarded && {
       x,
-      first: width(forwarded.sent - forwarded.again),
-      again: width(forwarded.again),
+      first: width(forwarded.sent - forwarded.retries),
+      retries: width(forwarded.retries),
     },
-    refused: width(flows.refused),
+    rejected: width(flows.rejected),
     late: width(flows.late),
     inTime: width(flows.inTime),
     errors: width(flows.errors),
   };
 }
 
-function Solid({ flow, look }: { readonly flow: Flow; readonly look: string }): ReactNode {
-  return flow.width > 0 && <path className={look} d={flow.path} strokeWidth={flow.width} />;
+function Solid({ flow, variant }: { readonly flow: Flow; readonly variant: string }): ReactNode {
+  return flow.width > 0 && <path className={variant} d={flow.path} strokeWidth={flow.width} />;
 }
 
 /** Draws a flow as an outline, which represents wasted traffic. */
-function Hollow({ flow, look }: { readonly flow: Flow; readonly look: string }): ReactNode {
+function Hollow({ flow, variant }: { readonly flow: Flow; readonly variant: string }): ReactNode {
   if (flow.width === 0) return null;
   return (
     <>
-      <path className={`flow-edge ${look}`} d={flow.path} strokeWidth={flow.width} />
+      <path className={`flow-edge ${variant}`} d={flow.path} strokeWidth={flow.width} />
       {flow.width > 2 && <path className="flow-hollow" d={flow.path} strokeWidth={flow.width - 2} />}
     </>
   );
@@ -89,8 +89,8 @@ interface FlowLabelsProps extends Omit<Props, "scale"> {
   readonly paths: LoopPaths;
 }
 
-function FlowLabels({ place: { box }, target, flows, paths, textSize: size }: FlowLabelsProps): ReactNode {
-  const { first, refused, late, inTime, errors } = flows;
+function FlowLabels({ layout: { box }, target, flows, paths, textSize: size }: FlowLabelsProps): ReactNode {
+  const { first, rejected, late, inTime, errors } = flows;
   const isWide = box.x1 - box.x0 > size * CHAR_WIDTH_EM * 44;
   const sent = formatSent(flows, isWide);
   const line = size * 1.25;
@@ -98,7 +98,7 @@ function FlowLabels({ place: { box }, target, flows, paths, textSize: size }: Fl
   const under = box.y1 + size * 1.15;
   const gap = target.y1 + 4;
   return (
-    <g style={{ fontSize: size }} className="flow-words">
+    <g style={{ fontSize: size }} className="flow-labels">
       <text x={box.x0} y={over} className="tb">
         {sent === undefined || first < 0.5 ? formatMean(first) : formatInteger(first)}{" "}
         {isWide ? "new per second" : "new"}
@@ -109,16 +109,16 @@ function FlowLabels({ place: { box }, target, flows, paths, textSize: size }: Fl
         </text>
       )}
       <text x={box.x0} y={under}>
-        {inTime > 0 && <tspan className="good-words">{formatGoodput(flows, isWide)}</tspan>}
+        {inTime > 0 && <tspan className="goodput-label">{formatGoodput(flows, isWide)}</tspan>}
         {errors > 0 && (
           <tspan dx={inTime > 0 ? size : 0}>
             {formatMean(errors)} {isWide ? "unsuccessful" : "errors"}
           </tspan>
         )}
       </text>
-      {refused > 0 && (
+      {rejected > 0 && (
         <text x={paths.turnsAt.x + 12} y={gap + line} className="halo">
-          {formatMean(refused)} rejected
+          {formatMean(rejected)} rejected
           {isWide && (
             <tspan className="t2" x={paths.turnsAt.x + 12} dy={line}>
               {rejectionCause(flows)}
@@ -141,24 +141,24 @@ function FlowLabels({ place: { box }, target, flows, paths, textSize: size }: Fl
 /** Maximum length of a name that is centered under its square. */
 const MAX_CENTERED_CHARS = 12;
 
-function Clients({ place, flows, paths, textSize: size }: Omit<FlowLabelsProps, "target">): ReactNode {
-  const { name, nodes } = place.clients;
+function Clients({ layout, flows, paths, textSize: size }: Omit<FlowLabelsProps, "target">): ReactNode {
+  const { name, nodes } = layout.clients;
   const { x, y } = paths.clients;
   const side = size * 2;
   const freeWidth = paths.inside.x1 - x - side;
-  const isRoomy = paths.inside.y1 - paths.inside.y0 > side + size * 2;
-  const top = y - side / 2 - (isRoomy ? size * 0.6 : 0);
+  const isSpacious = paths.inside.y1 - paths.inside.y0 > side + size * 2;
+  const top = y - side / 2 - (isSpacious ? size * 0.6 : 0);
   const left = x - side / 2;
   // Left-align a long name with its square, because there is more space on the right.
   const isLong = name.length > MAX_CENTERED_CHARS;
   const letters = Math.max(MAX_CENTERED_CHARS, (paths.inside.x1 - left) / (size * CHAR_WIDTH_EM));
-  const { again } = roundAttempts(flows);
-  const hasRetryLabel = again > 0 && freeWidth > size * CHAR_WIDTH_EM * 14;
-  const says = `${formatMean(flows.first)} requests per second, ${formatGoodput(flows)}`;
+  const { retries } = roundAttempts(flows);
+  const hasRetryLabel = retries > 0 && freeWidth > size * CHAR_WIDTH_EM * 14;
+  const status = `${formatMean(flows.first)} requests per second, ${formatGoodput(flows)}`;
   return (
     <GroupButton
-      group={place.clients}
-      says={says}
+      group={layout.clients}
+      status={status}
       box={{ x0: left - 6, y0: top - 10, x1: left + side + 10, y1: top + side + size * 1.6 }}
     >
       {nodes.length > 1 && (
@@ -171,7 +171,7 @@ function Clients({ place, flows, paths, textSize: size }: Omit<FlowLabelsProps, 
       <text className="mid tb" x={x} y={top + side / 2 + size * 0.35} style={{ fontSize: size }}>
         {name.slice(0, 1)}
       </text>
-      {isRoomy && (
+      {isSpacious && (
         <text
           className={isLong ? "t2 halo" : "mid t2 halo"}
           x={isLong ? left : x}
@@ -183,7 +183,7 @@ function Clients({ place, flows, paths, textSize: size }: Omit<FlowLabelsProps, 
       )}
       {hasRetryLabel && (
         <text className="halo" x={left + side + size} y={top + side / 2} style={{ fontSize: size }}>
-          <tspan className="tb">{formatInteger(again)} retries</tspan>
+          <tspan className="tb">{formatInteger(retries)} retries</tspan>
         </text>
       )}
     </GroupButton>

@@ -27,7 +27,7 @@ interface Props extends LoadNow {
 export function GroupCard({ card, textSize: size, ...now }: Props): ReactNode {
   const { group, box, bar, lines } = card;
   const letters = Math.floor((box.x1 - box.x0) / (size * CHAR_WIDTH_EM));
-  const { drawing, words } = useContent(card, now);
+  const { drawing, labels } = useContent(card, now);
   const hasNodes = group.kind !== "clients" && group.kind !== "load-balancer";
   const hasOpen = hasNodes && letters >= Math.min(group.name.length, 7) + OPEN_BUTTON_CHARS;
   const style = { fontSize: size };
@@ -36,14 +36,14 @@ export function GroupCard({ card, textSize: size, ...now }: Props): ReactNode {
     <>
       <GroupButton
         group={group}
-        says={formatForScreenReader(words)}
+        status={formatForScreenReader(labels)}
         box={{ x0: box.x0 - 4, x1: box.x1 + 4, y0: box.y0, y1: box.y1 }}
       >
         {drawing}
         <text className="tb group-name" x={box.x0} y={box.y0 + size * 1.1} style={style}>
           {shortName(group.name, letters - (hasOpen ? OPEN_BUTTON_CHARS : 0))}
         </text>
-        {packLabels(words, letters, lines).map((line, index) => (
+        {packLabels(labels, letters, lines).map((line, index) => (
           <text
             key={uniqueKey(line[0] ?? "")}
             x={box.x0}
@@ -64,7 +64,7 @@ export function GroupCard({ card, textSize: size, ...now }: Props): ReactNode {
 interface Content {
   readonly drawing: ReactNode;
   /** Labels in order of importance. */
-  readonly words: readonly LabelVariants[];
+  readonly labels: readonly LabelVariants[];
 }
 
 function useContent({ group, bar }: Card, { load, row, timeUs }: LoadNow): Content {
@@ -74,7 +74,7 @@ function useContent({ group, bar }: Card, { load, row, timeUs }: LoadNow): Conte
     const flows = exchangeOf(load, group, row);
     return {
       drawing: <ClientBars flows={flows} peak={load.peak} box={bar} />,
-      words: formatClientLabels(flows),
+      labels: formatClientLabels(flows),
     };
   }
   const stopped = describeStopped(load, group.nodes, timeUs);
@@ -85,21 +85,21 @@ function useContent({ group, bar }: Card, { load, row, timeUs }: LoadNow): Conte
     const now = load.service(group.name, row);
     return {
       drawing: <ServiceRows {...{ group, load, row, timeUs, now }} box={bar} />,
-      words: isDown ? status : [...status, ...(isStale ? [NO_COUNTS] : formatServiceLabels(now))],
+      labels: isDown ? status : [...status, ...(isStale ? [NO_COUNTS] : formatServiceLabels(now))],
     };
   }
   if (isStale && !isDown && group.kind !== "store") {
     const marks = group.nodes.map((node) => (load.statusOf(node, timeUs) === "down" ? "out" : "up"));
-    return { drawing: <NodeRow marks={marks} box={bar} isCalling />, words: [...status, NO_COUNTS] };
+    return { drawing: <NodeRow marks={marks} box={bar} isCalling />, labels: [...status, NO_COUNTS] };
   }
   const own = formatSystemLabels(load, group, row);
   if (own !== undefined) {
     if (isDown)
       return {
         drawing: <NodeRow marks={group.nodes.map(() => "out")} box={bar} isCalling />,
-        words: status,
+        labels: status,
       };
-    return { drawing: <SystemDrawing {...{ load, group, row }} box={bar} />, words: [...status, ...own] };
+    return { drawing: <SystemDrawing {...{ load, group, row }} box={bar} />, labels: [...status, ...own] };
   }
   if (group.kind === "load-balancer") {
     const marks = serversOf(load.groups, group.name).map((node) =>
@@ -109,19 +109,19 @@ function useContent({ group, bar }: Card, { load, row, timeUs }: LoadNow): Conte
     const all = formatInteger(marks.length);
     return {
       drawing: <NodeRow marks={marks} box={bar} isCalling />,
-      words: isDown
+      labels: isDown
         ? status
         : [...status, [`spreads over ${alive} of ${all}`, `to ${alive} of ${all}`, `${alive} of ${all}`]],
     };
   }
-  if (data === undefined) return { drawing: null, words: [] };
-  const { phases, says } = systemAt(data, group.nodes, names ?? [], timeUs);
+  if (data === undefined) return { drawing: null, labels: [] };
+  const { phases, status: says } = systemAt(data, group.nodes, names ?? [], timeUs);
   const marks = phases.map((phase) =>
     phase?.status === "down" ? "out" : isActiveLeader(phase) ? "leader" : "up",
   );
   return {
     drawing: <NodeRow marks={marks} box={bar} isCalling={group.calls.length > 0} />,
-    words: says === "" ? [] : [[says, says.replace(" leads", "")]],
+    labels: says === "" ? [] : [[says, says.replace(" leads", "")]],
   };
 }
 
@@ -134,12 +134,12 @@ function serversOf(groups: readonly CallGroup[], balancer: string): readonly num
 }
 
 function formatClientLabels(flows: ReturnType<typeof exchangeOf>): readonly LabelVariants[] {
-  const { first, again, inTime, errors } = flows;
-  const [newRequests, ok, repeated, failed] = [first, inTime, again, errors].map(formatMean);
+  const { first, retries, inTime, errors } = flows;
+  const [newRequests, ok, repeated, failed] = [first, inTime, retries, errors].map(formatMean);
   return [
     [`${newRequests} new per second`, `${newRequests} new`],
     [formatGoodput(flows), formatGoodput(flows, false), `${ok} ok`],
-    again === 0 ? [] : [`${repeated} retries`, `${repeated} retries`],
+    retries === 0 ? [] : [`${repeated} retries`, `${repeated} retries`],
     errors === 0 ? [] : [`${failed} unsuccessful`, `${failed} errors`],
   ];
 }
@@ -148,14 +148,14 @@ function formatServiceLabels({
   waiting,
   busy,
   slots,
-  refused,
+  rejected,
   capacity,
 }: ReturnType<RunLoad["service"]>): readonly LabelVariants[] {
   const full = `${formatInteger(busy)} of ${formatInteger(slots)}`;
   return [
     waiting < 0.5 ? [] : [`${formatInteger(waiting)} queued`],
     [`${full} busy`, full, `${formatInteger(busy)} busy`],
-    refused === 0 ? [] : [`${formatMean(refused)} rejected`],
+    rejected === 0 ? [] : [`${formatMean(rejected)} rejected`],
     capacity === undefined ? [] : [`capacity ≈ ${formatMean(capacity)}/s`, `≈ ${formatMean(capacity)}/s`],
   ];
 }

@@ -4,12 +4,12 @@ import type { Box } from "./graph-layout.ts";
 export interface LoopWidths {
   /** New requests and retries. */
   readonly first: number;
-  readonly again: number;
+  readonly retries: number;
   /** First attempts that leave the clients. */
   readonly sent: number;
   /** Traffic forwarded by a load balancer at `x`. */
-  readonly forwarded: { readonly x: number; readonly first: number; readonly again: number } | undefined;
-  readonly refused: number;
+  readonly forwarded: { readonly x: number; readonly first: number; readonly retries: number } | undefined;
+  readonly rejected: number;
   /** Late and timely responses. */
   readonly late: number;
   readonly inTime: number;
@@ -30,8 +30,8 @@ interface Point {
 export interface LoopPaths {
   /** One flow per section: into the clients, out of the clients, and out of the load balancer. */
   readonly first: readonly [Flow, Flow, Flow];
-  readonly again: readonly [Flow, Flow];
-  readonly refused: Flow;
+  readonly retries: readonly [Flow, Flow];
+  readonly rejected: Flow;
   readonly late: Flow;
   readonly inTime: Flow;
   readonly errors: Flow;
@@ -64,29 +64,29 @@ export function loopPaths(
   exitX: number,
   exitY: number,
 ): LoopPaths {
-  const { again, sent, forwarded, refused, late, inTime, errors } = widths;
+  const { retries, sent, forwarded, rejected, late, inTime, errors } = widths;
   const first = Math.max(widths.first, sent);
   // Bottom flows, from outermost to innermost.
   const inTimeY = y1 - inTime / 2;
   const lateY = y1 - inTime - late / 2;
-  const refusedY = y1 - inTime - late - refused / 2;
+  const refusedY = y1 - inTime - late - rejected / 2;
   const errorsY = y1 - inTime - errors / 2;
-  const backY = Math.min(refusedY - refused / 2, errorsY - errors / 2 - again) + again / 2;
-  const againY = y0 + first + again / 2;
+  const backY = Math.min(refusedY - rejected / 2, errorsY - errors / 2 - retries) + retries / 2;
+  const againY = y0 + first + retries / 2;
   const round = Math.max(4, (backY - againY) / 2);
-  const clientsX = x0 + 6 + round + again / 2;
+  const clientsX = x0 + 6 + round + retries / 2;
 
   const endX = forwarded?.x ?? x1;
-  const atGate = forwarded === undefined ? first + again : forwarded.first + forwarded.again;
+  const atGate = forwarded === undefined ? first + retries : forwarded.first + forwarded.retries;
   // Sections overlap by half a pixel, so that no seam shows.
   const section = (fromX: number, toX: number, width: number, y = y0): Flow => ({
     path: `M${Math.max(x0, fromX - 0.5)} ${y + width / 2}H${toX}`,
     width,
   });
 
-  const turnY = y0 + atGate - refused / 2;
+  const turnY = y0 + atGate - rejected / 2;
   const turn = Math.max(4, (refusedY - turnY) / 2);
-  const turnX = Math.max(clientsX + 8, x1 - 7 - turn - refused / 2);
+  const turnX = Math.max(clientsX + 8, x1 - 7 - turn - rejected / 2);
 
   const inTimeX = exitX - inTime / 2;
   const lateX = exitX - inTime - late / 2;
@@ -101,29 +101,29 @@ export function loopPaths(
       section(Math.min(clientsX, endX), endX, sent),
       section(endX, x1, forwarded?.first ?? 0),
     ],
-    again: [
-      { path: `M${clientsX} ${backY}A${round} ${round} 0 0 1 ${clientsX} ${againY}H${endX}`, width: again },
-      section(endX, x1, forwarded?.again ?? 0, y0 + (forwarded?.first ?? 0)),
+    retries: [
+      { path: `M${clientsX} ${backY}A${round} ${round} 0 0 1 ${clientsX} ${againY}H${endX}`, width: retries },
+      section(endX, x1, forwarded?.retries ?? 0, y0 + (forwarded?.first ?? 0)),
     ],
-    refused: {
+    rejected: {
       path: `M${turnX} ${turnY}A${turn} ${turn} 0 0 1 ${turnX} ${refusedY}H${clientsX}`,
-      width: refused,
+      width: rejected,
     },
     late: { path: `${fall(lateY, lateX)}H${clientsX}`, width: late },
     inTime: { path: `${fall(inTimeY, inTimeX)}H${x0}`, width: inTime },
     errors: { path: `M${clientsX} ${errorsY}H${x0}`, width: errors },
     crosses: [
-      ...(refused > 0 ? crossesOn({ x: turnX, y: turnY }, turn, clientsX) : []),
+      ...(rejected > 0 ? crossesOn({ x: turnX, y: turnY }, turn, clientsX) : []),
       ...(errors > 0 ? crossesBetween(clientsX - CROSS_SPACING / 2, x0, errorsY) : []),
     ],
-    clients: { x: clientsX, y: (againY + again / 2 + backY - again / 2) / 2 },
+    clients: { x: clientsX, y: (againY + retries / 2 + backY - retries / 2) / 2 },
     inside: {
       x0: clientsX,
-      x1: turnX + (refused > 0 ? turn * 0.6 : 0),
-      y0: y0 + first + again,
-      y1: refusedY - refused / 2,
+      x1: turnX + (rejected > 0 ? turn * 0.6 : 0),
+      y0: y0 + first + retries,
+      y1: refusedY - rejected / 2,
     },
-    turnsAt: { x: turnX + turn + refused / 2, y: (turnY + refusedY) / 2 },
+    turnsAt: { x: turnX + turn + rejected / 2, y: (turnY + refusedY) / 2 },
     fallsAt: { x: lateX - late / 2, y: (exitY + lateY) / 2 },
   };
 }

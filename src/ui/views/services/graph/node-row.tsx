@@ -27,7 +27,7 @@ export function NodeRow({ marks, box: { x0, x1, y0, y1 }, isCalling = false }: P
         <g key={index} transform={`translate(${x0 + radius + 1 + index * pitch} ${middle})`}>
           <circle className={`store-node ${mark === "out" ? "down" : ""}`} r={radius} />
           {mark === "leader" && <circle className="store-leader" r={Math.max(1.6, radius - 2)} />}
-          {mark === "out" && <path className="taken-out" d={crossPath(radius * 0.7)} />}
+          {mark === "out" && <path className="ejected" d={crossPath(radius * 0.7)} />}
         </g>
       ))}
     </>

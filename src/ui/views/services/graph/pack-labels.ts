@@ -17,17 +17,17 @@ export function packLabels(
   maxChars: number,
   maxLines: number,
 ): readonly string[][] {
-  const lines: { readonly words: string[]; left: number }[] = [];
+  const lines: { readonly labels: string[]; left: number }[] = [];
   for (const variants of all) {
     const text = variants.find(({ length }) => length <= maxChars);
     if (text === undefined) continue;
     let line = lines.find(({ left }) => left >= text.length + GAP_CHARS);
     if (line === undefined) {
       if (lines.length >= maxLines) continue;
-      lines.push((line = { words: [], left: maxChars + GAP_CHARS }));
+      lines.push((line = { labels: [], left: maxChars + GAP_CHARS }));
     }
-    line.words.push(text);
+    line.labels.push(text);
     line.left -= text.length + GAP_CHARS;
   }
-  return lines.map(({ words }) => words);
+  return lines.map(({ labels }) => labels);
 }

@@ -43,11 +43,11 @@ export function ServiceMark({ group, load, row, timeUs, box, scale, textSize: si
       <Gate box={box} opening={(capacity ?? (now.served > 0 ? Infinity : 0)) * scale} />
       <GroupButton
         group={group}
-        says={[stopped, queueLabel, busyLabel, capacityLabel].filter(Boolean).join(", ")}
+        status={[stopped, queueLabel, busyLabel, capacityLabel].filter(Boolean).join(", ")}
         box={{ x0: box.x0 + 3, x1: box.x1 + 4, y0: box.y0 - 4, y1: Math.max(box.y1 + 4, box.y0 + 22) }}
       >
         <ServiceRows {...{ group, load, row, timeUs, now }} box={{ ...box, x0: box.x0 + 8 }} />
-        <g style={{ fontSize: size }} className="flow-words">
+        <g style={{ fontSize: size }} className="flow-labels">
           <text x={box.x0 + 8} y={box.y0 - size * 1.95} className="halo">
             <tspan className="tb group-name">{name}</tspan>
             {stopped !== "" ? (

@@ -27,7 +27,7 @@ export function StoreMark({ group, box, textSize: size, isInLine }: Props): Reac
   const { playhead } = useSide();
   const { timeUs } = playhead.getState();
   if (data === undefined) return null;
-  const { phases, leader, says: state } = systemAt(data, group.nodes, nodes ?? [], timeUs);
+  const { phases, leader, status: state } = systemAt(data, group.nodes, nodes ?? [], timeUs);
   const [x, y] = [isInLine ? box.x0 + size : (box.x0 + box.x1) / 2, (box.y0 + box.y1) / 2];
   const radius = isInLine ? size * 0.7 : Math.min((box.y1 - box.y0) / 2, (box.x1 - box.x0) / 2 - 8);
   const look = leader !== undefined ? "tl" : "tf";
@@ -36,7 +36,7 @@ export function StoreMark({ group, box, textSize: size, isInLine }: Props): Reac
     <>
       <GroupButton
         group={group}
-        says={state}
+        status={state}
         box={
           isInLine
             ? { x0: box.x0 - 4, x1: box.x1 - size * 3.4, y0: y - 14, y1: y + 14 }

@@ -43,17 +43,17 @@ function serviceNames(): ReadonlySet<string> {
 async function applyTextEdit(
   editText: (text: string, file: string) => Result<string, readonly InputError[]>,
   done: string,
-  refusal?: (names: string) => string,
+  routeError?: (names: string) => string,
 ): Promise<void> {
   const { info } = runNow();
   if (info === undefined) return;
   const edited = editText(info.text, info.file);
   const errors = edited.ok ? await edit({ do: "text", text: edited.value }, false) : edited.error;
-  const names = edited.ok && refusal !== undefined ? describeReferences(edited.value, errors) : "";
-  const refused = names === "" || refusal === undefined ? (errors[0]?.problem ?? "") : refusal(names);
-  const refusedLines = edited.ok ? linesOf(edited.value, errors) : [];
-  useTopologyEdit.setState({ moved: undefined, refused, refusedLines });
-  if (refused === "") announce(done);
+  const names = edited.ok && routeError !== undefined ? describeReferences(edited.value, errors) : "";
+  const error = names === "" || routeError === undefined ? (errors[0]?.problem ?? "") : routeError(names);
+  const errorLines = edited.ok ? linesOf(edited.value, errors) : [];
+  useTopologyEdit.setState({ moved: undefined, error, errorLines });
+  if (error === "") announce(done);
 }
 
 function linesOf(text: string, errors: readonly InputError[]): readonly string[] {

@@ -10,16 +10,16 @@ interface TopologyEditState {
   /** The node being moved and its pending position, until the scenario reflects it. */
   readonly moved: { readonly name: string; readonly at: RelativePosition } | undefined;
   /** Why the last edit was rejected. */
-  readonly refused: string;
+  readonly error: string;
   /** The scenario lines that caused the rejection. */
-  readonly refusedLines: readonly string[];
+  readonly errorLines: readonly string[];
 }
 
 export const useTopologyEdit = create<TopologyEditState>(() => ({
   isEditing: false,
   moved: undefined,
-  refused: "",
-  refusedLines: [],
+  error: "",
+  errorLines: [],
 }));
 
 export function setEditing(isEditing: boolean): void {
@@ -28,7 +28,7 @@ export function setEditing(isEditing: boolean): void {
 }
 
 export function dismissEditError(): void {
-  useTopologyEdit.setState({ refused: "", refusedLines: [] });
+  useTopologyEdit.setState({ error: "", errorLines: [] });
 }
 
 export function moveTo(name: string, at: RelativePosition): void {

@@ -11,7 +11,7 @@ import { dismissEditError, setEditing, useTopologyEdit } from "./edit-store.ts";
 export function EditTools(): ReactNode {
   const info = useRun((state) => state.info);
   const selected = useSelection(({ selection }) => (selection.kind === "node" ? selection.node : -1));
-  const refused = useTopologyEdit((state) => state.refused);
+  const refused = useTopologyEdit((state) => state.error);
   if (info === undefined) return null;
   const { nodes, positions } = info;
   const isGrouped = groupsOf(nodes).length > 0;
@@ -24,7 +24,7 @@ export function EditTools(): ReactNode {
   const name = node?.kind === "replica" ? node.name : undefined;
   const remove = (replica: string): void =>
     void removeClusterNode(replica).then(() => {
-      if (useTopologyEdit.getState().refused === "") select({ kind: "none" });
+      if (useTopologyEdit.getState().error === "") select({ kind: "none" });
     });
   return (
     <div className="edit-tools fault-tools">
@@ -53,14 +53,14 @@ export function EditTools(): ReactNode {
       <button type="button" className="small outline" onClick={() => setEditing(false)}>
         Done
       </button>
-      {refused !== "" && <EditError words={refused} />}
+      {refused !== "" && <EditError text={refused} />}
     </div>
   );
 }
 
 /** Explains a rejected edit and shows the offending lines. Escape dismisses it. */
-function EditError({ words }: { readonly words: string }): ReactNode {
-  const lines = useTopologyEdit((state) => state.refusedLines);
+function EditError({ text }: { readonly text: string }): ReactNode {
+  const lines = useTopologyEdit((state) => state.errorLines);
   useEffect(() => {
     const onKeyDown = (event: KeyboardEvent): void => {
       if (event.key !== "Escape") return;
@@ -72,8 +72,8 @@ function EditError({ words }: { readonly words: string }): ReactNode {
     return () => removeEventListener("keydown", onKeyDown, true);
   }, []);
   return (
-    <div className="edit-refused">
-      <p role="alert">{words}</p>
+    <div className="edit-error">
+      <p role="alert">{text}</p>
       <button type="button" className="small" aria-label="Close" onClick={dismissEditError}>
         <XIcon />
       </button>

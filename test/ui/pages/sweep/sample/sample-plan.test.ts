@@ -18,10 +18,10 @@ test("round-trips a sampling plan through a URL and includes it in the command",
   const sample = "latin:32";
   expect(formatSamplePlan(parseSamplePlan(sample)!)).toBe(sample);
   expect(["latin:1", "latin", "64", "halton:8"].map(parseSamplePlan)).toEqual(Array(4).fill(undefined));
-  const address = { of: "x", vary, seeds: 5, sample };
-  const [of, query] = sweepHash(address).replace("#/sweep/", "").split("?");
-  expect(parseSweepUrl(of!, query!)).toEqual(address);
-  expect(sweepCommand({ file: "a.yaml", set: [] }, address, [])).toBe(
+  const urlParams = { of: "x", vary, seeds: 5, sample };
+  const [of, query] = sweepHash(urlParams).replace("#/sweep/", "").split("?");
+  expect(parseSweepUrl(of!, query!)).toEqual(urlParams);
+  expect(sweepCommand({ file: "a.yaml", set: [] }, urlParams, [])).toBe(
     "npx lightcone sweep a.yaml --vary loss=0..0.3 --vary order=fifo,lifo --sample latin:32 --seeds 5",
   );
 });
