@@ -20,7 +20,7 @@ interface Props {
    */
   readonly onChoose?: (bin: number, height?: number) => void;
   /** Renders the chart, given the bin under the cursor or at the playhead. */
-  readonly children: (bin: number, room: PlotArea, isPointed: boolean) => ReactNode;
+  readonly children: (bin: number, plotArea: PlotArea, isPointed: boolean) => ReactNode;
 }
 
 /** Makes a time series chart interactive. The pointer or arrow keys inspect a bin, and a click or Enter seeks to it. */

@@ -15,16 +15,16 @@ interface Props extends PlotArea {
 const COLOR_THRESHOLDS = [1, 3, 10, 30, 100, 300];
 
 /** Draws a latency heat map, with time on the x-axis, latency on the y-axis, and counts as color. */
-export function LatencyPlot({ grid, shown, statistics, ...room }: Props): ReactNode {
-  const { x, top, right, textSize: size, isPhone } = room;
+export function LatencyPlot({ grid, shown, statistics, ...plotArea }: Props): ReactNode {
+  const { x, top, right, textSize: size, isPhone } = plotArea;
   const [low, high] = grid.span(shown);
-  const height = (room.bottom - top) / heightInRows(low, high);
-  const yOf = (row: number): number => room.bottom - (row - low + 1) * height;
+  const height = (plotArea.bottom - top) / heightInRows(low, high);
+  const yOf = (row: number): number => plotArea.bottom - (row - low + 1) * height;
   const [from = 0, to = 0] = x.range();
   const decades = Array.from({ length: 8 }, (_, power) => 5 * power).filter(
     (row) => row >= low && row <= high + 1,
   );
-  const key = Math.min(size * 1.4, (room.bottom - top) / (COLOR_THRESHOLDS.length + 6));
+  const key = Math.min(size * 1.4, (plotArea.bottom - top) / (COLOR_THRESHOLDS.length + 6));
   return (
     <g style={{ fontSize: size }}>
       <Cells {...{ grid, shown, x, top, height, yOf }} />
@@ -58,7 +58,7 @@ export function LatencyPlot({ grid, shown, statistics, ...room }: Props): ReactN
         <text
           key={words}
           x={right + 10}
-          y={room.bottom - size * (0.1 + (statistics.length - 1 - index) * 1.3)}
+          y={plotArea.bottom - size * (0.1 + (statistics.length - 1 - index) * 1.3)}
           className={index < 2 ? "tb" : "t2"}
         >
           {words}

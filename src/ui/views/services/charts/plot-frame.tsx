@@ -32,7 +32,7 @@ interface Props {
   readonly pointed: number;
   /** Called when the pointer moves. `height` ranges from 0 at the bottom of the plot to 1 at the top. */
   readonly onPoint: (bin: number, height: number) => void;
-  readonly children: (room: PlotArea) => ReactNode;
+  readonly children: (plotArea: PlotArea) => ReactNode;
 }
 
 /** Draws the frame shared by all charts: the time axis, fault bands, the playhead, and margins for labels. */
