@@ -49,7 +49,7 @@ function explainViolation(
 ): LevelResult {
   const { read, versions, us } = stalest;
   const count = versions === 1 ? "1 newer value" : `${versions} newer values`;
-  const since = isTimed ? `, the first of them ${formatDuration(us)} before` : "";
+  const since = isTimed ? `, the first of them ${formatDuration(us)} earlier` : "";
   const why = `When ${describeOperation(read)} by ${callerName(read)} began, ${count} had been written and acknowledged${since}.`;
   return { verdict: "invalid", why, witness: toWitness(stalest, operations) };
 }

@@ -48,7 +48,7 @@ export const OBJECT_LEVELS: readonly ConsistencyLevel[] = [
     title: "Causal convergence",
     family: "objects",
     definition:
-      "All concurrent writes are ordered in the same way everywhere, and each read returns the last one of its causal past. Replicas that have seen the same writes agree.",
+      "All concurrent writes are ordered in the same way everywhere, and each read returns the last write in its causal past. Replicas that have seen the same writes agree.",
     source: "CCv of Bouajjani et al., POPL 2017; causal+ of Lloyd et al., SOSP 2011",
     implies: ["causal", "monotonic-reads"],
   },
@@ -163,7 +163,7 @@ export const TRANSACTION_LEVELS: readonly ConsistencyLevel[] = [
     title: "Snapshot isolation",
     family: "transactions",
     definition:
-      "A transaction reads from one snapshot of the store, and of two concurrent ones that write the same object only one commits. Two that read what the other writes may both commit: write skew.",
+      "A transaction reads from one snapshot of the store, and if two concurrent transactions write the same object, only one commits. Two transactions that each read what the other writes may both commit (write skew).",
     source: "Berenson et al., SIGMOD 1995; generalized SI of Elnikety et al., SRDS 2005",
     implies: ["read-atomic", "cursor-stability"],
   },
@@ -225,7 +225,7 @@ export const TRANSACTION_LEVELS: readonly ConsistencyLevel[] = [
     title: "Read committed",
     family: "transactions",
     definition:
-      "A transaction reads only what others have committed, and no version that was overwritten before the commit. From one read to the next everything may change.",
+      "A transaction reads only data that others have committed, never an intermediate version that its writer overwrote before committing. Values may change between two reads.",
     source: "PL-2 of Adya, MIT 1999",
     implies: ["read-uncommitted"],
   },

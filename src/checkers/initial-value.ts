@@ -118,7 +118,7 @@ export function resolveInitialValue(
   if (unknownKey !== undefined && keys.size === 0)
     return err({
       ...FLAG_LOCATION,
-      problem: `the history has no keys, so "${unknownKey}" cannot have a value of its own`,
+      problem: `the history has no keys, so "${unknownKey}" cannot have its own initial value; give a single value instead`,
     });
   if (unknownKey !== undefined)
     return err(unknownName(FLAG_LOCATION, "key", unknownKey, [...keys].slice(0, MAX_LISTED_KEYS)));

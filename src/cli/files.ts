@@ -40,7 +40,9 @@ export function readInput(file: string): Result<Uint8Array, readonly InputError[
   try {
     const stats = statSync(file);
     if (stats.isFIFO())
-      return err([{ ...location, problem: "a pipe is read only if it is named on the command line" }]);
+      return err([
+        { ...location, problem: "a pipe can be read only when it is passed directly on the command line" },
+      ]);
     const { size } = stats;
     if (size > MAX_FILE_BYTES)
       return err([{ ...location, problem: `the file has ${size} bytes; the maximum is ${MAX_FILE_BYTES}` }]);

@@ -169,7 +169,7 @@ export function formatScope({ untilUs, extendedToUs }: Scope): string {
 
 /** A note that explains why a search counts a condition's passes differently than a sweep counts the same claim. */
 export const COUNTING_NOTE =
-  "Unlike in a sweep, failed requests count as infinitely slow unless the condition allows them (a mean allows 1%), requests in flight at the end count with their eventual outcome, and a run that ends in a transient is extended or undecided.";
+  "A search evaluates runs differently from a sweep. Failed requests count as infinitely slow unless the condition allows them (a condition on a mean allows 1%). Requests in flight at the end count with their eventual outcome. A run that has not settled by its end is extended or counts as undecided.";
 
 /** Formats the outcomes of long runs, such as "6 of 8 runs of 100s, with 1 undecided". */
 export function formatLongRuns({ passed, runs, undecided, untilUs }: LongRunResult): string {
@@ -183,7 +183,7 @@ export function formatConfirmation(longRuns: LongRunResult | undefined, skipped?
     return `Longer runs were not checked${skipped === undefined ? "" : `: ${skipped}`}.`;
   return longRuns.passed === longRuns.runs
     ? `It also passed in ${formatLongRuns(longRuns)}.`
-    : `Longer runs do not confirm it: it passed in ${formatLongRuns(longRuns)} (${longRuns.evidence}).`;
+    : `Longer runs do not confirm this result: it passed in ${formatLongRuns(longRuns)} (${longRuns.evidence}).`;
 }
 
 /** Returns a warning about a growing backlog at a setting that meets the condition. */
@@ -196,6 +196,6 @@ export function formatContradiction(setting: string, longRuns: LongRunResult): s
   const { undecided, contradiction, evidence } = longRuns;
   const counts = formatLongRuns(longRuns);
   return contradiction === "fails-early"
-    ? `With ${setting}, the condition does better in longer runs: it passed in ${counts} (${evidence}). A fault, a warm-up or the sampling error of a short run can cause that. To leave out a warm-up, use from=.`
-    : `With ${setting}, the condition ${undecided === 0 ? "does" : "may"} not last: it passed in ${counts} (${evidence}). To measure only the start, give the metric an end time with to=.`;
+    ? `With ${setting}, the condition does better in longer runs: it passed in ${counts} (${evidence}). A fault, a warm-up or the sampling error of a short run can cause that. To exclude a warm-up, give the metric a start time with from=.`
+    : `With ${setting}, the condition ${undecided === 0 ? "does" : "may"} not hold in longer runs: it passed in ${counts} (${evidence}). To measure only the start, give the metric an end time with to=.`;
 }

@@ -133,6 +133,6 @@ export function classifyCap(
   const consistencyText = isConsistent ? "stayed linearizable" : "did not stay linearizable";
   const why =
     `During the partition it ${consistencyText} and answered ${formatPercent(minAvailability, 0, Math.floor)} of operations. Without faults a write took ` +
-    `${Math.round(faultFree.writeP50Ms ?? 0)} ms; a single node's takes ${Math.round(singleNode.writeP50Ms ?? 0)} ms.`;
+    `${Math.round(faultFree.writeP50Ms ?? 0)} ms; on a single node it took ${Math.round(singleNode.writeP50Ms ?? 0)} ms.`;
   return { partitioned, otherwise, why };
 }

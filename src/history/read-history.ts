@@ -265,7 +265,7 @@ function describeSkipped({ name, entries, line }: SkippedProcess): string {
 }
 
 function describeAmbiguousCas({ f, line }: LocatedEntry): string {
-  return `Each failed cas is treated as having no effect, not as an observation of the value, because in line ${line} a ${f} failed without an error too.`;
+  return `A ${f} in line ${line} failed without an error, so a cas that failed without an error may not indicate a mismatch. Each failed cas is treated as having no effect, not as an observation of the value.`;
 }
 
 /**
@@ -322,7 +322,7 @@ function withKeys(
 
 /** Creates the error for `independent: true` on a file that already specifies its keys. */
 export function keysAlreadyPresentError(file: string): InputError {
-  const problem = `${file} already has keys, so its values are not read as [key value] pairs`;
+  const problem = `${file} already has keys, so its values cannot be read as [key value] pairs; omit this option`;
   return { file: "--independent", line: 0, column: 0, problem };
 }
 

@@ -156,7 +156,7 @@ export function defineProgram<
   if (timers.length > 0 && handlers.onTimer === undefined)
     throw invalid("onTimer", "a program with timers requires this handler");
   if ((handlers.roles === undefined) !== (handlers.roleOf === undefined))
-    throw invalid("roles", "roles and roleOf require each other");
+    throw invalid("roles", "roles and roleOf must be defined together");
   // The engine checks consistency only for programs that have `contents`, so a store without it would always pass.
   if (messages.includes("Response") && handlers.contents === undefined)
     throw invalid(

@@ -95,7 +95,7 @@ export async function fuzz(scenario: ScenarioInput, options: FuzzOptions = {}): 
   return withScenario(scenario, parsed, function* (source) {
     const reserved = {
       ...RESERVED_BY_FUZZ,
-      seed: "each trial has its own seed; use the seed option for another search",
+      seed: "each trial has its own seed; use the seed option to change the seed of the search",
     };
     const subject = fuzzTargetOf(parseSource(source, { reserved }));
     const properties = propertiesToFuzz(subject);

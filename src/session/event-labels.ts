@@ -76,11 +76,11 @@ export function formatTraceEvent(cluster: Names, trace: Trace, index: number): s
     case EventKind.dropCut:
       return `${tag} from ${from} cannot reach ${node}: no link${detail(cluster, trace, index)}`;
     case EventKind.dropDown:
-      return `${tag} from ${from} finds ${node} down${detail(cluster, trace, index)}`;
+      return `${tag} from ${from} is dropped: ${node} is down${detail(cluster, trace, index)}`;
     case EventKind.dropFault:
       return `${tag} from ${from} to ${node} is dropped by a fault${detail(cluster, trace, index)}`;
     default:
-      return `${tag} from ${from} to ${node} finds the buffer full${detail(cluster, trace, index)}`;
+      return `${tag} from ${from} to ${node} is dropped: the send buffer is full${detail(cluster, trace, index)}`;
   }
 }
 

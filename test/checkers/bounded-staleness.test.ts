@@ -27,7 +27,7 @@ describe("bounded staleness", () => {
     const { verdict, why, witness } = judge(OLD, { versions: 1 }, 1000);
     expect(verdict).toBe("invalid");
     expect(why).toBe(
-      "When read x = 1 by process 2 began, 2 newer values had been written and acknowledged, the first of them 3ms before.",
+      "When read x = 1 by process 2 began, 2 newer values had been written and acknowledged, the first of them 3ms earlier.",
     );
     expect(witness!.operations.map(({ input }) => input)).toEqual([1, 2, 3, null]);
     expect(witness!.relations.map(({ kind }) => kind)).toEqual(["reads from", "real time", "real time"]);

@@ -126,7 +126,7 @@ describe("lightcone check", () => {
     write("row.jsonl", lines(row));
     const without = await run("check", "row.jsonl", "--model", "register");
     expect(without.code).toBe(1);
-    expect(without.out).toContain("hint: With --initial 0 it is valid");
+    expect(without.out).toContain("hint: With --initial 0 the history is valid");
     expect((await run("check", "row.jsonl", "--model", "register", "--initial", "0")).code).toBe(0);
     const empty = await run("check", "row.jsonl", "--model", "set", "--initial", "0");
     expect(empty.code).toBe(3);
@@ -140,7 +140,9 @@ describe("lightcone check", () => {
     ]);
     write("rows.jsonl", lines(rows));
     const without = await run("check", "rows.jsonl", "--model", "register");
-    expect(without.out).toContain("hint: With --initial x=0,y=1 it is valid: each was read");
+    expect(without.out).toContain(
+      "hint: With --initial x=0,y=1 the history is valid: each of these values was read",
+    );
     for (const initial of ["x=0,y=1", '{"x":0,"y":1}', "*=1,x=0"])
       expect((await run("check", "rows.jsonl", "--model", "register", "--initial", initial)).code).toBe(0);
     const open = await run("check", "rows.jsonl", "--model", "register", "--initial", '{"x":0');

@@ -121,7 +121,7 @@ it.each([
   ],
   [
     ["optimize", "small.yaml", "--vary", "loss=0,1", "--minimize", "loss + los", "--constraint", "elected"],
-    '--minimize:1:8: "los" does not vary\n  did you mean "loss"?',
+    '--minimize:1:8: "los" is not a varied parameter\n  did you mean "loss"?',
   ],
 ])("rejects %j", async (args, problem) => {
   write("small.yaml", small);
@@ -181,7 +181,7 @@ claims: [{ description: Only the original run is this long., expect: "metric(ope
   expect([code, err]).toEqual([0, ""]);
   // Expect about 63 busy periods, with one starting every four seconds.
   expect(out).toMatch(/first reaches 6 after about [\d.]+ minutes/);
-  expect(out).toMatch(/it happens at \d+(\.\d{1,3})? s\n/);
+  expect(out).toMatch(/the event occurs at \d+(\.\d{1,3})? s\n/);
   const again = await run("run", "rare.yaml", "--json");
   expect([again.code, JSON.parse(again.out)]).toMatchObject([0, { claims: [] }]);
   expect(readFileSync(join(path(), "rare.yaml"), "utf8")).toContain("rate: 0.5/s");

@@ -57,7 +57,9 @@ it("rejects invalid arguments, and a scenario with no failure to shrink", async 
   expect(await run("fuzz", "missing.yaml")).toMatchObject({ code: 3 });
   const { code, err } = await run("shrink", "good.yaml");
   expect(code).toBe(3);
-  expect(err).toContain("no check found a violation in its run, so there is nothing to shrink");
+  expect(err).toContain(
+    "no check found a violation when this scenario was run, so there is nothing to shrink",
+  );
 });
 
 it("rejects settings that trials override, and a scenario with nothing to check", async () => {

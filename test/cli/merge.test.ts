@@ -61,7 +61,7 @@ describe("the shards of a sweep", () => {
     const { code, err } = await run("merge", ...parts, "other.json");
     expect(code).toBe(3);
     expect(err).toContain(
-      "other.json: this and part-2.json have different results for the run with loss=0.1 seed=1",
+      "other.json: this shard and part-2.json have different results for the run with loss=0.1 seed=1",
     );
   });
 

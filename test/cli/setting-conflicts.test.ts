@@ -111,7 +111,9 @@ it("omits overridden settings from a replay command", () => {
 it("warns about the parts of a map that the command replaces", async () => {
   const set = ["--set", "run={ until: 1s, limits: { events: 100000 } }"];
   const fuzz = await run("fuzz", "consensus/first-election", "--max-runs", "1", ...set);
-  expect(fuzz.err).toContain("Warning: run.limits in --set run has no effect: trials do not use it");
+  expect(fuzz.err).toContain(
+    "Warning: run.limits in --set run has no effect: fuzz trials ignore this setting",
+  );
   expect(fuzz.err).not.toMatch(/run\.(until|record) in/);
   const rare = await run(...COMMANDS["rare-event"]!, write("a.yaml", text), ...set, "--time-limit", "1ms");
   expect(rare.err).toContain("Warning: run.until in --set run has no effect");

@@ -62,9 +62,9 @@ describe("lightcone threshold", () => {
     expect(code).toBe(2);
     expect(out).toContain("No safe value yet");
     expect(out).toMatch(
-      /Threshold for runs of 2s: as workload.rate rises, it starts to fail in more than 10% of runs at about \S+/,
+      /Threshold for runs of 2s: as workload.rate rises, the condition starts to fail in more than 10% of runs at about \S+/,
     );
-    expect(out).toContain("That is wider than the requested ±0.01%");
+    expect(out).toContain("The interval is wider than the requested ±0.01%");
     expect(out).toContain("--probability 90%");
   });
 

@@ -139,7 +139,7 @@ describe("optimize", () => {
     const result = sizes("metric(latency max) < 100ms");
     expect(result.tried.map(({ verdict }) => verdict)).toEqual(["fails", "holds"]);
     expect(formatOptimizeResult(result, (set) => set[0]![1])).toMatch(
-      /^The cheapest for runs of 2s: 19ms.* 8 of 8 runs of 20s\. With 20\.2ms, the condition does not last/,
+      /^The cheapest for runs of 2s: 19ms.* 8 of 8 runs of 20s\. With 20\.2ms, the condition does not hold in longer runs/,
     );
   });
 
@@ -263,7 +263,7 @@ describe("optimize", () => {
 
   it("does not present mixed long runs as a confirmation", () => {
     expect(formatConfirmation({ untilUs: 20e6, passed: 29, runs: 32, undecided: 1, evidence: "why" })).toBe(
-      "Longer runs do not confirm it: it passed in 29 of 32 runs of 20s, with 1 undecided (why).",
+      "Longer runs do not confirm this result: it passed in 29 of 32 runs of 20s, with 1 undecided (why).",
     );
   });
 

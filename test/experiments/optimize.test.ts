@@ -184,8 +184,8 @@ it.each([
 
 it.each([
   ["replicas", 0, '"replicas" requires its full path', "services.api.replicas"],
-  ["2*slot", 2, '"slot" does not vary', "slots"],
-  ["work + faults[1].for", 7, '"faults[1].for" does not vary', "faults[0].for"],
+  ["2*slot", 2, '"slot" is not a varied parameter', "slots"],
+  ["work + faults[1].for", 7, '"faults[1].for" is not a varied parameter', "faults[0].for"],
   ["slots-work", 0, 'unknown name "slots-work"; subtraction requires spaces around "-"', "slots - work"],
   ["latncy p99 of c1", 0, '"latncy p99" is neither a varied parameter nor a metric', "latency p99"],
   ["work + latency p99", 7, "a metric must be the whole cost, not part of a formula", undefined],

@@ -117,7 +117,7 @@ it("reports no effect as not detected, and too few runs as inconclusive", () => 
   expect(analyze(unit(2), () => 7).ranked[0]!.finding).toBe("not detected in 200 runs");
   const few = analyze(unit(2), ([x]) => x!, { trajectories: 2, points: 4 });
   expect([few.ranked[0]!.finding, few.inconclusive]).toEqual([
-    "inconclusive: too few runs (8) have varied it",
+    "inconclusive: too few runs (8) varied this setting",
     "too-few-points",
   ]);
 });

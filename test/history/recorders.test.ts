@@ -131,7 +131,7 @@ describe("a cas that failed without an error", () => {
   it("is not a mismatch if a read also fails without an error", () => {
     const { entries, notes } = read(...cas, entry(1, "invoke"), entry(1, "fail"));
     expect(errorsOf(entries)).toEqual([undefined, "no reason given", undefined, undefined]);
-    expect(notes[0]).toMatch(/in line 4 a read failed without an error too/);
+    expect(notes[0]).toMatch(/A read in line 4 failed without an error/);
   });
 });
 
@@ -185,7 +185,7 @@ describe("fields with nonstandard names", () => {
     const named = (...items: readonly string[]): string =>
       refusal(...entries.map((one, index) => ({ ...one, item: items[index] })));
     expect(named("x", "y")).toMatch(
-      /^h:2:\d+: `item` is ignored, but it identifies several objects, such as "x" and "y"/,
+      /^h:2:\d+: `item` is not a recognized field, but its values, such as "x" and "y", seem to identify different objects/,
     );
     expect(named("x", "x")).toBe("Ignored fields: `item`.");
   });
@@ -213,7 +213,7 @@ describe("fields with nonstandard names", () => {
       type: index % 2 === 0 ? "invoke" : "ok",
       index: [0, 3, 1, 2][index],
     }));
-    expect(refusal(...entries)).toMatch(/^h:3:\d+: `index` is ignored/);
+    expect(refusal(...entries)).toMatch(/^h:3:\d+: `index` is not a recognized time field/);
     expect(refusal(...entries.map((one, time) => ({ ...one, time })))).not.toMatch(/^h:/);
   });
 });

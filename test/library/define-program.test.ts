@@ -121,7 +121,7 @@ test.each<[string, unknown]>([
   ['unknown member "onTimmer"\n  did you mean "onTimer"?', { ...minimal, onTimmer() {} }],
   ["onTimer: a program with timers requires this handler", { ...minimal, timers: ["tick"] }],
   ["contents: a program that serves clients", { ...minimal, messages: ["Request", "Response"] }],
-  ["roles and roleOf require each other", { ...minimal, roles: ["leader"] }],
+  ["roles and roleOf must be defined together", { ...minimal, roles: ["leader"] }],
   ["options.x.type: expected a type: duration", { ...minimal, options: { x: { type: "time" } } }],
   ["options.x.default: ", { ...minimal, options: { x: { type: "duration", default: "soon" } } }],
 ])("defineProgram throws %s", (message, definition) => {

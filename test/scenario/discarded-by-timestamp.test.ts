@@ -70,7 +70,7 @@ describe.each(["program: quorum, options: { w: 1 }", "program: multi-leader"])(
     });
 
     it("may be discarded if the replica stays down", () => {
-      expect(lostWith("{ at: 2s, crash: db2 }")).toContain("one that is down or paused may hold them");
+      expect(lostWith("{ at: 2s, crash: db2 }")).toContain("a replica that is down or paused may hold them");
     });
   },
 );

@@ -162,7 +162,7 @@ describe("a multi-system scenario is rejected", () => {
     [
       "with two kinds of clients at one system",
       `services:\n  store: { program: spanner }\n${people}  banks: { kind: transactions, calls: store, rate: 1/s }\n`,
-      '8: "store" is already called by clients of the kind "key-value"',
+      '8: "store" is already called by clients of the kind "key-value"; all clients of a system must use the same data model',
     ],
     [
       "with an invariant of a program that is not there",
@@ -212,12 +212,12 @@ describe("a multi-system scenario is rejected", () => {
     [
       "with more nodes in all than one system may have",
       `services:\n  store: { program: raft, nodes: 1000 }\n  web: { replicas: 1001 }\n`,
-      "5: the systems have 2001 nodes in total, which is too many",
+      "5: this section defines 2001 nodes in total, which is too many",
     ],
     [
       "with more clients in all than one system may have",
       `${store}clients:\n  people: { calls: store, count: 1000, rate: 1/s }\n  robots: { calls: store, count: 1001, rate: 1/s }\n`,
-      "7: the systems have 2001 nodes in total, which is too many",
+      "7: this section defines 2001 nodes in total, which is too many",
     ],
     ["without a system", "faults: []\n", '1: "cluster" is missing'],
   ])("%s", (_, text, error) => {

@@ -149,7 +149,7 @@ class ObjectChecker {
   }
 
   #inferInvalid(weaker: string, result: LevelResult): LevelResult {
-    const why = `It follows from ${weaker}, which is weaker and does not hold. ${result.why}`;
+    const why = `The weaker model ${weaker} is violated, so this model is violated too. ${result.why}`;
     return { ...result, why, follows: weaker };
   }
 
@@ -159,7 +159,7 @@ class ObjectChecker {
       if (verdict !== "valid" || !weakerThan(OBJECT_LEVELS, stronger).includes(name)) continue;
       return {
         verdict: "valid",
-        why: `It follows from ${stronger}, which is stronger and holds. ${why}`,
+        why: `The stronger model ${stronger} holds, so this model holds too. ${why}`,
         follows: stronger,
       };
     }

@@ -5,7 +5,7 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
   G1b: "an intermediate read: a transaction read a value that its writer overwrote before committing",
   G1c: "circular information flow: transactions depend on each other's writes",
   "G-single":
-    "a cycle with one anti-dependency: one write was missed, and what came after it was seen or overwritten",
+    "a cycle with one anti-dependency: a transaction missed a write, but saw or overwrote something that came after that write",
   "G2-item":
     "a cycle with anti-dependencies, of which write skew is one example: transactions read what others then overwrote",
   "lost-update": "two transactions read the same version of a key, and both wrote that key",

@@ -27,16 +27,16 @@ export function findHints(
     const started = withInitialValue(model, resolved.value);
     if (started.ok && recheck(operations, started.value) === "valid") {
       const text = resolved.value !== initial ? formatPerKeyInitial(initial!) : toKeyString(initial);
-      const read = text === toKeyString(initial!) ? `${text} was` : "each was";
-      hints.push(`With --initial ${text} it is valid: ${read} read, and no operation wrote it.`);
+      const read = text === toKeyString(initial!) ? `${text} was` : "each of these values was";
+      hints.push(`With --initial ${text} the history is valid: ${read} read, but no operation wrote it.`);
     }
   }
   const rest = operations.filter((operation) => !isObservedMismatch(operation));
   if (rest.length < operations.length && recheck(rest, model) === "valid") {
     const count = operations.length - rest.length;
-    const which = count === 1 ? "1 cas that failed" : `${count} cas that failed`;
+    const which = count === 1 ? "1 cas that failed" : `${count} cas operations that failed`;
     hints.push(
-      `The verdict depends on ${which} without an error, interpreted as a mismatch with the expected value. A cas that failed for another reason needs an error.`,
+      `The verdict depends on ${which} without an error. Such a failure is taken to mean that the expected value did not match. If a cas failed for another reason, add an error to its entry.`,
     );
   }
   return hints;

@@ -23,7 +23,7 @@ export function findReadYourWritesViolation(history: SetHistory, budget: Budget)
         operations: [missing, read],
         arrows: [],
         explain: (name) =>
-          `After its own ${name(missing)}, the same process observed ${name(read)}, without it.`,
+          `After its own ${name(missing)}, the same process observed ${name(read)}, which lacks that element.`,
       };
     if (!budget.spend(limit + 1)) return undefined;
   }

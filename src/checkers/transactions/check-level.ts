@@ -93,7 +93,7 @@ function checkReadUncommitted(state: CheckState): LevelResult {
   }
   return {
     verdict: "valid",
-    why: "The history does not reveal the order of the writes, so it shows no conflicting orders.",
+    why: "The history does not reveal the order of the writes, so no conflicting write orders can be detected.",
   };
 }
 

@@ -60,7 +60,7 @@ export class Findings {
       "read-committed",
       [reader, writer],
       ([t1, t2]) =>
-        `${t1} read ${describeValue(value)} from ${key}, which ${t2} wrote, and ${t2} aborted (G1a, an aborted read).`,
+        `${t1} read ${describeValue(value)} from ${key}, but ${t2}, which wrote that value, aborted (G1a, an aborted read).`,
       [[1, 0, "wr"]],
     );
   }
@@ -72,7 +72,7 @@ export class Findings {
       "read-committed",
       [reader, writer],
       ([t1, t2]) =>
-        `${t1} read ${describeValue(value)} as the last write to ${key}, but ${t2}, which wrote it, wrote to ${key} again before it ended (G1b, an intermediate read).`,
+        `${t1} read ${describeValue(value)} as the last write to ${key}, but its writer, ${t2}, wrote to ${key} again in the same transaction (G1b, an intermediate read).`,
       [[1, 0, "wr"]],
     );
   }

@@ -196,7 +196,7 @@ class Saturator {
     names: (one: number) => string,
   ): string {
     const [a, b, key] = [names(first.writer), names(second.writer), this.#inference.keys[first.key]!];
-    if (reader >= 0) return `${names(reader)} saw ${a} and still read ${key} as ${b} wrote it`;
+    if (reader >= 0) return `${names(reader)} saw ${a} but still read ${b}'s write of ${key}`;
     const path = this.#pathBetween(first, second, arrows).flatMap(({ dependency }) => dependency ?? []);
     const [only] = path;
     return path.length === 1 && only!.tell === undefined

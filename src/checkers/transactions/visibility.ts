@@ -160,7 +160,7 @@ function withReason(
     ...edge,
     because: () => walk.path(reader, before),
     tell: (names) =>
-      `${names(reader)} saw ${names(before)} and still read ${keys[read.key]!} as ${names(read.writer)} wrote it`,
+      `${names(reader)} saw ${names(before)} but still read ${names(read.writer)}'s write of ${keys[read.key]!}`,
   };
 }
 

@@ -161,7 +161,7 @@ export const COMMAND_GROUPS: readonly {
       },
       {
         name: "rerun",
-        summary: "Compute a result file again from what it records",
+        summary: "Recompute a result file from its recorded inputs",
         examples: ["rerun runs.csv --out again.csv"],
         load: async () => (await import("./rerun.ts")).defineRerun,
       },

@@ -99,7 +99,7 @@ async function runRareEvent(name: string, options: RareEventFlags): Promise<Exit
   if (!prepared.ok) return printInputErrors(prepared.error, json);
   if (threshold <= baseline)
     return printInputErrors(
-      [flagError("--threshold", `${threshold} is not above --baseline ${baseline}`)],
+      [flagError("--threshold", `${threshold} must be greater than --baseline ${baseline}`)],
       json,
     );
   const timeLimitMs = parseTimeLimit(options.timeLimit);
@@ -146,7 +146,7 @@ function describe(
       `${formatSpan(meanTimeS.low, Math.floor)} and ${formatSpan(meanTimeS.high, Math.ceil)}, with ${formatPercent(confidence)} confidence`,
     precision: meanTimeS === undefined || isPrecise ? undefined : `worse than ±${formatPercent(precision)}`,
     probability:
-      probability && `${probability.value.toPrecision(3)} each time that it rises above ${baseline}`,
+      probability && `${probability.value.toPrecision(3)} each time the gauge rises above ${baseline}`,
     "direct run": observed && formatObserved(observed),
     splitting:
       inapplicable === undefined
@@ -156,7 +156,8 @@ function describe(
         : `not applicable: ${inapplicable}`,
     "wall time": formatWallTime(wallMs),
     status: ended && `stopped early: ${STOP_REASON_TEXT[ended]}`,
-    scenario: out && (path ? `${out}: it happens at ${formatInstant(path.reachedUs)}` : "none was written"),
+    scenario:
+      out && (path ? `${out}: the event occurs at ${formatInstant(path.reachedUs)}` : "none was written"),
   };
   return [
     title,

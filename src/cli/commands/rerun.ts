@@ -118,7 +118,7 @@ function readRecord(name: string): Result<Recorded | undefined, readonly InputEr
   const fail = (problem: string): Result<never, InputError[]> => err([{ file, line: 0, column: 0, problem }]);
   if (sidecar !== undefined && !existsSync(sidecar))
     return fail(
-      `there is no such file; rerun requires this record, which --out writes next to ${name}. CSV from standard output or from the web app has no record`,
+      `there is no such file; rerun requires this metadata file, which --out writes next to ${name}. CSV from standard output or from the web app cannot be rerun`,
     );
   const bytes = readInput(file);
   if (!bytes.ok) return bytes;

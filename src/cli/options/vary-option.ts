@@ -65,7 +65,7 @@ export function parseVaryFlags(
       const values = parseValueList(text);
       return values.ok ? ok([path, values.value] as const) : values;
     });
-  if (vary.length === 0) return err([varyError("--sample needs parameters that vary", FACTOR_FORMS)]);
+  if (vary.length === 0) return err([varyError("--sample requires at least one --vary", FACTOR_FORMS)]);
   const factors = parseEach<Factor>(vary, FACTOR_FORMS, ([path, text]) => parseFactorValues(path, text));
   if (!factors.ok) return factors;
   const settled = factorsFor(source, factors.value);

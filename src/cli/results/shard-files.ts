@@ -105,7 +105,7 @@ function validateShardRows(readers: readonly RowsReader[]): InputError[] {
         return [
           shardError(
             other,
-            `this and ${first.file} have different results for the run with ${formatRun(job)}`,
+            `this shard and ${first.file} have different results for the run with ${formatRun(job)}`,
           ),
         ];
     }

@@ -72,7 +72,7 @@ export const RESERVED_BY_FUZZ: Readonly<Record<string, string>> = {
   ),
   ...reserve(
     ["claims", "metrics", "modelCheck", "run.limits", "run.record", "run.scheduling"],
-    "trials do not use it",
+    "fuzz trials ignore this setting",
   ),
 };
 

@@ -16,7 +16,7 @@ export function shrinkFailure(
   const runner = new TrialRunner();
   const find = knownFailure(scenario, runner, onFind);
   if (find === undefined) {
-    const problem = "no check found a violation in its run, so there is nothing to shrink";
+    const problem = "no check found a violation when this scenario was run, so there is nothing to shrink";
     return err([{ file: scenario.file, line: 0, column: 0, problem }]);
   }
   onFind(find);

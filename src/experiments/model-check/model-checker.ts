@@ -222,7 +222,7 @@ export class ModelChecker {
           property.why =
             operations.length === 0
               ? "no client operation was explored; list some under `modelCheck.operations`"
-              : `no step changed what it records${neverSucceeded === undefined ? "" : `, and ${neverSucceeded}`}`;
+              : `no step changed the data that this invariant checks${neverSucceeded === undefined ? "" : `, and ${neverSucceeded}`}`;
           continue;
         }
         if (operations.length === 0) property.why = "checked without client operations";
@@ -243,7 +243,8 @@ export class ModelChecker {
           ? findLivenessViolation(this.search, this.#conditions.get(property)!)
           : undefined;
       if (violation !== undefined) {
-        const why = "it may never hold: no sequence of messages and timeouts can reach it";
+        const why =
+          "the system can reach a state from which no sequence of messages and timeouts makes the property hold";
         this.#violate(property, violation.state, why, violation.parents);
       } else if (isCertain) property.finding = "holds";
     }

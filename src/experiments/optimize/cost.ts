@@ -105,7 +105,7 @@ function unknownParameter(
         name,
         nearest ?? nearestMetric(name),
       )
-    : parseError(`"${text}" does not vary`, token, varied, text, nearest);
+    : parseError(`"${text}" is not a varied parameter`, token, varied, text, nearest);
 }
 
 function numberOf(set: readonly (readonly [string, string])[], name: string): number {

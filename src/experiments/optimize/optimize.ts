@@ -447,12 +447,12 @@ function formatConclusion(result: OptimizeResult, formatSetting: (set: SweepSet)
     const undecided = tried.find(
       (one) => one.verdict === "undecided" || (one.verdict !== "fails" && one.undecided > 0),
     );
-    return `Inconclusive: ${undecided?.evidence ?? "too few runs to name a combination"}.`;
+    return `Inconclusive: ${undecided?.evidence ?? "too few runs to recommend a combination"}.`;
   }
   const { set, cost, passed, runs, verdict } = best;
   const note = formatCostNote(best);
   if (Number.isNaN(cost))
-    return "Inconclusive: the runs give no value for the cost, or they end in a transient that can still change it (a growing backlog, a draining reserve or a filling cache). Use a longer run.until, or limit the time span of the cost.";
+    return "Inconclusive: the runs give no value for the cost, or they end before the cost has settled (a backlog is growing, a reserve is draining or a cache is filling). Use a longer run.until, or limit the time span of the cost.";
   if (cost === Infinity)
     return `Inconclusive: the cost of ${formatSetting(set)} is unbounded${best.whyUnbounded === undefined ? note : ` (${best.whyUnbounded})`}, and no combination with a finite cost was shown to meet the constraint. Add capacity, or use a lower percentile as the cost.`;
   const found = `${formatSetting(set)}, at a cost of ${Number(cost.toPrecision(6))}${note}`;
@@ -466,7 +466,7 @@ function formatConclusion(result: OptimizeResult, formatSetting: (set: SweepSet)
 
 /** Returns the caveats of a measured cost, in parentheses after a space, or an empty string if there are none. */
 export function formatCostNote({ costBounds, coverage, missingCosts, runs }: EvaluatedSetting): string {
-  const bounds = costBounds === undefined ? "" : `the runs only bound it: ${formatBounds(...costBounds)}`;
+  const bounds = costBounds === undefined ? "" : `known only within bounds: ${formatBounds(...costBounds)}`;
   const missing = missingCosts === undefined ? "" : `${missingCosts} of ${runs} runs gave no cost`;
   const note = [bounds, formatCoverage(coverage), missing].filter((text) => text !== "").join("; ");
   return note === "" ? "" : ` (${note})`;

@@ -173,7 +173,7 @@ export function findUnseenOutage(run: Run, stressed: Run, maxFraction: number): 
         !(hasNoCause && underStress[index]?.hasNoCause),
     );
     if (unseen !== undefined)
-      return `${unseen.name} at ${name} did not occur in ${formatDuration(untilUs)}, but each one would reject requests for ${formatDuration(unseen.outageUs!)}. Remove that setting to measure the state without it`;
+      return `${unseen.name} at ${name} did not occur in ${formatDuration(untilUs)}, but each occurrence would reject requests for ${formatDuration(unseen.outageUs!)}. To measure the system without these outages, remove the setting that causes them`;
   }
   return undefined;
 }

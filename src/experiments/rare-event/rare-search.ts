@@ -174,12 +174,12 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
     if (inapplicable !== undefined && maxLevel === 0)
       return "the level stayed at 0 in the direct run; check that the scenario has a load that can raise it";
     if (inapplicable !== undefined)
-      return `splitting does not apply, and the direct run has too few hits; ${hitsUs.length === 0 ? "try a lower --threshold or" : "try"} a larger --splits`;
+      return `splitting does not apply, and the direct run reached the threshold too few times; ${hitsUs.length === 0 ? "try a lower --threshold or" : "try"} a larger --splits`;
     if (estimates.length < MIN_EFFECTIVE_SAMPLES)
-      return `an interval needs at least ${MIN_EFFECTIVE_SAMPLES} estimates; allow more time or more --max-runs`;
+      return `a confidence interval needs at least ${MIN_EFFECTIVE_SAMPLES} estimates; allow more time or more --max-runs`;
     const highest = estimates.reduce((max, one) => Math.max(max, one.maxLevel), maxLevel);
     return highest < this.#prepared.plan.threshold
-      ? `no branch exceeded ${highest}; unless the scenario limits the level, try a larger --splits`
+      ? `no run exceeded level ${highest}; unless the scenario limits the level, try a larger --splits`
       : "a few estimates dominate the mean; try a larger --splits, or allow more time or more --max-runs";
   }
 
@@ -208,13 +208,13 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
     // Each estimate branches from only the first `splits` excursions of a run, so it would miss a cycle that is slower
     // than those.
     const cycle = findSlowCycle(scenario, (durationUs * splits) / excursions);
-    if (cycle !== undefined) return `${cycle.description}, so the risk depends on the time`;
+    if (cycle !== undefined) return `${cycle.description}, so the risk varies over time`;
     // Splitting follows a gradual rise of the gauge. It misses a target that is reached in one jump, by a single
     // extreme random draw.
     const jump = findHeavyTail(scenario) ?? rareBranch;
-    if (jump !== undefined) return `a single rare event may cause the level: ${jump}`;
+    if (jump !== undefined) return `a single rare event may raise the level to the threshold: ${jump}`;
     return this.#estimates.some(({ isStuck }) => isStuck)
-      ? `some runs neither reach the level nor return to ${baseline}: the system can stay in between, so try a lower --threshold`
+      ? `some runs neither reach the threshold nor return to ${baseline}: the system can stay in between, so try a lower --threshold`
       : undefined;
   }
 
@@ -229,7 +229,7 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
       const seen = proportionInterval(count, excursions, CHECK_CONFIDENCE)!;
       if (predicted === undefined || (seen.low <= predicted.high && predicted.low <= seen.high)) continue;
       const expected = Number((predicted.value * excursions).toPrecision(2));
-      return `it predicts that ${expected} of ${excursions} excursions reach ${level}, but ${count} do in the direct run: the system probably depends on slowly changing state that the level does not measure`;
+      return `splitting predicts that ${expected} of ${excursions} excursions reach ${level}, but ${count} do in the direct run: the system probably depends on slowly changing state that the level does not measure`;
     }
     return undefined;
   }

@@ -59,14 +59,14 @@ function findingOf({ kind }: Factor, effect: Effect, format: (value: number) => 
     const partial = levels.filter(({ excluded }) => excluded > 0).map(({ value }) => value);
     return partial.length === 0
       ? finding
-      : `${finding}, among the runs that gave a value; runs left out at ${partial.join(", ")} can change the size and the direction`;
+      : `${finding}, among the runs that gave a value; the runs left out at ${partial.join(", ")} could change the size and direction of the effect`;
   }
   if (verdict === "detected") return "detected by its Sobol index only; it may act through other settings";
   const runs = levels.reduce((sum, level) => sum + level.runs - level.excluded, 0);
   if (verdict === "inconclusive")
     return levels.some(({ excluded }) => excluded > 0)
       ? "inconclusive: too many of its runs gave no value, were censored or stopped early"
-      : `inconclusive: too few runs (${runs}) have varied it`;
+      : `inconclusive: too few runs (${runs}) varied this setting`;
   // A range can have a peak or a dip between its screening levels.
   const tested = kind === "list" ? "" : ` at the ${levels.length} values tested`;
   return `not detected in ${runs} runs${size!.high > 0 ? `; on average at most ${format(size!.high)}${tested}` : ""}`;
@@ -74,10 +74,10 @@ function findingOf({ kind }: Factor, effect: Effect, format: (value: number) => 
 
 const INCONCLUSIVE: Readonly<Record<NonNullable<MetricSensitivity["inconclusive"]>, string>> = {
   "excluded-runs":
-    "they need a value almost everywhere. Narrow the ranges, or choose a metric that every run gives",
-  "too-few-points": "too few points were run",
+    "they require almost every run to produce a value. Narrow the ranges, or choose a metric that has a value in every run",
+  "too-few-points": "too few samples were run",
   "sampling-error":
-    "the variance that the settings cause cannot be distinguished from sampling error, so the estimates assume that undetected settings have no effect. Use more points, more seeds or longer runs",
+    "the variance that the settings cause cannot be distinguished from sampling error, so the estimates assume that undetected settings have no effect. Use more samples, more seeds or longer runs",
 };
 
 /** Describes the limitations of the results for one metric: excluded runs, noise and violated assumptions. */
@@ -113,7 +113,7 @@ export function sensitivityNotes(
     const names = factors.filter((_, index) => !examined.includes(index)).map(({ path }) => path);
     const percent = `${toPercent(others.low, 0, Math.floor)} to ${toPercent(others.high, 0, Math.ceil)}%`;
     notes.push(
-      `Screened out and varied as one group: ${names.join(", ")}. Together they explain ${percent}.`,
+      `Screened out and varied as one group: ${names.join(", ")}. Together they explain ${percent} of the variance.`,
     );
   }
   if (variance !== undefined && variance.noise > 0)

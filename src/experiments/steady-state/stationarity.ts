@@ -82,7 +82,7 @@ export function findLateLoad({ document }: Scenario, untilUs: number): string | 
     const first = curve.findIndex(([, perUs]) => perUs !== 0);
     const startUs = Math.max(from, curve[first - 1]?.[0] ?? 0);
     if (first >= 0 && startUs >= untilUs && startUs < until)
-      return `"${name}" starts sending requests at ${formatDuration(startUs)}; remove it to measure the state before, or start it at 0 to measure the state after`;
+      return `"${name}" starts sending requests at ${formatDuration(startUs)}; remove this client group to measure the system without its load, or start it at 0 to include its load`;
   }
   return undefined;
 }

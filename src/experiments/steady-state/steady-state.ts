@@ -254,13 +254,13 @@ function estimate(
     ) as [Estimate, Estimate];
     if (own.low > other.high || other.low > own.high)
       return inconclusive(
-        `a pilot run with another seed differs by more than the batch means explain: its mean latency is ${Number(other.value.toPrecision(4))} ms, and that of this run ${Number(own.value.toPrecision(4))} ms. Use --seeds instead of --steady-state`,
+        `a pilot run with another seed differs by more than the variation within a run explains: the mean latency is ${Number(other.value.toPrecision(4))} ms in the pilot run and ${Number(own.value.toPrecision(4))} ms in this run. Use --seeds instead of --steady-state`,
       );
   }
   return mean.kind === "found"
     ? { ...mean, successRatio: main.successRatio, ...(caveat === undefined ? {} : { caveat }) }
     : inconclusive(
-        `the run is too short: it has ${groupDigits(mean.values)} requests and needs about ${groupDigits(mean.atLeast)}. If a longer run needs ever more, the system may be at its capacity and have no steady state`,
+        `the run is too short: it has ${groupDigits(mean.values)} requests and needs about ${groupDigits(mean.atLeast)}. If that number keeps growing in longer runs, the system may be at its capacity and have no steady state`,
       );
 }
 

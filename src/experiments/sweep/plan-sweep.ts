@@ -144,7 +144,7 @@ function checkQuestion({ vary, seeds, baseline, metric }: SweepQuestion): InputE
   if (metric.length > 0 && vary.some(([path]) => path === "metrics"))
     errors.push({
       ...optionLocation("--metric"),
-      problem: "--vary metrics overrides it; add it to each varied list",
+      problem: "--vary metrics overrides --metric; add the metric to each varied list instead",
     });
   for (const [path, values, together] of vary) {
     if (together !== undefined) continue;

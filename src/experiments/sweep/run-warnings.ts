@@ -28,7 +28,7 @@ class IdenticalRuns {
     return Array.from(this.#candidates).flatMap(([path, candidate]) =>
       candidate === null || candidate.compared.size === 0
         ? []
-        : `\`${path}\` changed no run: the ${candidate.compared.size} values that were compared gave the same fingerprint and results for the same seed and other settings.`,
+        : `\`${path}\` changed no run: the ${candidate.compared.size} values that were compared gave identical fingerprints and results when the seed and all other settings were the same.`,
     );
   }
 
@@ -124,7 +124,7 @@ function formatMissed({ some, all, total }: SkippedFaultRuns, example: SweepRow)
 
 function formatBounded(metric: string, runs: number, total: number, example: SweepRow): string {
   const range = `${formatBounds(...observedBounds(example, metric)!)} ${unitOfMetric(metric)}`.trimEnd();
-  return `"${metric}" is known only within bounds in ${groupDigits(runs)} of ${pluralize(total, "run")}, such as ${range} with ${formatRun(example)}. Its means can be biased, and their differences may not be real.`;
+  return `"${metric}" is known only within bounds in ${groupDigits(runs)} of ${pluralize(total, "run")}, such as ${range} with ${formatRun(example)}. The reported means can be biased, and differences between them may not be real.`;
 }
 
 /** Formats the bounds of a censored value, such as `0 to 1000` or `at least 5`. */

@@ -20,7 +20,7 @@ export function findFormatChange(
   const before = titleOf(lineAt(text, text.search(/\S/)));
   const here = titleOf(lineAt(text, start));
   if (start === 0 || before === undefined || here === undefined || here === before) return undefined;
-  const problem = `the format of the file changes here: ${here}, after ${before}`;
+  const problem = `the format of the file changes here from ${before} to ${here}`;
   return { problem, start, details: { accepted: ["one format per file"] } };
 }
 

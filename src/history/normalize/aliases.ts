@@ -67,7 +67,7 @@ export class FieldAliasResolver {
       const before = this.#steady.get(field);
       if (before === undefined) this.#steady.set(field, name);
       else if (before !== name) {
-        const problem = `\`${name}\` is used here for the field that earlier entries call \`${before}\``;
+        const problem = `\`${name}\` is used here for the field that earlier entries call \`${before}\`; use the same name in every entry`;
         return errorAt(locator, raw.offsets[field], problem, { found: name, accepted: [before] });
       }
     }

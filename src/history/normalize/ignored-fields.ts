@@ -42,7 +42,7 @@ export class IgnoredFieldTracker {
     if (before.name !== field.name || toCanonicalJson(before.value) === toCanonicalJson(field.value))
       return undefined;
     const both = `${shorten(toCanonicalJson(before.value))} and ${shorten(toCanonicalJson(field.value))}`;
-    const problem = `\`${field.name}\` is ignored, but it identifies several objects, such as ${both}`;
+    const problem = `\`${field.name}\` is not a recognized field, but its values, such as ${both}, seem to identify different objects`;
     return errorAt(locator, field.offset, problem, { found: field.name, nearest: "key", accepted: ["key"] });
   }
 
@@ -50,7 +50,7 @@ export class IgnoredFieldTracker {
     const before = this.#latest;
     this.#latest = field;
     if (before?.name !== field.name || !isBefore(field.value, before.value)) return undefined;
-    const problem = `\`${field.name}\` is ignored, but it shows that the lines are not in chronological order`;
+    const problem = `\`${field.name}\` is not a recognized time field, but its values show that the lines are not in chronological order`;
     const accepted = ["time (nanoseconds)", "timeUs (microseconds)", "lines in order"];
     return errorAt(locator, field.offset, problem, { found: field.name, accepted });
   }

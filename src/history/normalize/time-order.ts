@@ -24,7 +24,7 @@ export function orderByTime(file: string, entries: LocatedEntry[]): TimeOrder {
   if (back === undefined) return { entries, isReordered: false, errors: [] };
   const untimed = entries.find(({ timeUs }) => timeUs === undefined);
   if (untimed !== undefined) {
-    const problem = `this entry's time is before that of line ${back.before.line}, and line ${untimed.line} has no time, so the order of the entries is unknown`;
+    const problem = `the entries cannot be sorted by time: this entry is earlier than line ${back.before.line}, but line ${untimed.line} has no time`;
     const accepted = ["a time in every entry", "entries in the order in which they happened"];
     return { entries, isReordered: false, errors: [errorOf(file, back.entry, problem, accepted)] };
   }

@@ -218,7 +218,7 @@ function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
   if (firstUs === 0 && evidence.intervals.length > 0 && lacksNormalLatency(evidence))
     return inconclusive(
       evidence,
-      `the system was degraded ${relapse}, and the baseline has too few requests to show since when`,
+      `the system was degraded ${relapse}, and the baseline has too few requests to show when the degradation began`,
       LATER_FAULT,
     );
   return inconclusive(

@@ -80,7 +80,7 @@ export const MIN_EXCESS = 5;
 const MIN_BASELINE_SAMPLES = 10;
 
 const LOWER_LOAD = changeScenario(
-  "Keep the load below the capacity before the fault; a later fault helps only if that growth was a warm-up",
+  "Keep the load below the capacity before the fault; starting the fault later helps only if that growth was a warm-up",
 );
 
 type Timing = Pick<
@@ -637,7 +637,7 @@ function checkResumed(name: string, completed: readonly number[], evidence: Reco
   if (blocks.findIndex((rate) => rate > 0) < BLOCKS - 2) return { state: "normal" };
   return {
     state: "improving",
-    description: `${name} completed no work in the second half of the observation until shortly before the end`,
+    description: `${name} completed no work from halfway through the observation until shortly before its end`,
     isHint: true,
   };
 }

@@ -204,7 +204,7 @@ export function formatRecovery(recovery: Recovery): { readonly title: string; re
     ...(lookahead === undefined
       ? []
       : [
-          `the recovery time is uncertain: the signals give ${formatTime(lookahead.recoveryTimeUs)} if the run continues to ${formatInstant(lookahead.endUs)}${lookahead.omitsRepetitions ? WITHOUT_REPETITIONS : ""}`,
+          `the recovery time is uncertain: it is ${formatTime(lookahead.recoveryTimeUs)} if the run continues to ${formatInstant(lookahead.endUs)}${lookahead.omitsRepetitions ? WITHOUT_REPETITIONS : ""}`,
         ]),
     ...(busyPeriod === undefined
       ? []

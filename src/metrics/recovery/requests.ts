@@ -345,14 +345,14 @@ function checkBaseline(stream: Stream, evidence: RecoveryEvidence): Finding {
       state: "unclear",
       description: `the ${label} have no baseline: all of ${describeBaseline(stream)} failed`,
       advice: changeScenario(
-        'Remove the cause of these failures; a later fault helps only if they end on their own. To test an overload, start below the capacity and add a "load" fault',
+        'Remove the cause of these failures; starting the fault later helps only if they end on their own. To test an overload, start below the capacity and add a "load" fault',
       ),
     };
   return {
     state: "unclear",
     description: `the ${label} have no baseline`,
     advice: changeScenario(
-      "Start the first fault later, so that some succeed before it and after any ramp-up of the load",
+      "Start the first fault later, so that some requests succeed after any load ramp-up and before the fault",
     ),
   };
 }
@@ -439,7 +439,7 @@ function checkGoodput(
   const isIdle = sumBins(stream.bins, (faultEndUs + endUs) / 2, Infinity).requests === 0;
   const stopped = {
     state: "unclear",
-    description: `the last ${label} ${describeUnsuccessful(stream.bins)}, and none followed`,
+    description: `the last ${label} ${describeUnsuccessful(stream.bins)}, and no more were sent`,
     advice: SEND_MORE,
   } as const;
   if (isIdle && endsFailingUnderLastingFault(stream, tolerated, background, evidence))
@@ -827,7 +827,7 @@ function checkLatency(
   if (hasLastingFault && endsSlow(bins, limitUs, evidence))
     return {
       state: "unclear",
-      description: `the last ${label} were slow, and none followed`,
+      description: `the last ${label} were slow, and no more were sent`,
       advice: SEND_MORE,
     };
   const batches = latencyBatches(bins, faultEndUs);
@@ -1106,7 +1106,7 @@ function checkTailLatency(stream: Stream, evidence: RecoveryEvidence): Finding {
     return initial.state === "normal" && initial.normalFromUs === undefined ? finding : initial;
   }
   return hasStoppedUnderFault
-    ? { state: "unclear", description: `${finding.description!}, and none followed`, advice: SEND_MORE }
+    ? { state: "unclear", description: `${finding.description!}, and no more were sent`, advice: SEND_MORE }
     : finding;
 }
 

@@ -166,7 +166,7 @@ export function checkSlowMessages(system: SystemEvidence, evidence: RecoveryEvid
         return logLikelihood < SIGNIFICANT ? [] : [{ state: "normal", normalFromUs: lastUs, signal }];
       if (evidence.isLasting) return [];
       const limit = formatTime(MAX_LATENCY_FACTOR * normal.longestUs);
-      const description = `${signal} repeatedly exceeded ${limit} until ${formatInstant(lastUs)}, which it never does without the faults, and too few messages have followed`;
+      const description = `${signal} repeatedly exceeded ${limit} until ${formatInstant(lastUs)}, which it never does without the faults, and too few messages have followed to confirm a recovery`;
       return [{ state: "unclear", description }];
     },
   );
@@ -227,7 +227,7 @@ export function checkSlowSeries(group: ClientGroupEvidence, evidence: RecoveryEv
       foundUs += latencyUs;
       normalUs += succeeded * normal.meansUs.get(operation)!;
     }
-    const description = `the mean latency of ${label} ${formatSpan(faultEndUs, endUs)} is ${formatTime(foundUs / count)}, against ${formatTime(normalUs / count)} without the faults, and too few have followed the last slow one`;
+    const description = `the mean latency of ${label} ${formatSpan(faultEndUs, endUs)} is ${formatTime(foundUs / count)}, against ${formatTime(normalUs / count)} without the faults, and too few requests have followed the last slow one to confirm a recovery`;
     return [{ state: "unclear", description }];
   });
 }

@@ -55,7 +55,7 @@ const uniqueTags: Invariant<AbdState, Values> = {
       const first = byTag.get(tag);
       if (first === undefined) byTag.set(tag, text);
       else if (first !== text)
-        return `${names(node)} holds ${text} for a tag of ${key} that previously had the value ${first}`;
+        return `${names(node)} holds ${key} = ${text}, but the same tag previously had the value ${first}`;
     }
     return undefined;
   },

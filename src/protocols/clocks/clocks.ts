@@ -127,7 +127,7 @@ function onTell(state: ClocksState, from: NodeId, message: Tell, ctx: Context): 
   state.backwards++;
   ctx.annotate(
     "backwards",
-    `receives at ${clock.text(stamp)} what ${ctx.nameOf(from)} sent at ${clock.text(message.stamp)}`,
+    `receives at ${clock.text(stamp)} a message that ${ctx.nameOf(from)} sent at ${clock.text(message.stamp)}`,
   );
 }
 

@@ -56,7 +56,7 @@ function skewProblems({ crdt, clock, maxSkewUs }: MultiLeaderOptions): readonly 
   return [
     {
       option: "maxSkew",
-      problem: `${subject} does not use wall-clock time, so there is no skew to limit`,
+      problem: `\`maxSkew\` has no effect: ${subject} does not use wall-clock time`,
       found: formatDuration(maxSkewUs),
       accepted: ["crdt: lww-register with clock: physical or hybrid"],
     },

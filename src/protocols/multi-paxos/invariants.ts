@@ -73,7 +73,8 @@ const chosenValueStability: Invariant<PaxosState, Votes> = {
       if (seen.get(slot) === vote || waitsForDisk(state, slot, vote)) continue;
       seen.set(slot, vote);
       const broken = countVote(ghost, slot, vote, node);
-      if (broken) return `${names(node)} votes in slot ${slot} against the command that is chosen there`;
+      if (broken)
+        return `${names(node)} votes in slot ${slot} for a command other than the one already chosen`;
     }
     return undefined;
   },

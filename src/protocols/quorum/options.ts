@@ -131,7 +131,7 @@ export function quorumProblems(
     if (quorum <= n) continue;
     problems.push({
       option,
-      problem: `a ${act} cannot wait for ${quorum} of ${n} replicas`,
+      problem: `\`${option}\` must not exceed \`n\`: a ${act} cannot wait for ${quorum} of ${n} replicas`,
       found: String(quorum),
       accepted: [`1 to ${n}`],
     });
@@ -156,7 +156,7 @@ export function quorumProblems(
   if (tombstoneTtlUs !== undefined && versions !== "physical") {
     problems.push({
       option: "tombstoneTtl",
-      problem: `${versions} timestamps do not say how long ago a key was deleted`,
+      problem: `\`tombstoneTtl\` requires \`versions: physical\`: ${versions} timestamps do not say how long ago a key was deleted`,
       found: formatDuration(tombstoneTtlUs),
       accepted: ["versions: physical", "no tombstoneTtl: tombstones are kept forever"],
     });

@@ -171,7 +171,7 @@ export function raftProblems(options: RaftOptions, replicas: readonly string[]):
   if (entries > MAX_INITIAL_ENTRIES) {
     problems.push({
       option: "initialLog",
-      problem: `the logs have ${entries} entries in total`,
+      problem: `\`initialLog\` is too large: the logs have ${entries} entries in total`,
       found: `${entries} entries`,
       accepted: [`at most ${MAX_INITIAL_ENTRIES} entries in total`],
     });
@@ -205,7 +205,7 @@ function tickProblems({ tickUs, heartbeatIntervalUs, electionTimeoutUs }: RaftOp
   return [
     {
       option: "tick",
-      problem: `${which} of ${formatDuration(partial)} is not a whole number of ticks`,
+      problem: `${which} of ${formatDuration(partial)} must be a multiple of \`tick\``,
       found: formatDuration(tickUs),
       accepted: [`${formatDuration(counted.reduce(greatestCommonDivisor))}, or a divisor of it`],
     },

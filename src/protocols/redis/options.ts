@@ -40,7 +40,7 @@ export function redisProblems(
   if (minReplicas >= replicas.length)
     problems.push({
       option: "minReplicas",
-      problem: `${replicas.length} nodes have ${replicas.length - 1} replicas, so every write would be rejected`,
+      problem: `\`minReplicas\` must not exceed the number of replicas (${replicas.length - 1} with ${replicas.length} nodes), or every write is rejected`,
       found: String(minReplicas),
       accepted: [`at most ${replicas.length - 1}`],
     });

@@ -193,7 +193,7 @@ export function validatePolicy(own: PolicyConfig, all: PolicyConfig): PolicyErro
   reportIf(
     own.timeout !== undefined && own.deadline !== undefined && own.timeout > own.deadline,
     ["timeout"],
-    `no attempt can time out: the deadline of ${formatDuration(deadlineUs)} is shorter than the timeout of ${formatDuration(timeoutUs)}`,
+    `no attempt can time out: the deadline of ${formatDuration(deadlineUs)} is shorter than the timeout of ${formatDuration(timeoutUs)}; lower \`timeout\` or raise \`deadline\``,
   );
   reportIf(
     own.retryBudget !== undefined && retry === undefined,
@@ -230,17 +230,17 @@ export function validatePolicy(own: PolicyConfig, all: PolicyConfig): PolicyErro
       !circuitBreaker.isRate &&
       circuitBreaker.threshold > circuitBreaker.size,
     ["circuitBreaker"],
-    `this breaker never opens: it needs ${circuitBreaker?.threshold} failures among the last ${circuitBreaker?.size} calls`,
+    `this breaker never opens: the failure threshold (${circuitBreaker?.threshold}) must not exceed \`window\` (${circuitBreaker?.size} calls)`,
   );
   reportIf(
     circuitBreaker?.isRate === true && circuitBreaker.threshold === 1 && !circuitBreaker.inclusiveThreshold,
     ["circuitBreaker"],
-    "this breaker never opens: the failure rate cannot exceed a `failureRateThreshold` of 100%",
+    "this breaker never opens: `failureRateThreshold` must be less than 100%, because the failure rate has to exceed it",
   );
   reportIf(
     hedging !== undefined && hedging.delayUs >= deadlineUs,
     ["hedging"],
-    `the hedging delay never elapses: the deadline of ${formatDuration(deadlineUs)} comes first`,
+    `the hedging delay never elapses: it must be shorter than the deadline of ${formatDuration(deadlineUs)}`,
   );
   const rateLimitError = rateLimit && validateRateLimit(rateLimit);
   reportIf(rateLimitError !== undefined, ["rateLimit"], rateLimitError ?? "");

@@ -303,7 +303,7 @@ function heal(cluster: Cluster, what: "all" | "partitions" | "links"): Impact {
 }
 
 const HEAL_SCOPES = {
-  all: "crashed and paused nodes need `restart` and `resume`, and a `disk-stall` or `load` ends only with its `for`",
+  all: "use `restart` for a crashed node, `resume` for a paused node, and `for` to end a `disk-stall` or `load`",
   partitions: "`partitions` ends only `partition`, `isolate` and `cut`",
   links: "`links` ends only `slow-link`, `packet-loss`, `duplicate` and `reorder`",
 };

@@ -13,7 +13,7 @@ export const UNUSED_REASONS: Readonly<Partial<Record<Fault["do"], string>>> = {
   load: "the clients were paused, and did not resume while the fault was active",
   "clock-step": "the node did not act on its wall clock afterward, or the step is 0",
   "clock-drift":
-    "the node did not act on its wall clock or set a timer on it, or the drift changed too little to matter",
+    "the node did not use its wall clock for a decision or a timer, or the change in drift was too small to matter",
   "disk-stall": "the node did not sync its disk during the stall, or an earlier stall outlasted it",
   "disk-slow": "no sync became slower: there was none, or `factor` multiplies a `disk.fsyncLatency` of 0",
   "disk-lose-writes": "the node did not crash with writes that its disk had failed to persist",

@@ -105,7 +105,7 @@ function checkTooFewCopies(
     };
   const left = copies.length === 0 ? "no replica with a copy is up" : `only ${copies[0]!.name} has a copy`;
   return unavailable.length === 0
-    ? { verdict: "valid", why: `no other node must hold the same data as ${copies[0]?.name}` }
+    ? { verdict: "valid", why: `no other node is required to hold the same data as ${copies[0]?.name}` }
     : {
         verdict: "unknown",
         why: `${left} at the end: ${namesOf(unavailable)} ${unavailable.length === 1 ? "is" : "are"} not up`,

@@ -189,7 +189,7 @@ export function checkDelivery(
   if (deliveries.length === 0)
     return {
       verdict: "unknown",
-      why: down ?? "no store with a log must receive every update, because of `only: reads` or `probability`",
+      why: down ?? "`only: reads` or `probability` lets updates bypass every store that has a log",
     };
   const broken = deliveries.find((delivery) => delivery[breaks].length > 0);
   const uncertainty = down ?? whyUndercounted(deliveries, breaks);

@@ -371,7 +371,7 @@ function concludeLoss({ lostUpdates: count = 0, lossKind = "updates" }: RunFacts
     {
       discarded: [
         `${updates} discarded`,
-        "dropped before or in the store. The count includes updates that later writes would have overwritten",
+        "dropped by the store or on the way to it. The count includes updates that later writes would have overwritten",
       ],
       updates: [`${updates} lost`, "missing from the final state; the count is a lower bound"],
       amount: [

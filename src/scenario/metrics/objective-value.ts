@@ -338,7 +338,7 @@ function describeDiscards(
   ]);
   if (allowsDiscards(request, bounded) || counts.length === 0) return undefined;
   const span = request.fromUs === undefined && request.toUs === undefined ? "" : " with the same time span";
-  return `counted as over any limit: ${counts.join(" and ")}, and each one is a miss for a maximum. To allow some, add "and metric(availability) > 0.99"${span}`;
+  return `counted as over any limit: ${counts.join(" and ")}, and a single loss violates a limit on a maximum. To allow some losses, add "and metric(availability) > 0.99"${span}`;
 }
 
 /**

@@ -9,7 +9,7 @@ export const serviceMetrics: readonly Metric[] = [
   counterMetric(
     "requests",
     "arrived",
-    "Requests that arrived at services, balancers, queues and streams, paused or not, including retries but not health checks or heartbeats. A request counts at each node on its way; select one system with `of`. Caches count hits and misses instead. One that waits for the node's `cpuPerEvent` counts when its turn comes, unless it arrived during a pause.",
+    "Requests that arrived at services, balancers, queues and streams, paused or not, including retries but not health checks or heartbeats. A request counts at each node on its way; select one system with `of`. Caches count hits and misses instead. A request that waits for the node's `cpuPerEvent` counts when its turn comes, unless it arrived during a pause.",
   ),
   counterMetric(
     "requests-retried",
@@ -209,7 +209,9 @@ function describeBusierCores(view: RunView): string {
     const { spec, name } = view.cluster.nodes[Array.from(ids)[0]!]!;
     return `the cores of "${spec.group ?? name}" are ${formatPercent(cores)} busy`;
   });
-  return notes.length === 0 ? "" : `slots only; ${notes.join(", ")}: see "cpu-utilization"`;
+  return notes.length === 0
+    ? ""
+    : `counts concurrency slots only; ${notes.join(", ")}: see "cpu-utilization"`;
 }
 
 function cacheHits(view: RunView): number | null {

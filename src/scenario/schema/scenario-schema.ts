@@ -34,7 +34,7 @@ function checkTotalNodes(groups: Readonly<Record<string, unknown>>, ctx: z.Refin
   const params = { found: String(sum), accepted: [`at most ${MAX_NODES} in total`] };
   ctx.addIssue({
     code: "custom",
-    message: `the systems have ${sum} nodes in total, which is too many`,
+    message: `this section defines ${sum} nodes in total, which is too many`,
     params,
   });
 }

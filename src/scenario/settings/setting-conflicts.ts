@@ -54,8 +54,8 @@ export function findSettingConflicts(
     if (later === undefined) return [];
     const problem =
       value === undefined
-        ? `one setting is varied twice: it overlaps with --vary ${later.name}`
-        : `one setting is given twice: ${later.flag} ${later.name} overrides it`;
+        ? `the same setting is varied twice: this option overlaps with --vary ${later.name}`
+        : `the same setting is given twice: ${later.flag} ${later.name} overrides it`;
     return [{ ...location, problem, accepted: ["only one of the two"] }];
   });
 }

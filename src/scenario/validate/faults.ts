@@ -77,7 +77,7 @@ function checkTiming({ at, every, until }: FaultEntry, untilUs: number, path: Pa
   } else if (until !== undefined && firstUs >= until) {
     problems.push({
       path: [...path, "until"],
-      problem: `${first}, but it repeats until ${formatDuration(until)}: it never takes effect`,
+      problem: `${first}, but "until" is ${formatDuration(until)}, so the fault never takes effect`,
       accepted: [`a time after ${formatDuration(firstUs)}`],
     });
   }

@@ -99,7 +99,7 @@ function checkSameCallees({ calls }: ProgramEntry, common: unknown, own: unknown
     .filter(({ system }) => !callees.includes(system))
     .map(({ at, system }) => ({
       path: [...path, ...at],
-      problem: `a single node cannot call "${system}", which its system does not call; move the node to a separate system`,
+      problem: `this node cannot call "${system}", because the other nodes of its system do not; move the node to a separate system`,
       found: system,
       accepted: callees,
     }));
@@ -153,7 +153,7 @@ function checkListsOf({ path, settings, replicas }: System, clients: readonly st
   else if (initiallyDown > replicas.length)
     problems.push({
       path: [...path, "initiallyDown"],
-      problem: `there are only ${replicas.length} replicas`,
+      problem: `"initiallyDown" must be at most the number of replicas (${replicas.length})`,
       found: String(initiallyDown),
     });
   pushAll(problems, unknownKeys(Object.keys(clocks), [...path, "clocks"], "node", all));

@@ -30,7 +30,7 @@ export function parseStateCondition(
     // A division by zero would leave the condition neither true nor false in some states.
     validateArithmetic: (operation) =>
       operation.is === "binary" && operation.operator === "/" && (literalNumber(operation.right) ?? 0) === 0
-        ? "a property can divide only by a nonzero number, because a role can have no nodes"
+        ? "the divisor must be a nonzero constant, because the number of nodes in a role can be 0"
         : undefined,
   });
   return condition.ok ? ok(countNodesOnce(condition.value)) : condition;

@@ -198,7 +198,7 @@ function checkKinds({ name }: System, callers: readonly ClientGroup[]): Diagnost
   });
   return mismatched.map(({ path, kind }) => ({
     path: [...path, "kind"],
-    problem: `"${name}" is already called by clients of the kind "${first!.kind}"`,
+    problem: `"${name}" is already called by clients of the kind "${first!.kind}"; all clients of a system must use the same data model`,
     found: kind,
     accepted: [first!.kind],
   }));

@@ -153,7 +153,7 @@ function nemesisWarnings(topology: Topology): string[] {
   if (nemesis === undefined) return [];
   if (!canInjectFault(nemesis, untilUs))
     return [
-      "`nemesis` has no effect: its first fault, at `from` plus `every`, is not before `until`; by default, the last 5s are `quietPeriod`.",
+      "`nemesis` has no effect: its first fault, at `from` plus `every`, must come before `until`. By default, the last 5s of the run are a `quietPeriod` without faults.",
     ];
   // The default kinds include crashes, which always apply.
   if (!hasPath(written, ["nemesis", "kinds"])) return [];

@@ -371,7 +371,7 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
     priorityProblem: new Set(flows.map(priorityOf)).size <= 1 && "all requests have the same `priority`",
     cancellationProblem:
       !flows.some(({ carries }) => carries.has("cancellation")) &&
-      "no cancellation arrives; that requires `propagateCancellation: true` and a timeout or hedge in the `policy` of the direct caller, because only balancers pass cancellations on",
+      "no cancellation arrives. The `policy` of the direct caller needs `propagateCancellation: true` and a timeout or hedging, because only balancers forward cancellations",
   };
 }
 
@@ -394,7 +394,7 @@ function deduplicationWarnings(system: System, flows: readonly Flow[], topology:
     .some(({ group }) => Array.from(topology.operationsOf(group)).some((f) => f === "cas" || f === "update"));
   return option !== undefined && hasCas
     ? [
-        `"${name}" does not deduplicate compare-and-sets: \`${option}\` does not store the result of the first one.`,
+        `"${name}" does not deduplicate compare-and-sets: \`${option}\` does not store the result of the first attempt.`,
       ]
     : [];
 }
@@ -443,7 +443,7 @@ function unusableConcurrencyWarnings(
     const slots = valueAtPath(written, [...parent, "concurrency"]);
     const name = `\`${formatPath([...parent, "concurrency"])}\``;
     return typeof slots === "number" && slots > limit && !warnings.some((text) => text.startsWith(name))
-      ? `${name} is ${slots}, but \`${formatPath(optionPath(from.optionsAt, option))}\` allows at most ${pluralize(limit, "request")} in flight per node unless one times out.`
+      ? `${name} is ${slots}, but \`${formatPath(optionPath(from.optionsAt, option))}\` allows at most ${pluralize(limit, "request")} in flight per node unless a request times out.`
       : [];
   });
 }
@@ -652,11 +652,12 @@ function layerFindings(policy: CallPolicy): Ineffective {
     "retry.additiveJitter":
       noRetries || (retry?.compoundJitter === true && !isDecorrelated && "`compoundJitter` ignores it"),
     "retry.compoundJitter":
-      noRetries || (isDecorrelated && "decorrelated jitter always grows from the previous wait"),
+      noRetries ||
+      (isDecorrelated && "decorrelated jitter always computes the backoff from the previous backoff"),
     "retry.capAfterJitter":
       noRetries ||
       ((isDecorrelated || retry?.compoundJitter === true) &&
-        "a wait that grows from the previous one is always capped last"),
+        "a backoff that is computed from the previous backoff is always capped after jitter"),
     "retry.retryAfter.onExceeded":
       !noRetries &&
       Math.min(retry!.retryAfter.maxUs, retry!.retryAfter.maxExtraUs) === Infinity &&
@@ -675,7 +676,7 @@ function layerFindings(policy: CallPolicy): Ineffective {
     "circuitBreaker.compat.countShortCircuited": isCount || noWindow,
     "circuitBreaker.compat.retainOnClose":
       (circuitBreaker?.windowKind === "row" &&
-        "the success that closes the breaker also ends the consecutive failures") ||
+        "the success that closes the breaker also resets the count of consecutive failures") ||
       (circuitBreaker?.closeOnLateSuccess === false &&
         (circuitBreaker.halfOpenCalls === 0 || circuitBreaker.halfOpenFailureThreshold > 0) &&
         "with `halfOpenCalls: 0` or `halfOpenFailureThreshold`, the breaker always closes with an empty window"),
@@ -686,7 +687,7 @@ function layerFindings(policy: CallPolicy): Ineffective {
       (circuitBreaker?.halfOpenCalls === 1 &&
         circuitBreaker.retainOnClose === "nothing" &&
         circuitBreaker.lateResults === "decides" &&
-        "with `halfOpenCalls: 1`, the first result decides"),
+        "with `halfOpenCalls: 1`, the first result closes or reopens the breaker"),
     "rateLimit.burst":
       rateLimit?.algorithm !== "token-bucket" && "it applies only to `algorithm: token-bucket`",
     "bulkhead.queueTimeout": bulkhead?.queueSize === 0 && "it requires `bulkhead.queueSize`",
@@ -723,7 +724,7 @@ function contextFindings(
       Object.fromEntries(
         ["max", "maxExtra", "onExceeded"].map((key) => [
           `retry.retryAfter.${key}`,
-          "only a `rateLimit` sends Retry-After, and these calls reach none",
+          "only a `rateLimit` sends Retry-After, and these calls reach no system that has one",
         ]),
       )),
     "circuitBreaker.halfOpenCalls":
@@ -732,7 +733,7 @@ function contextFindings(
       circuitBreaker.inherited.halfOpenCalls > 0 &&
       circuitBreaker.halfOpenFailureThreshold === 0 &&
       isSequential({ ...edge, policy }, topology) &&
-      `${NEVER_APPLIES}each client has one call in flight, and without \`halfOpenFailureThreshold\` the first result decides`,
+      `${NEVER_APPLIES}each client has one call in flight, and without \`halfOpenFailureThreshold\` the first result closes or reopens the breaker`,
     propagateCancellation: mayAbandon ? ignored && NEVER_APPLIES + ignored : lacks("cancellation"),
     propagateDeadline:
       !inheritsDeadline && (hasTimeout(policy) ? whyIgnored(to, "deadline", topology) : lacks("deadline")),

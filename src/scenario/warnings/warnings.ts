@@ -213,7 +213,7 @@ function idlePartitions(group: ClientGroup, topology: Topology): string[] {
   const count = typeof keys === "number" ? keys : keys.length;
   if (count >= partitions || (rate === undefined && thinkTime === undefined)) return [];
   return [
-    `With ${pluralize(count, "key")} in \`${group.path.join(".")}.keys\`, ${partitions - count} of the ${partitions} partitions of "${system.name}" or more get no message.`,
+    `With ${pluralize(count, "key")} in \`${group.path.join(".")}.keys\`, at least ${partitions - count} of the ${partitions} partitions of "${system.name}" will receive no messages.`,
   ];
 }
 
@@ -300,7 +300,7 @@ function shortTimeouts(group: ClientGroup, topology: Topology, minLatency: MinLa
   const location = `\`${group.path.join(".")}${policy === undefined ? "" : ".policy"}\``;
   const [response, outcome] =
     unservableKinds.length === kinds.length
-      ? ["response", "none"]
+      ? ["response", "no request"]
       : [`response to ${unservableKinds[0]}`, `no ${unservableKinds[0]}`];
   return [
     `${location} times out after ${formatDuration(longestUs)}, but no ${response} can arrive before ${formatDuration(responseUs)}: ${outcome} will succeed.`,
@@ -320,7 +320,7 @@ function unsupportedOperationWarnings(group: ClientGroup, topology: Topology): s
       const { setting } = unsupportedBy(system);
       const condition = setting === undefined ? "" : ` with \`${setting}\``;
       const [location, which] =
-        name === entrySystem.name ? ["", "each one"] : [` of "${name}"`, "each one that gets there"];
+        name === entrySystem.name ? ["", `every ${f}`] : [` of "${name}"`, `every ${f} that reaches it`];
       return `The workload uses ${f}, which the program "${program.name}"${location} does not support${condition}: ${which} fails. Remove ${f} from the operations of \`${group.path.join(".")}\`.`;
     });
   });

@@ -87,7 +87,7 @@ export function drain(
   ctx: Context,
 ): string | undefined {
   const server = servers.all.find((one) => one.node === node);
-  if (server === undefined) return "the command names no backend of this balancer";
+  if (server === undefined) return "the command's `target` must be a backend of this load balancer";
   if (server.isDraining === isDraining)
     return `${ctx.nameOf(server.node)} is ${isDraining ? "already" : "not"} draining`;
   server.isDraining = isDraining;

@@ -212,7 +212,7 @@ export function ineffectiveBalancerOptions(config: BalancerConfig, usage: Usage)
       hasOneBackend || (passiveHealthCheck !== undefined && neverOccur(passiveHealthCheck.on)),
     "passiveHealthCheck.window":
       passiveHealthCheck?.maxFailures === 1 &&
-      "the first failure ejects a node; it requires `passiveHealthCheck.maxFailures` above 1",
+      "the first failure ejects a node, so the window matters only if `passiveHealthCheck.maxFailures` is above 1",
     slowStart:
       hasNoChoice ||
       isHashed ||

@@ -164,14 +164,14 @@ export function queueProblems(config: QueueConfig): readonly OptionProblem[] {
   if (overflow !== undefined && maxLength === undefined)
     problems.push({
       option: "overflow",
-      problem: "a queue without `maxLength` never overflows",
+      problem: "`overflow` requires `maxLength`: an unbounded queue never overflows",
       found: overflow,
       accepted: ["maxLength: 1000"],
     });
   if (ttl < deliveryDelay)
     problems.push({
       option: "ttl",
-      problem: `every message is dropped: none can be delivered before its \`deliveryDelay\` of ${formatDuration(deliveryDelay)} is over`,
+      problem: `\`ttl\` must be at least the \`deliveryDelay\` of ${formatDuration(deliveryDelay)}, or every message expires before it can be delivered`,
       found: formatDuration(ttl),
       accepted: [`ttl: ${formatDuration(10 * deliveryDelay)}`],
     });
@@ -187,7 +187,7 @@ export function queueProblems(config: QueueConfig): readonly OptionProblem[] {
     problems.push({
       option: "orderByKey",
       problem:
-        "orderByKey has no effect: a message that is acknowledged when it is sent does not hold back the next one of its key",
+        "orderByKey has no effect with `delivery: at-most-once`: a message is acknowledged when it is sent, so the next message with the same key never waits",
       found: "true",
       accepted: ["delivery: at-least-once"],
     });

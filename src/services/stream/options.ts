@@ -98,7 +98,7 @@ const group = fields
         context.addIssue({
           code: "custom",
           path: [option],
-          message: `${option} has no effect: a message whose offset is committed when it is sent is never delivered again`,
+          message: `${option} has no effect with \`commit: before\`: a message's offset is committed when the message is sent, so it is never redelivered`,
           params: { accepted: ["commit: after"] },
         });
   })

@@ -56,7 +56,7 @@ function migrateToCurrent(json: Value, locate: LocateFn): Result<JsonObject, Inp
   if (typeof version !== "number" || !Number.isInteger(version) || version < 1)
     return err({ ...locate(["version"]), problem: "the file version must be an integer of at least 1" });
   if (version > CURRENT_VERSION) {
-    const problem = `this run was saved by a newer Lightcone: its file has version ${version}, this Lightcone reads up to version ${CURRENT_VERSION}`;
+    const problem = `this run was saved by a newer Lightcone: its file has version ${version}, but this Lightcone reads up to version ${CURRENT_VERSION}`;
     return err({ ...locate(["version"]), problem });
   }
   return ok(MIGRATIONS.slice(version - 1).reduce((older, migrate) => migrate(older), json as JsonObject));

@@ -54,6 +54,6 @@ export const savedRunSchema = z
       context.addIssue({
         code: "custom",
         path: ["shown"],
-        message: `branch ${shown} is shown, but there are ${branches.length} besides main`,
+        message: `"shown" is ${shown}, but must be at most ${branches.length}, the number of branches other than main`,
       });
   });

@@ -61,7 +61,7 @@ describe("a witness", () => {
     const { results } = checkTransactions(fractured, "rw-register", ["serializable"]);
     expect(results["serializable"]!.witness!.pattern).toBe("G-single");
     expect(results["serializable"]!.why).toMatch(
-      /T\d saw T\d and still read :[xy] as T\d wrote it|in any case/,
+      /T\d saw T\d but still read T\d's write of :[xy]|in any case/,
     );
   });
 

@@ -51,7 +51,7 @@ it.each([
   [
     "committed / aborted > 1",
     10,
-    "a property can divide only by a nonzero number, because a role can have no nodes",
+    "the divisor must be a nonzero constant, because the number of nodes in a role can be 0",
     undefined,
   ],
   ["leaders() == 1", 0, 'a property cannot call a function, but found "leaders()"', undefined],

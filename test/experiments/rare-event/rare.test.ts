@@ -131,7 +131,7 @@ describe("when the assumptions of splitting fail", () => {
   it("stops searching for a level beyond the queue's limit", () => {
     const result = search(lightQueue("maxInFlight: 3"), { ...question, splits: 5 });
     expect([result.meanTimeS, result.estimates]).toEqual([undefined, 50]);
-    expect(result.inconclusive).toContain("no branch exceeded 3");
+    expect(result.inconclusive).toContain("no run exceeded level 3");
   });
 });
 

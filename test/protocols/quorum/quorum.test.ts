@@ -24,8 +24,8 @@ describe("options", () => {
     expect(problemsOf({ n: 3, r: 1, w: 3 })).toEqual([]);
     expect(problemsOf({ n: 4 })).toEqual(["n: 4 replicas per key require 4 nodes, but the cluster has 3"]);
     expect(problemsOf({ n: 2, r: 3, w: 3 })).toEqual([
-      "r: a read cannot wait for 3 of 2 replicas",
-      "w: a write cannot wait for 3 of 2 replicas",
+      "r: `r` must not exceed `n`: a read cannot wait for 3 of 2 replicas",
+      "w: `w` must not exceed `n`: a write cannot wait for 3 of 2 replicas",
     ]);
     expect(programs["quorum"]!.options.safeParse({ r: 0 }).success).toBe(false);
   });

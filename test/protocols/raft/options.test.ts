@@ -9,5 +9,5 @@ it("limits the total size of the initial logs", () => {
     return problems(options, names).map(({ problem }) => problem);
   };
   expect(problemsOf(10)).toEqual([]);
-  expect(problemsOf(11)).toEqual(["the logs have 1100000 entries in total"]);
+  expect(problemsOf(11)).toEqual(["`initialLog` is too large: the logs have 1100000 entries in total"]);
 });

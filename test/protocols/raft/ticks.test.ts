@@ -92,13 +92,13 @@ describe("the tick interval", () => {
     expect(problems({ heartbeatInterval: "150ms" })).toEqual([
       {
         option: "tick",
-        problem: "the heartbeat interval of 150ms is not a whole number of ticks",
+        problem: "the heartbeat interval of 150ms must be a multiple of `tick`",
         found: "100ms",
         accepted: ["50ms, or a divisor of it"],
       },
     ]);
     expect(problems({ electionTimeout: "1s..1250ms" })).toMatchObject([
-      { problem: "an election timeout of 1250ms is not a whole number of ticks", accepted: [/^50ms/] },
+      { problem: "an election timeout of 1250ms must be a multiple of `tick`", accepted: [/^50ms/] },
     ]);
   });
 

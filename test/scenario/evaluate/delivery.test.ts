@@ -153,7 +153,7 @@ describe.each([
       "discarded-writes": logged,
       "lost-updates": null,
     });
-    expect(whyUnknown?.["lost-updates"]).toContain("one that is down or paused may hold them");
+    expect(whyUnknown?.["lost-updates"]).toContain("a replica that is down or paused may hold them");
   });
 });
 

@@ -7,7 +7,7 @@ it.each([
   [
     "a node that calls a system which its own system does not call",
     "services: { api: { calls: db, nodeOptions: { api1: { calls: other } } }, db: { program: raft } }\nclients: { c: { calls: api, rate: 1/s } }",
-    'a single node cannot call "other"',
+    'this node cannot call "other"',
   ],
   [
     "transactions and single operations that reach one store by different paths",

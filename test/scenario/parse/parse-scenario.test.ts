@@ -442,7 +442,7 @@ const malformed: readonly (readonly [
   [
     "a repetition that ends before it begins",
     `${HEAD}faults: [{ at: 500ms, every: 10ms, until: 500ms, crash: n1 }, { at: 500ms, every: 10ms, until: 501ms, crash: n1 }]\n`,
-    ["5:43 the fault is at 500ms, but it repeats until 500ms: it never takes effect"],
+    ['5:43 the fault is at 500ms, but "until" is 500ms, so the fault never takes effect'],
   ],
   [
     "waits that are over at once",

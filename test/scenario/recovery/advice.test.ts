@@ -41,7 +41,7 @@ it("does not advise a longer run if the time before a harmless fault is too shor
       "faults: [{ at: 10s, pause: s1, for: 1ms }]\nrun: { until: 20s }\nmetrics: [recovered from 9s, recovered from 10s]",
     ),
   );
-  expect(whyUnknown!["recovered from 9s"]).toMatch(/at 10 s .*Set "from" to that time$/);
+  expect(whyUnknown!["recovered from 9s"]).toMatch(/at 10 s .*Set "from" to the start of that fault$/);
   expect(metrics["recovered from 10s"]).toBe(1);
 });
 

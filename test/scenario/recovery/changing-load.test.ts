@@ -21,7 +21,7 @@ describe("a client group that stops while a healthy one continues", () => {
     ["before a later fault", "until: 15s", `${cut}, { at: 20s, pause: s1, for: 1s }`],
   ])("is inconclusive if it stops %s", (_, group, faults) => {
     expect(verdict(group, faults)).toMatch(
-      /^Recovery inconclusive: the last .*"p" failed, and none followed/,
+      /^Recovery inconclusive: the last .*"p" failed, and no more were sent/,
     );
   });
 

@@ -52,7 +52,7 @@ it.each(["slow-link: [p, s1], add: 200ms", "slow-link: [[p1, p2], s1], add: 50ms
   (fault) => {
     const both = `${clients("count: 10, rate: 100/s, until: 18s")}, z: { calls: t, rate: 10/s }`;
     expect(verdictOf(`${SERVICE}, t: { serviceTime: 1ms }`, both, `{ at: 10s, ${fault} }`, 40)).toMatch(
-      /^Recovery inconclusive.*slow.*none followed/,
+      /^Recovery inconclusive.*slow.*no more were sent/,
     );
   },
 );

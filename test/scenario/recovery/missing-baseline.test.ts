@@ -72,7 +72,7 @@ it("does not report a slow period as normal if there is no baseline", () => {
       40,
     ),
   ).toBe(
-    "Recovery inconclusive: the system was degraded until 6.3 s, and the baseline has too few requests to show since when. Start the first fault later",
+    "Recovery inconclusive: the system was degraded until 6.3 s, and the baseline has too few requests to show when the degradation began. Start the first fault later",
   );
 });
 

@@ -24,7 +24,7 @@ run: { until: 40s }`),
 it("reports the backlog first if the system is overloaded with and without the fault", () => {
   // The backlog grows by 200 - 100 requests per second.
   expect(runOf(200, PAUSE).result().summary.detail).toMatch(
-    /^the system does not keep up with the load: the backlog of "api" grew by (9\d|10\d)\S* per second after 20 s, to 4,\d{3} at 40 s, and also grows without the fault\. Remove the overload[\w ]*$/,
+    /^the system does not keep up with the load: the backlog of "api" grew by (9\d|10\d)\S* per second after 20 s, to 4,\d{3} at 40 s, and also grows without the fault\. Remove the overload to test recovery\. If the overload is intended, [\w ]*$/,
   );
 });
 
@@ -34,7 +34,7 @@ it("does not report queued requests as failed or stopped", () => {
     analyzeRecovery(recoveryEvidence(cluster, new Set(["api", "people"]), undefined, 40e6)!),
   );
   expect(reason).toMatch(/none of the cas requests of "people" from 25.5 s to 40 s has completed/);
-  expect(reason).not.toMatch(/none followed|failed/);
+  expect(reason).not.toMatch(/no more were sent|failed/);
 });
 
 it("does not mistake noise in a constant failure rate for a decline", () => {

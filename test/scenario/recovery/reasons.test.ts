@@ -77,7 +77,7 @@ run: { until: 30s }`),
   const { title, reason } = formatRecovery(run.result().recovery!);
   expect(title).toMatch(/^Recovered after/);
   expect(reason).toMatch(
-    /^counted from 10 s \(the load change of p1\); the backlog of "s" returned to normal last; the load change persists, and the mean latency [^;]*; the recovery time is uncertain: the signals give 0 ?\S* if the run continues to /,
+    /^counted from 10 s \(the load change of p1\); the backlog of "s" returned to normal last; the load change persists, and the mean latency [^;]*; the recovery time is uncertain: it is 0 ?\S* if the run continues to /,
   );
 });
 

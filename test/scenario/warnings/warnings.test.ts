@@ -45,7 +45,7 @@ run: { until: 1s }
   // The client round trip, the service time and the slower of the two mandatory calls: 20 + 10 + (20 + 20) ms.
   expect(warnings("{ timeout: 71ms }")).toEqual([]);
   expect(warnings("{ timeout: 70ms }")).toEqual([
-    "`clients.people.policy` times out after 70ms, but no response can arrive before 70ms: none will succeed.",
+    "`clients.people.policy` times out after 70ms, but no response can arrive before 70ms: no request will succeed.",
   ]);
   expect(warnings("{ deadline: 15ms }", "[b]")).toHaveLength(1);
 });
@@ -61,7 +61,7 @@ run: { until: 1s }
 `),
     );
   const refused = [
-    'The workload uses read, which the program "queue" of "jobs" does not support: each one that gets there fails. Remove read from the operations of `clients.p`.',
+    'The workload uses read, which the program "queue" of "jobs" does not support: every read that reaches it fails. Remove read from the operations of `clients.p`.',
   ];
   expect(warnings("s: { program: cache, calls: jobs }")).toEqual(refused);
   expect(warnings("s: { program: load-balancer, calls: shop }, shop: { calls: jobs }")).toEqual(refused);
@@ -80,7 +80,7 @@ run: { until: 1s }
       expect.stringContaining('cas, which the program "abd" of "v" does not support'),
     );
   expect(warnings("s: { program: queue, consumer: jobs }")).toEqual([
-    expect.stringContaining('the program "queue" does not support: each one fails'),
+    expect.stringContaining('the program "queue" does not support: every read fails'),
   ]);
 });
 
@@ -121,7 +121,7 @@ clients: { p: { calls: s, rate: 10/s, mix: { read: 1, write: 1 }, ${clients} } }
 ${rest}
 run: { until: 3s }`);
   expect(resultOf(scenario).operations.ok).toBeGreaterThan(0);
-  expect(warningsOf(scenario).filter((text) => text.includes("none will succeed"))).toEqual([]);
+  expect(warningsOf(scenario).filter((text) => text.includes("no request will succeed"))).toEqual([]);
 });
 
 it("names the kind of request that cannot succeed", () => {

@@ -244,10 +244,10 @@ checks: [at-least-once, at-most-once]
 it("rejects conflicting settings and names what they require", () => {
   const problems = (settings: string): string[] =>
     problemsOf(`s: { program: queue, consumer: t, ${settings} }\nt: {}`);
-  expect(problems("overflow: block")[0]).toContain("a queue without `maxLength` never overflows");
+  expect(problems("overflow: block")[0]).toContain("`overflow` requires `maxLength`");
   expect(problems("orderByKey: true, order: priority")[0]).toContain("`orderByKey` requires `order: fifo`");
   expect(problems("ttl: 1s, deliveryDelay: 2s")[0]).toContain(
-    "none can be delivered before its `deliveryDelay` of 2s",
+    "`ttl` must be at least the `deliveryDelay` of 2s",
   );
   expect(problems("ttl: 2s, deliveryDelay: 2s").join()).not.toContain("dropped");
   const forgotten = problems("delivery: at-most-once, requeue: tail, maxDeliveries: 2").join();

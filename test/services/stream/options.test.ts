@@ -47,7 +47,7 @@ run: { until: 1s }
     'The group "billing" has 3 consumers for 2 partitions: 1 will be idle. With `partitions: 3`, every consumer gets a partition.',
   ]);
   expect(warnings(3, "[a]")).toEqual([
-    'With 1 key in `clients.people.keys`, 2 of the 3 partitions of "s" or more get no message.',
+    'With 1 key in `clients.people.keys`, at least 2 of the 3 partitions of "s" will receive no messages.',
   ]);
   expect(warnings(3, "3", ", maxPollInterval: 2s")).toEqual([]);
   expect(warnings(3, "3", ", maxPollInterval: 1s")).toEqual([

@@ -65,7 +65,7 @@ describe("a run file", () => {
 
   it("from a newer version is rejected with both version numbers", () => {
     expect(problemsOf(spoilt((json) => (json["version"] = 7)))).toEqual([
-      "3:14 this run was saved by a newer Lightcone: its file has version 7, this Lightcone reads up to version 1",
+      "3:14 this run was saved by a newer Lightcone: its file has version 7, but this Lightcone reads up to version 1",
     ]);
   });
 
@@ -89,7 +89,7 @@ describe("a run file", () => {
     [
       "a branch that is not there",
       (json) => (json["shown"] = 2),
-      /shown: branch 2 is shown, but there are 1 besides main/,
+      /shown: "shown" is 2, but must be at most 1, the number of branches other than main/,
     ],
     [
       "an unknown change",

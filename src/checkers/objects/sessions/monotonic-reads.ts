@@ -59,7 +59,7 @@ function findRevisitedVersion(
     operations: [first, last, read],
     arrows: [],
     explain: (name) =>
-      `One process observed ${name(first)}, then ${name(last)}, then ${name(read)} again: in either order of the two values, one read returned an older value.`,
+      `One process observed ${name(first)}, then ${name(last)}, then ${name(read)} again. Whichever value was written first, one of these reads went back to an older value.`,
   };
 }
 

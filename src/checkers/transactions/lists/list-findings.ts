@@ -61,7 +61,7 @@ export class ListFindings {
       "read-committed",
       [reader, shownBy],
       ([t1, t2]) =>
-        `${t1} read ${describeValue(list)} from ${keys[key]!} and ${t2} read ${describeValue(all.slice(0, length))}: neither list is a prefix of the other, so one of them read a state that was never committed.`,
+        `${t1} read ${describeValue(list)} from ${keys[key]!} and ${t2} read ${describeValue(all.slice(0, length))}: neither list is a prefix of the other, so one of the two transactions read a state that was never committed.`,
     );
     const elements = new Set<unknown>();
     for (const value of list) {

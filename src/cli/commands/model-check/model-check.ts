@@ -134,7 +134,7 @@ function countAllInterleavings(scenario: Scenario): {
   if (interleavings < 0)
     return {
       interleavings: null,
-      why: `too many interleavings to count: more than ${formatThousands(MAX_COUNTING_STEPS)} steps, or a run that need not end`,
+      why: `too many interleavings to count: more than ${formatThousands(MAX_COUNTING_STEPS)} steps, or a run that may never end`,
     };
   return search.locals.randomizedNodes.size > 0
     ? { interleavings: null, why: "a program makes random choices, and only one of them is explored" }

@@ -432,7 +432,9 @@ function describeResult(
     ...expectedViolationHint(result),
     ...(claimsElsewhere.length === 0
       ? []
-      : [`  ${claimsElsewhere.length} more, with other settings: lightcone compare ${file}`]),
+      : [
+          `  ${claimsElsewhere.length} more, with other settings; to check them, run: lightcone compare ${file}`,
+        ]),
     ...section(
       "Metrics",
       formatTable(

@@ -74,7 +74,7 @@ export function describeThresholdResult(
       ? []
       : [formatField("status", `stopped early: ${STOP_REASON_TEXT[ended]}; the results are partial`)]),
     "",
-    `${options.vary[0]}: runs in which it passed`,
+    `${options.vary[0]}: runs in which the condition held`,
     ...trialLines(options, trials).map((line) => `  ${line}`),
     "",
     command,
@@ -88,7 +88,7 @@ function safeFinding(
   const { safe, noSafeValue, holds, confidence, untilUs } = result;
   const often = `at least ${formatPercent(safeProbability(probability))} of runs`;
   if (noSafeValue === "unreliable")
-    return [`No safe value: no value in the range could be shown to hold in ${often}.`];
+    return [`No safe value: at no value in the range could the condition be shown to hold in ${often}.`];
   if (noSafeValue === "too-few-runs") return ["No safe value yet: confirming one needs more runs."];
   if (safe === undefined) return [];
   const setting = `${parameter} = ${rangeValue(range, safe.value)}`;
@@ -97,7 +97,7 @@ function safeFinding(
   const side = !hasDirection ? "at" : holds === "up-to" ? "up to" : "from";
   const failures = formatFailedRequests(setting, result.requestsAtSafe);
   return [
-    `Safe ${side} ${setting}${formatScope(result)}: there it holds in ${often}, with ${formatPercent(confidence)} confidence (${formatThousands(safe.passed)} of ${formatThousands(safe.runs)}).`,
+    `Safe ${side} ${setting}${formatScope(result)}: the condition holds in ${often}, with ${formatPercent(confidence)} confidence (${formatThousands(safe.passed)} of ${formatThousands(safe.runs)}).`,
     ...(untilUs === undefined ? [] : [formatConfirmation(safe.longRuns)]),
     ...(failures === undefined ? [] : [failures]),
   ];
@@ -143,7 +143,7 @@ function findings(
     case "everywhere":
     case "nowhere":
       return [
-        `There is no threshold ${whole}${scope}: it holds in ${kind === "everywhere" ? "at least" : "less than"} ${formatPercent(probability)} of runs throughout (${formatPassed(result.trials)}).`,
+        `There is no threshold ${whole}${scope}: the condition holds in ${kind === "everywhere" ? "at least" : "less than"} ${formatPercent(probability)} of runs throughout (${formatPassed(result.trials)}).`,
         "Try a different range or condition.",
       ];
     case "undecided":
@@ -165,17 +165,19 @@ function findings(
       // Omit the point estimate for an integer parameter, because it may fall between two valid values.
       const location = isWhole ? interval : `at about ${rounded(point!)} (${interval})`;
       const isOpen = low === undefined || high === undefined;
-      const threshold = `as ${parameter} ${result.holds === "up-to" ? "rises" : "falls"}, it starts to fail in more than ${fraction} ${location}`;
+      const threshold = `as ${parameter} ${result.holds === "up-to" ? "rises" : "falls"}, the condition starts to fail in more than ${fraction} ${location}`;
       return [
         `${probability === DEFAULT_THRESHOLD_PROBABILITY ? "Median threshold" : "Threshold"}${scope}: ${threshold}.`,
-        ...(isOpen ? ["The runs do not rule out that there is no threshold in the range."] : []),
+        ...(isOpen ? ["The range may contain no threshold: the runs do not rule this out."] : []),
         ...(result.assumes === "logistic"
-          ? ["The interval assumes a logistic response near it, which the runs do not contradict."]
+          ? [
+              "The interval assumes that the pass rate follows a logistic curve near the threshold. The runs are consistent with this.",
+            ]
           : []),
         ...(isPrecise
           ? []
           : [
-              `That is wider than the requested ±${formatPercent(precision)}: ${undecided === 0 ? "more runs would narrow it" : "the undecided runs widen it, because each could be a success or a failure"}.`,
+              `The interval is wider than the requested ±${formatPercent(precision)}: ${undecided === 0 ? "more runs would narrow it" : "the undecided runs widen it, because each could be a success or a failure"}.`,
             ]),
       ];
     }

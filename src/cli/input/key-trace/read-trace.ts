@@ -46,7 +46,12 @@ export function parseKeyTrace(
 ): ParseResult<KeyTrace> {
   const compressed = COMPRESSED_FORMATS.find((kind) => startsWith(bytes, kind.bytes));
   if (compressed !== undefined)
-    return traceError(file, 0, "the file is compressed", `${compressed.command} ${file}`);
+    return traceError(
+      file,
+      0,
+      "the file is compressed; decompress it first",
+      `${compressed.command} ${file}`,
+    );
   const begin = startsWith(bytes, BYTE_ORDER_MARK) ? 3 : 0;
   // A file with NUL bytes is not a table. Parsing it as lines reports where the binary data starts.
   if (column === undefined && !bytes.subarray(0, MAX_KEY_BYTES).includes(0)) {

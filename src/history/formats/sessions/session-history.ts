@@ -66,7 +66,8 @@ export function withInitialZero({ transactions, notes }: SessionHistory): Sessio
         }
       : transaction,
   );
-  const note = "A key to which 0 is written is also read as empty, so keys start empty instead of at 0.";
+  const note =
+    "Keys are assumed to start empty instead of at 0, because the history writes 0 to a key and also reads that key as empty.";
   return { transactions: normalized, initial, notes: startsEmpty ? [...notes, note] : notes };
 }
 

@@ -22,7 +22,7 @@ export const causalOrder: Invariant<CausalState, Ghost> = {
         const write = valueAt(state.logs[origin]!, seen[origin]!++)!;
         const missing = firstMissing(state, write.dependencies);
         if (missing === undefined) continue;
-        return `${names(node)} shows ${describeWrite(write)} of ${names(state.replicas[origin]!)} without write ${missing.number} of ${names(state.replicas[missing.origin]!)}, which it depends on`;
+        return `${names(node)} made ${describeWrite(write)} from ${names(state.replicas[origin]!)} visible before its dependency, write ${missing.number} from ${names(state.replicas[missing.origin]!)}`;
       }
     }
     return undefined;

@@ -37,5 +37,5 @@ function checkLocalOrder(
 ): string | undefined {
   const clock = CLOCKS[options.clock];
   if (events < 2 || clock.compare(previous, stamp) === "before") return undefined;
-  return `${name} stamped event ${events} ${clock.text(stamp)}, and the event before it ${clock.text(previous)}`;
+  return `${name} gave event ${events} the timestamp ${clock.text(stamp)}, but its previous event has ${clock.text(previous)}`;
 }

@@ -15,7 +15,7 @@ interface Ghost {
 export const hybridBound: Invariant<ClocksState, Ghost, ClocksState["options"]> = {
   name: "hybrid-bound",
   description:
-    "A hybrid clock is never behind its node's physical clock, nor ahead of the fastest one that was read.",
+    "A hybrid clock is never behind its node's physical clock, nor ahead of the highest physical clock reading of any node.",
   source: "Kulkarni et al., OPODIS 2014, Theorems 2 and 3, Corollary 1",
   inapplicableReason: ({ clock }) => (clock === "hybrid" ? undefined : `the clocks are ${clock}, not hybrid`),
   ghost: () => ({ greatestUs: Number.MIN_SAFE_INTEGER }),

@@ -62,7 +62,7 @@ function recordOwn(
     const before = valueAt(ghost.acknowledged, index - 1);
     if (before === undefined) pushTo(ghost.acknowledged, { epoch, inEpoch: state.epoch });
     else if (before.epoch !== epoch)
-      return `${names(node)} acknowledged entry ${index} of epoch ${epoch}, where one of epoch ${before.epoch} was acknowledged before`;
+      return `${names(node)} acknowledged entry ${index} of epoch ${epoch}, but an entry of epoch ${before.epoch} was already acknowledged at that index`;
   }
   ghost.own[node] = state.acknowledged;
   return undefined;

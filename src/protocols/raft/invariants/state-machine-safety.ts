@@ -13,7 +13,8 @@ interface Ghost {
 
 export const stateMachineSafety: Invariant<RaftState, Ghost> = {
   name: "state-machine-safety",
-  description: "If a node has applied an entry at an index, no other ever applies a different one there.",
+  description:
+    "If a node has applied an entry at an index, no other node ever applies a different entry at that index.",
   source: "Ongaro & Ousterhout 2014, Figure 3, §5.4.3",
   ghost: (nodes) => ({ applied: createAppendList(), compared: new Array<number>(nodes).fill(0) }),
   check(ghost, state, node, names) {
@@ -24,7 +25,7 @@ export const stateMachineSafety: Invariant<RaftState, Ghost> = {
       const first = valueAt(ghost.applied, index - 1);
       if (first === undefined) pushTo(ghost.applied, entry);
       else if (!isSameEntry(first, entry))
-        return `${names(node)} applied an entry of term ${entry.term} at ${index}, where one of term ${first.term} was applied before`;
+        return `${names(node)} applied an entry of term ${entry.term} at index ${index}, but an entry of term ${first.term} was already applied there`;
     }
     ghost.compared[node] = lastApplied;
     return undefined;

@@ -24,7 +24,7 @@ export const monotonicTimestamps: Invariant<SpannerState, Ghost> = {
     for (const key of newest.keys) {
       const before = known.get(key) ?? 0;
       if (newest.timestamp < before)
-        return `${names(node)} has a version of ${key} at ${newest.timestamp} after one at ${before}`;
+        return `${names(node)} has a version of ${key} with timestamp ${newest.timestamp} after a version with timestamp ${before}`;
       known.set(key, newest.timestamp);
     }
     return undefined;

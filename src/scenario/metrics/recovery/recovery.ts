@@ -196,7 +196,7 @@ function boundsOfTime(recovery: Recovered): Bounds | undefined {
         ? `but ${busyPeriod.signal} also has random peaks`
         : lookahead === undefined
           ? `but backlogs are sampled every ${formatTime(resolutionUs!)}`
-          : `but the signals give another time if the run continues to ${formatInstant(lookahead.endUs)}${lookahead.omitsRepetitions ? WITHOUT_REPETITIONS : ""}`,
+          : `but the recovery time is different if the run continues to ${formatInstant(lookahead.endUs)}${lookahead.omitsRepetitions ? WITHOUT_REPETITIONS : ""}`,
   };
 }
 
@@ -262,7 +262,7 @@ function analyzeFrom(view: RunView, fromUs: number, toUs: number): Recovery | un
   if (recovery.recoveryTimeUs === 0 && startUs > fromUs) {
     const earlier = analyze(view, fromUs, startUs - 1);
     if (earlier?.kind === "inconclusive") {
-      const reason = `the time before the first fault at ${formatInstant(startUs)} is inconclusive on its own. Set "from" to that time`;
+      const reason = `the time before the first fault at ${formatInstant(startUs)} is inconclusive on its own. Set "from" to the start of that fault`;
       return { kind: "inconclusive", faultEndUs: fromUs, reason, needsLongerRun: false };
     }
     if (earlier?.kind !== "not-recovered") return earlier;
@@ -679,7 +679,7 @@ function notCausedByFault(
       ? `${reason}, but much the same happens without the fault${symptom === undefined ? "" : `: ${symptom}`}`
       : `${isOverloadedFromStart ? "the system does not keep up with the load: " : ""}${overload}, and also grows without the fault${symptom === undefined ? "" : `; ${symptom}`}`;
   const advice = isOverloadedFromStart
-    ? "Remove the overload to test recovery or compare goodput and latency if the overload is intended"
+    ? "Remove the overload to test recovery. If the overload is intended, compare goodput and latency instead"
     : overload !== undefined
       ? "Remove the cause of this growth to test recovery"
       : symptom !== undefined || evidence.isBystander
@@ -960,7 +960,7 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     if (standing !== undefined)
       return inconclusive(
         initial,
-        `if the run continues to ${horizon}, ${stuck!}, and the rest may not cover the load: ${standing}`,
+        `if the run continues to ${horizon}, ${stuck!}, and the remaining capacity may be too low for the load: ${standing}`,
         {
           text: `Give these calls a timeout${stoppedEarly ? ", or increase run.until" : ""}`,
           needsLongerRun: stoppedEarly,

@@ -23,7 +23,7 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
   says:
     "Acknowledged updates that the store discarded, whether or not they were later overwritten. Stores with a log: those that are missing in the " +
     "log of the latest leader or, while there is none, in the longest log that continues it. Unknown while replicas have committed conflicting logs. Stores that keep the write with the latest timestamp: " +
-    "a lower bound, which counts writes that never reached the store, or were executed once and lost to one that had been acknowledged before they began. It is unknown instead of 0 if other writes are missing from the final state. None if another kind of store receives updates, unless some are known to be discarded.",
+    "a lower bound, which counts writes that never reached the store, or were executed once and superseded by a write that had been acknowledged before they began. It is unknown instead of 0 if other writes are missing from the final state. None if another kind of store receives updates, unless some are known to be discarded.",
   hasWindow: true,
   needsHistory: true,
   scope: "clients",
@@ -94,7 +94,7 @@ function describeDoubtfulWrite(view: RunView, replicas: readonly Node[]): string
   const write = Array.from(findLosers(whole, traceStores(whole)).doubtful).find((one) => own.has(one));
   return (
     write &&
-    `the store executed a write of ${write.key} several times; it lost to an earlier write at least once, but may also have taken effect`
+    `the store executed a write of ${write.key} several times; an earlier write took precedence over it at least once, but it may also have taken effect`
   );
 }
 

@@ -238,8 +238,8 @@ function timeToLeader(
     whyNone: (view) =>
       censored.whyNone(view) ??
       (systemsOf(view).length > 0
-        ? `${view.part === undefined ? "the run" : "this time span"} has no wait for a leader`
-        : "the model of this system does not record the event that ends this time"),
+        ? `${view.part === undefined ? "the run" : "this time span"} has no period of waiting for a leader`
+        : "the model of this system does not record the event that this metric measures"),
   };
 }
 

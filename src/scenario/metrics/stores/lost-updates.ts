@@ -53,7 +53,7 @@ function whyIncomplete(view: RunView): string | undefined {
 }
 
 export const STOPPED_REPLICA =
-  "the running replicas lack acknowledged updates, but one that is down or paused may hold them. End the fault before the run ends";
+  "the running replicas lack acknowledged updates, but a replica that is down or paused may hold them. End the fault before the run ends";
 
 /**
  * Finds the register writes that `lost-updates` counts, among the keys that are stored only on the given replicas. A

@@ -82,7 +82,9 @@ describe("optimization", () => {
     expect(await ask("messages", "cluster.nodes")).toBe(
       'Constraint: "messages" is a metric, not a condition; compare it, as in "metric(messages) < 50"',
     );
-    expect(await ask("metric(messages) > 1", "2*nodez")).toMatch(/^Minimize:1:3: "nodez" does not vary/);
+    expect(await ask("metric(messages) > 1", "2*nodez")).toMatch(
+      /^Minimize:1:3: "nodez" is not a varied parameter/,
+    );
   });
 });
 
