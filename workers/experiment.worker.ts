@@ -4,7 +4,8 @@ import { loadPrograms } from "../src/scenario/index.ts";
 
 type Method = (...args: unknown[]) => unknown;
 
-// A worker drops the messages that arrive before `expose` is called, so each call waits for the programs instead.
+// Call `expose` immediately, because a worker drops the messages that arrive before it. Each method then waits for the
+// programs to load.
 const methods = Object.entries(createExperimentWorker(() => performance.now())).map(
   ([name, method]: [string, Method]): [string, Method] => [
     name,

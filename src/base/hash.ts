@@ -221,7 +221,7 @@ function digestOfFinal(block: Block): Digest {
   return digest;
 }
 
-/** Caches the block's digest for `standIn`, the empty array that replaces it after compaction. */
+/** Caches the block's digest for `placeholder`, the empty array that replaces the block after compaction. */
 export function cacheBlockDigest(block: Block, standIn: object): void {
   finalDigests.set(standIn, block.isFinal ? digestOfFinal(block) : digestOf(block));
 }

@@ -30,7 +30,7 @@ export class InvalidInputError extends Error {
   }
 }
 
-/** An error about a name that is not known: lists the known ones and suggests the nearest. */
+/** Creates the error for an unknown name. The error lists the valid names and suggests the closest one. */
 export function unknownName(
   location: { file: string; line: number; column: number },
   what: string,

@@ -110,7 +110,7 @@ export const OBJECT_LEVELS: readonly ConsistencyLevel[] = [
 /**
  * Levels for multi-object transactions, strongest first. A level constrains session order (the order of one process's
  * transactions) only if its name says so. The exceptions are causal and prefix, which are defined in terms of session
- * order. See decision 25.
+ * order. See decision 25 in `docs/decisions.md`.
  */
 export const TRANSACTION_LEVELS: readonly ConsistencyLevel[] = [
   {

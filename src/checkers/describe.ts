@@ -22,7 +22,7 @@ function formatInvocation({ f, key, input }: Operation): string {
   );
 }
 
-/** Formats a value as abbreviated JSON, or as "nothing" for null. */
+/** Formats a value as abbreviated JSON. */
 export function describeValue(value: Value): string {
   return abbreviateJson(JSON.stringify(value));
 }

@@ -32,7 +32,10 @@ export interface Model<State> {
   readonly init: State;
   /** Returns the same model with `value` as the initial value. Omitted if objects always start empty. */
   startingWith?(value: Value): Model<State>;
-  /** Returns the accepted forms if `value` is not a valid initial value. Default: every value is valid. */
+  /**
+   * Validates an initial value. Returns the accepted forms if `value` is invalid, or undefined if it is valid. Default:
+   * every value is valid.
+   */
   rejectInitial?(value: Value): readonly string[] | undefined;
   /**
    * Returns the names of the parts that an operation accesses, for objects with named parts such as registers or
@@ -59,9 +62,11 @@ export interface Model<State> {
   isObserver(operation: Operation): boolean;
 
   /**
-   * Read and write accessors for objects whose state is an observable string, starting as `init`. The checks for levels
-   * weaker than linearizability use them to derive the reads-from relation. Without the accessors, such a level must be
-   * decided by a search or inferred from a stronger level that holds.
+   * Accessors for the strings that operations read and write. Only for models whose state is one string that reads
+   * return, starting as `init`.
+   *
+   * The checks for levels weaker than linearizability use the accessors to derive the reads-from relation. Without
+   * them, such a level must be decided by a search or inferred from a stronger level that holds.
    */
   readonly texts?: TextAccess;
   /**
@@ -114,8 +119,8 @@ export interface Model<State> {
    */
   canLeadTo?(state: State, observer: Operation): boolean;
   /**
-   * Accessors for an object that holds one value at a time: the value in a state, the value that an operation requires,
-   * and the value that it writes.
+   * Accessors for an object that holds one value at a time, such as a register. They return the value in a state, the
+   * value that an operation must find, and the value that the operation writes.
    */
   readonly holding?: {
     held(state: State): string;

@@ -8,8 +8,8 @@ import { toCanonicalJson, type Operation, type Value } from "../history/index.ts
 export interface Staleness {
   readonly read: Operation;
   /**
-   * The number of newer writes that the read missed. A write counts if it began after the returned value's write was
-   * acknowledged, and was itself acknowledged before the read began.
+   * The number of newer writes that the read missed. Let w be the write whose value the read returned. Another write
+   * counts if it began after w was acknowledged, and was itself acknowledged before the read began.
    */
   readonly versions: number;
   /**
@@ -25,11 +25,11 @@ export interface Staleness {
 }
 
 /**
- * Measures the staleness of each successful read: the k and t in "at most k versions or t seconds old". A value
- * identifies its write. If several writes produced the value before the read completed, the one that makes the read
- * freshest is used. An indeterminate write may take effect at any time, so its value is never provably stale.
+ * Measures the staleness of each successful read: the k and t in "at most k versions or t seconds old". A read is
+ * matched to a write by its value. If several writes produced the value before the read completed, the one that makes
+ * the read freshest is used. An indeterminate write may take effect at any time, so its value is never provably stale.
  *
- * Omits reads of unwritten values, and keys with appends, where a value does not identify its write.
+ * Omits reads of unwritten values. Also omits keys with appends, because their values do not identify a single write.
  *
  * @param initial - The initial value. Default: nil or the empty string.
  */
@@ -47,8 +47,8 @@ function measureKey(operations: readonly Operation[], initial: Value): Staleness
   if (operations.some(({ f }) => f === "append")) return [];
   const writes = operations.filter((one) => one.type !== "fail" && writtenText(one) !== undefined);
   const initialTexts = initial === null ? ["null", '""'] : [toCanonicalJson(initial)];
-  // For each value, list its writes in invocation order. `since` is the latest acknowledgment entry among a write and
-  // those before it in the list.
+  // For each value, list its writes in invocation order. `since` is a running maximum: the latest acknowledgment entry
+  // of the writes up to and including this one.
   const sources = new Map(initialTexts.map((text) => [text, [{ invokeEntry: -1, since: -1 }]]));
   for (const write of writes.toSorted((a, b) => a.invokeEntry - b.invokeEntry)) {
     const text = writtenText(write)!;
@@ -79,7 +79,7 @@ function measureKey(operations: readonly Operation[], initial: Value): Staleness
 class Overwrites {
   readonly #acknowledged: readonly Operation[];
   readonly #invoked: readonly number[];
-  /** For each index in `#invoked`, the earliest acknowledged write at or after that index. */
+  /** For each index in `#invoked`, the write that was acknowledged first among the writes from that index on. */
   readonly #firstAcknowledged: readonly Operation[];
   readonly #tree: Int32Array;
   #counted = 0;

@@ -29,8 +29,8 @@ const ASYNC_SIGNALS = ["SIGTERM", "SIGHUP"] as const;
 const SIGNALS = ["SIGINT", ...ASYNC_SIGNALS] as const;
 
 /**
- * Time that a command may spend on its partial result after a signal, in milliseconds. It leaves enough time to produce
- * a smaller fallback result and still exit within one second.
+ * The grace period after a signal, in milliseconds: how long a command may spend producing its partial result. The
+ * value leaves enough time to produce a smaller fallback result and still exit within one second.
  */
 export const GRACE_MS = 400;
 
@@ -58,10 +58,12 @@ export async function pollSignals(): Promise<void> {
 /**
  * Cancels a long computation on a wall-clock limit, Ctrl+C or another termination signal.
  *
- * An instance is open until it is disposed. A signal cancels all open instances. Instances created afterward are
- * canceled immediately, as long as any canceled instance is still open. The CLI keeps one instance open for the life of
- * the process, so no signal is lost between the phases of a command. A second signal after the grace period exits
- * immediately.
+ * - An instance is open until it is disposed.
+ * - A signal cancels all open instances. Until they have all been disposed, any new instance is also canceled
+ *   immediately.
+ * - A second signal after the grace period (`GRACE_MS`) exits the process immediately.
+ *
+ * The CLI keeps one instance open for the life of the process, so no signal is lost between the phases of a command.
  *
  * The type parameter `Other` lists additional stop reasons.
  */
@@ -71,7 +73,7 @@ export class Cancellation<Other extends string = never> {
   static #isHandled = false;
   /** Resolves on cancellation. */
   readonly reached: Promise<undefined>;
-  /** Shared memory for worker threads, which cannot await `reached` during synchronous work. See `isStopped`. */
+  /** Shared memory for worker threads, which cannot await `whenCanceled` during synchronous work. See `isStopped`. */
   readonly stopFlag = new Int32Array(new SharedArrayBuffer(4));
   #reach: () => void = () => undefined;
   readonly #timer: NodeJS.Timeout | undefined;
@@ -89,8 +91,8 @@ export class Cancellation<Other extends string = never> {
   }
 
   /**
-   * Whether a signal has arrived but has not interrupted any work. This is the case if only the CLI's outermost
-   * instance has been open since the signal.
+   * Whether a signal has arrived too late to interrupt any work. This is the case if the CLI's process-wide instance
+   * has been the only open one since the signal.
    */
   static get isSignalLate(): boolean {
     return Cancellation.#graceEndMs < Infinity && !Cancellation.#isHandled;
@@ -196,7 +198,8 @@ export class Cancellation<Other extends string = never> {
     for (const cancellation of Cancellation.#open) cancellation.end("interrupted");
   }
 
-  // npx forwards the terminal's signal, so one Ctrl+C can arrive twice.
+  // npx forwards the terminal's signal, so one Ctrl+C can arrive twice. A repeated signal therefore exits the process
+  // only after the grace period.
   readonly #onSignal = (signal: NodeJS.Signals): void => {
     if (signal !== "SIGINT") signalName = signal;
     if (performance.now() > Cancellation.#graceEndMs) exitIncomplete(128 + constants.signals[signal]);

@@ -59,7 +59,9 @@ function createProgram(exit: (code: ExitCode) => void): Command {
   return program;
 }
 
-/** Replaces old names, and rewrites `help COMMAND` as `COMMAND --help`. */
+/**
+ * Replaces deprecated command and flag names with the current ones, and rewrites `help COMMAND` as `COMMAND --help`.
+ */
 function resolveArguments(args: readonly string[]): readonly string[] {
   if (args[0] !== "help") return migrateArguments(args);
   const [topic] = migrateArguments(args.slice(1));

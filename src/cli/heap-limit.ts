@@ -7,12 +7,18 @@ import { runInNewContext } from "node:vm";
 
 /** Fraction of the old generation that live objects may fill. */
 const MAX_LIVE = 0.9;
-/** Fraction of the old generation at which a garbage collection is forced to measure the live objects. The gap to `MAX_LIVE` keeps collections rare. */
+/**
+ * Fraction of the old generation at which a garbage collection is forced, to measure how much is live. It is higher
+ * than `MAX_LIVE`, so that forced collections are rare.
+ */
 const COLLECT_AT = 0.93;
 
 export class HeapLimitError extends Error {}
 
-/** The largest size of the young generation so far. V8 does not report its limit, but grows it to that limit as the heap fills. */
+/**
+ * The largest size of the young generation so far. It stands in for the young generation's limit, which V8 does not
+ * report. V8 grows the young generation to that limit as the heap fills.
+ */
 let youngBytes = 0;
 
 /** @throws HeapLimitError if live objects nearly fill the heap. */

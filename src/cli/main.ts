@@ -50,8 +50,8 @@ function exitWithError(error: unknown): never {
 }
 
 /**
- * Formats an internal error with a command line that reproduces it. An error in a run already includes its own, faster
- * replay command.
+ * Formats an internal error with a command line that reproduces it. If the error was thrown during a simulation run,
+ * its text already has a faster replay command, so none is added.
  */
 function describeInternalError(error: unknown, args: readonly string[]): string {
   const text = error instanceof Error ? (error.stack ?? error.message) : String(error);

@@ -66,7 +66,7 @@ export interface ExperimentWorker {
   runBatch(batch: JobBatch, budgetMs: number): BatchResult<unknown>;
   /**
    * Returns the position at which the UI should open a run: the key event for the metric, check or claim named by
-   * `about`.
+   * `resultName`.
    */
   findKeyEvent(source: SweepSource, job: SweepJob, about: string): RunPosition;
   /** Returns the fuzz target of a scenario, with its title and the engine version. */

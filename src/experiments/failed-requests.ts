@@ -42,8 +42,8 @@ export function addRequests(
       kind: unflushed > 0 ? "write" : "message",
       outcomes: Array.from(new Set([...(losses.get(name)?.outcomes ?? []), ...Object.keys(outcomes)])).sort(),
       count: (losses.get(name)?.count ?? 0) + discarded + unflushed,
-      // The count is a lower bound for a write-behind cache, which counts only the latest write of each key, and for a
-      // stream with several consumer groups.
+      // The count is a lower bound in two cases: a write-behind cache counts only the latest write of each key, or a
+      // stream has several consumer groups.
       isLowerBound: unflushed > 0 || consumerGroups > 1,
     });
   return {

@@ -29,15 +29,15 @@ export interface LongRunResult {
 /**
  * The expected outcome of long runs.
  *
- * - `reliable`: the condition holds in at least `probability` of the runs. Contradicted if the confidence interval of
- *   the long runs is below that.
+ * - `reliable`: the condition holds in at least the fraction `probability` of the runs. Contradicted if the whole
+ *   confidence interval of the long runs' pass rate is below `probability`.
  * - `holds`, `fails`: most runs have this outcome. Contradicted only if no long run has it.
  */
 export type Expectation =
   | { readonly kind: "reliable"; readonly probability: number; readonly confidence: number }
   | { readonly kind: "holds" | "fails" };
 
-/** The check ends after this many runs if they all have the same outcome. */
+/** The check ends after this many long runs if they all have the same outcome. */
 const MIN_RUNS = 8;
 const MAX_RUNS = 32;
 /** Long runs are expensive, and a few of them often decide a check. */
@@ -113,7 +113,7 @@ export class LongRunCheck {
   #contradicts(): boolean {
     const expectation = this.#expectation;
     const { length } = this.#runs;
-    // Undecided runs alone do not show that a failure is temporary.
+    // A failure was expected, so only a passing run can show that the failure is temporary. Undecided runs cannot.
     if (expectation.kind === "fails" && this.#count(true) === 0) return false;
     if (expectation.kind !== "reliable") return length >= MIN_RUNS && this.#contrary().length === length;
     const interval = proportionInterval(this.#count(true), length, expectation.confidence);
@@ -129,11 +129,12 @@ export class LongRunCheck {
  * Returns whether the condition held in a long run, or undefined if that is undecided. The condition is evaluated over
  * the whole run and over its final time window.
  *
- * - If it fails over the whole run, the result is false.
- * - If it holds over the whole run but fails in the final window, the result is undecided, because the whole run can
- *   dilute a late failure.
- * - If a failure is expected, a failing final window is enough for false. The whole run may pass only because it has
- *   more requests, as with a lower bound on a count.
+ * - Fails over the whole run: false.
+ * - Holds over the whole run and does not fail in the final window: true.
+ * - Holds over the whole run but fails in the final window: undecided, because the whole run can dilute a late failure.
+ *
+ * If the condition is expected to fail, a failing final window alone gives false. The whole run may then pass only
+ * because it has more requests, as when the condition is a lower bound on a count.
  */
 function outcomeOf({ whole, last }: LongRun, { kind }: Expectation): boolean | undefined {
   if (whole === "invalid" || (kind === "fails" && last === "invalid")) return false;
@@ -167,7 +168,7 @@ export function formatScope({ untilUs, extendedToUs }: Scope): string {
   return ` for runs of ${formatDuration(untilUs)}${extension}`;
 }
 
-/** A note that explains why a search counts a condition's passes differently than a sweep counts the same claim. */
+/** A note that explains why a search and a sweep can report different pass counts for the same condition. */
 export const COUNTING_NOTE =
   "A search evaluates runs differently from a sweep. Failed requests count as infinitely slow unless the condition allows them (a condition on a mean allows 1%). Requests in flight at the end count with their eventual outcome. A run that has not settled by its end is extended or counts as undecided.";
 

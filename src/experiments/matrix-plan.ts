@@ -21,8 +21,8 @@ export interface MatrixFault {
   readonly title: string;
   readonly about: string;
   /**
-   * Returns the entries of `faults` for the given leader, each as one line of YAML. `clocks` is the scenario's
-   * `cluster.clocks`.
+   * Returns the entries of the scenario's `faults`, each as one line of YAML. `leader` is the node that single-node
+   * faults target. The next field, `clocks`, is the scenario's `cluster.clocks`.
    */
   faults(lead: string): readonly string[];
   readonly clocks?: string;

@@ -18,7 +18,8 @@ export interface MatrixCell {
   /** The satisfied models that no other satisfied model implies. Empty if even the weakest is violated. */
   readonly strongest: readonly string[];
   /**
-   * The fraction of all operations that succeeded. `answeredDuring` covers only those that started during the fault.
+   * The fraction of all operations that succeeded. `availabilityDuringFault` covers only those that started during the
+   * fault.
    */
   readonly answered: number;
   readonly answeredDuring: number;

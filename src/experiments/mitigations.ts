@@ -15,7 +15,10 @@ import { parseCombination, type SweepSet, type SweepSource } from "./sweep/sweep
 export interface Mitigation {
   readonly description: string;
   readonly set: SweepSet;
-  /** The time of the change. For a setting that applies from the start, the time at which the last fault begins. */
+  /**
+   * The time at which the mitigation takes effect. If its settings apply to the whole run, this is the time at which
+   * the last fault begins.
+   */
   readonly atUs: number;
   /** Whether the setting applies to the whole run. */
   readonly isFromStart?: boolean;
@@ -45,9 +48,9 @@ export interface MitigationRun {
 }
 
 /**
- * Returns the mitigations that a scenario's claims describe. If there are none, it uses those of the next lesson,
- * provided that this lesson has the same systems and clients when run at the same load. Returns undefined if neither
- * has any.
+ * Returns the mitigations that a scenario's claims describe. If there are none, falls back to the mitigations of the
+ * next lesson, run at this scenario's load. The next lesson must then have the same systems and clients. Returns
+ * undefined if neither lesson has any mitigations.
  */
 export function findMitigations(source: SweepSource, next?: SweepSource): MitigationSet | undefined {
   const asked = parseCombination(source, []);
@@ -103,7 +106,10 @@ export function runMitigation(source: SweepSource, { set, atUs }: Mitigation, se
   };
 }
 
-/** Returns a mitigation for each claim about recovery that overrides settings other than the load. */
+/**
+ * Returns a mitigation for each claim that is about recovery and overrides some settings. Claims that override the load
+ * are skipped.
+ */
 function mitigationsOf(source: SweepSource, scenario: Scenario, load: string): Mitigation[] {
   const baseline = enabledFaults(scenario);
   const known = new Set(baseline.map(faultKey));

@@ -49,7 +49,8 @@ export function toOperations(entries: readonly HistoryEntry[]): Operation[] {
 function findCompletions(entries: readonly HistoryEntry[]): Int32Array {
   if (isWithoutClock(entries)) return Int32Array.from(entries, (_, index) => index + entries.length / 2);
   const completions = new Int32Array(entries.length).fill(-1);
-  // The open invocation of each process, or -1. Deleting and reinserting keys would make the Map rehash repeatedly.
+  // Maps each process to the index of its open invocation. A completion stores -1 instead of deleting the key, because
+  // deleting and reinserting keys would make the Map rehash repeatedly.
   const open = new Map<number, number>();
   for (let index = 0; index < entries.length; index++) {
     const { process, type } = entries[index]!;

@@ -22,9 +22,9 @@ const COMPLETE_HISTORY_FILES = [
 const PER_CLIENT_FILES = [/(?:^|\/)operations\.json$/, /^[^/]*\.log$/];
 
 /**
- * Selects the files that make up a directory's history from their relative paths. Recognizes a test in Jepsen's store,
- * dbcop, etcd's robustness tests (`client-1/operations.json`, …) and Cobra (`T0.log`, …). Returns an empty array if
- * nothing matches.
+ * Selects the history files from the relative paths in a directory. Recognizes the output directories of Jepsen, dbcop,
+ * etcd's robustness tests (`client-1/operations.json`, …) and Cobra (`T0.log`, …). Returns an empty array if nothing
+ * matches.
  */
 export function historyFilesOf(paths: readonly string[]): string[] {
   const whole = COMPLETE_HISTORY_FILES.find((name) => paths.includes(name));

@@ -187,8 +187,8 @@ function findFatalHeadError(head: string, fileName: string): InputError | undefi
 }
 
 /**
- * Errors within this many characters of the end of truncated text may come from a partial token, such as `ni` for
- * `nil`.
+ * If the text is truncated, a syntax error within this many characters of its end may be caused by a partial token,
+ * such as `ni` for `nil`.
  */
 const MAX_TOKEN_LENGTH = 40;
 

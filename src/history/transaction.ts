@@ -11,8 +11,8 @@ import { toKeyString, toCanonicalJson, type Value } from "./value.ts";
 export type MicroOperation = readonly [f: "r" | "w" | "append", key: Value, value: Value];
 
 /**
- * Callback for each step of a transaction. For a list read, only the first `length` elements of `value` were read, and
- * the array may be longer. For other values, `length` is 0.
+ * Callback for each step of a transaction. If `value` is a list, the step saw only its first `length` elements; the
+ * array is shared between steps and may be longer. For other values, `length` is 0.
  */
 export type StepVisitor = (f: MicroOperation[0], key: Value, value: Value, length: number) => void;
 

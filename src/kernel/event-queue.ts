@@ -27,9 +27,10 @@ const IN_RUN = 255;
 const FREE = 254;
 const NONE = -1;
 /**
- * Size limits for the sorted run, the array that holds the earliest events. When it reaches RUN_LIMIT events, they move
- * back into buckets. A bucket with at most DRAIN_LIMIT events is moved into the sorted run whole instead of being
- * split.
+ * Size limits for `#run`, the sorted array that holds the earliest events.
+ *
+ * - RUN_LIMIT: when `#run` reaches this length, its events move back into the radix heap's buckets.
+ * - DRAIN_LIMIT: a bucket with at most this many events is moved into `#run` whole instead of being split.
  */
 const RUN_LIMIT = 48;
 const DRAIN_LIMIT = 24;
@@ -45,11 +46,11 @@ const STALE_SLOT = "cannot cancel or reschedule a slot that has no pending event
 /**
  * The queue of pending events, ordered by (time, sequence number).
  *
- * It is a monotone radix heap over the hexadecimal digits of the time. Times are compared with a base time, the
- * "floor". An event is in bucket (level, digit): `level` is the most significant position at which its time differs
- * from the floor, and `digit` is its digit at that position. The earliest events are held in a short sorted array, the
- * "sorted run" (`#run`). No event may be scheduled before the last popped event, so buckets only split into lower ones
- * and each event moves at most once per digit.
+ * It is a monotone radix heap over the hexadecimal digits of the time, relative to a base time called the floor. An
+ * event is in bucket (level, digit), where `level` is the most significant position at which its time differs from the
+ * floor, and `digit` is its digit at that position. No event may be scheduled before the last popped event, so buckets
+ * only split into lower ones and each event moves at most once per digit. The earliest events are held outside the
+ * buckets, in a short sorted array (`#run`).
  *
  * Each event occupies one index, its "slot", in a set of parallel typed arrays. This avoids allocating an object per
  * event. A canceled event is removed immediately, so timers that are reset on every heartbeat do not accumulate.
@@ -247,7 +248,8 @@ export class EventQueue {
 
   /** Copies the pending events in O(count). Payloads are immutable and are not copied. */
   snapshot(): QueueSnapshot {
-    // No sort is needed. The events due at `nowUs` are in the sorted array `#run`, which is visited first.
+    // No sort is needed to preserve the order of the events due at `nowUs`. They are all in the sorted array `#run`,
+    // which is visited first.
     const slots: number[] = [];
     this.forEachPending((slot) => slots.push(slot));
     const words = new Int32Array(slots.length * WORDS);
@@ -352,7 +354,8 @@ export class EventQueue {
    *
    * Does nothing and returns false in two cases:
    * - All events in `#run` are due now.
-   * - `#run` was filled ahead of time, so `nowUs` is below the floor that the existing buckets are relative to.
+   * - `nowUs` is below the current floor. This happens when `#run` was refilled with future events, for example by
+   *   `earliestUs`.
    */
   #spill(): boolean {
     const lastUs = this.time[this.#run[this.#runTail - 1]!]!;
@@ -405,7 +408,8 @@ export class EventQueue {
   #drain(first: number, size: number): void {
     if (size > this.#run.length) this.#run = new Int32Array(size * 2);
     const run = this.#run;
-    // Skip the insertion sort for a long list. Its times are all equal, so it is sorted by sequence number below.
+    // Skip the insertion sort for a large bucket. Its events all have the same time, so they are sorted by sequence
+    // number after the loop.
     const sortedFrom = size <= DRAIN_LIMIT ? 0 : Infinity;
     let tail = 0;
     for (let slot = first; slot !== NONE; slot = this.#next[slot]!) {

@@ -29,7 +29,7 @@ export class Kernel {
   readonly trace: Trace;
   /** Number of events recorded so far. */
   events = 0;
-  /** Index of the event being handled, which is the cause of any events that its handler schedules. */
+  /** Index of the event being handled. It is recorded as the cause of every event that the handler schedules. */
   current: number = NO_CAUSE;
   readonly digest: Digest;
 
@@ -42,8 +42,8 @@ export class Kernel {
   }
 
   /**
-   * Creates a kernel. `used` is the kernel of a finished run that will not be resumed, and its memory is reused.
-   * `isAlike` indicates that the new run will use mostly the same random streams.
+   * Creates a kernel. To save allocations, pass the kernel of a finished run as `previous`. Its event queue is reused,
+   * so that run can no longer be resumed. Set `reuseStreams` if the new run will need mostly the same random streams.
    */
   static create(
     seed: string,
@@ -82,8 +82,8 @@ export class Kernel {
   record(kind: number, node: number, peer: number, tag: number, cause: number, payload: unknown): void {
     const timeUs = this.queue.nowUs;
     const highUs = timeUs < 4294967296 ? 0 : timeUs / 4294967296;
-    // Leave the tag (the message or timer name's index) out of the digest. It depends on declaration order and on the
-    // wording of faults.
+    // Exclude the tag (the index of the message or timer name) from the digest, because it depends on declaration order
+    // and on the wording of fault descriptions.
     mixFour(this.digest, timeUs | 0, node | (peer << 16), highUs | (kind << 24), cause);
     if (this.trace.level !== "off") this.trace.append(timeUs, kind, node, peer, tag, cause, payload);
     this.current = this.events++;

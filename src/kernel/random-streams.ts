@@ -17,7 +17,10 @@ export interface StreamsSnapshot {
 
 type AleaGenerator = seedrandom.StatefulPRNG<seedrandom.State.Alea>;
 
-/** Callers hold `stream`, which stays valid when `reseed` replaces the generator. */
+/**
+ * A generator and the function that callers use to draw from it. `stream` stays valid when `reseed` replaces
+ * `generator`.
+ */
 interface Entry {
   generator: AleaGenerator;
   readonly stream: RandomStream;

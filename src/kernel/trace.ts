@@ -1,14 +1,14 @@
 import { countLeading } from "../base/index.ts";
 
 /**
- * The trace holds one record per event in typed arrays.
+ * How much the trace records. `full` records event fields and payloads, `summary` records only the fields, and `off`
+ * records nothing. The level affects neither the run nor its fingerprint.
  *
- * `cause` is the record whose handler scheduled the event. It is enough to derive happens-before, an event's causal
- * past and future, and the lines of a space-time diagram, because a message is sent at the time of its cause. Records
- * are stored in chunks of 4,096, and forks share full chunks.
+ * The trace holds one record per event in typed arrays. Records are stored in chunks of 4,096, and forks share full
+ * chunks.
  *
- * Level `full` records columns and payloads, `summary` records only columns, and `off` records nothing. The level
- * affects neither the run nor its fingerprint.
+ * A record's `cause` is the record whose handler scheduled the event, so a message is sent at the time of its cause.
+ * This is enough to derive happens-before, an event's causal past and future, and the lines of a space-time diagram.
  */
 export type TraceLevel = "full" | "summary" | "off";
 
@@ -28,7 +28,10 @@ export interface TraceColumns {
   readonly tag: Uint16Array;
   /** Index of the record that caused this one, or NO_CAUSE for external events. */
   readonly cause: Uint32Array;
-  /** Microseconds that a message waited at its busy or paused receiver before this record. It is 0 for other events. */
+  /**
+   * For a message delivery, the microseconds that the message waited because its receiver was busy or paused. It is 0
+   * for other events.
+   */
   readonly waitUs: Float64Array;
 }
 
@@ -192,8 +195,8 @@ export class Trace {
 }
 
 /**
- * Preallocates the payload array if payloads are recorded. Growing it took a tenth of the run time of the fastest
- * models.
+ * Creates a chunk. If payloads are recorded, their array is preallocated, because growing it took a tenth of the run
+ * time in the fastest simulations.
  */
 function createChunk(keepsPayloads: boolean): Chunk {
   return {

@@ -58,7 +58,7 @@ import {
 /** Values by parameter name or path: a list, or a series such as `"linear(0..0.3, 7)"` or `"log(1ms..1s, 4)"`. */
 export type VariedValues = Readonly<Record<string, readonly SettingValue[] | string>>;
 
-/** An engine result with its `set` list of [name, value] pairs replaced by a `parameters` object. */
+/** An engine result in which `set`, a list of [name, value] pairs, is replaced by a `parameters` object. */
 export type WithParameters<T> = Omit<T, "set"> & {
   /** The values of the varied parameters, as text. */
   readonly parameters: Readonly<Record<string, string>>;
@@ -110,7 +110,7 @@ export interface ThresholdOptions extends ExperimentOptions {
   readonly maxRuns?: number;
 }
 
-/** Values are in the unit of the range that was searched. */
+/** The result of `findThreshold`. Parameter values are in the same unit as the range given in `vary`. */
 export interface ThresholdResult extends ExperimentResult, ThresholdSearchResult {}
 
 export interface OptimizeOptions extends ExperimentOptions {
@@ -250,7 +250,10 @@ export async function optimize(scenario: ScenarioInput, options: OptimizeOptions
   });
 }
 
-/** Runs an experiment on the calling thread. If there is a signal, it yields to the event loop between batches. */
+/**
+ * Runs an experiment on the calling thread. If an abort signal is given, yields to the event loop between batches so
+ * that the signal can fire.
+ */
 export function runInline<Job, Output>(
   experiment: Experiment<Job, Output>,
   type: JobType<Job, Output>,
@@ -276,7 +279,7 @@ export function runInline<Job, Output>(
   });
 }
 
-/** Runs an experiment whose jobs are runs of a scenario, and returns the warnings that those runs reveal. */
+/** Runs an experiment in which each job is one run of a scenario. Returns the warnings collected from those runs. */
 function* runScenarioJobs(
   experiment: Experiment,
   source: SweepSource,

@@ -46,7 +46,10 @@ export const scenarioShape = {
   signal: z.instanceof(AbortSignal, { error: "expected an AbortSignal" }).optional(),
 };
 
-/** Work that yields wherever it can be paused or canceled. If it yields a promise, it resumes after that has resolved. */
+/**
+ * A generator that yields at each point where it can be paused or canceled. If it yields a promise, it is resumed after
+ * the promise resolves.
+ */
 export type Task<T> = Generator<Promise<void> | undefined, T, undefined>;
 
 /** The name that errors use for a scenario that was passed as text or as an object. */
@@ -80,7 +83,10 @@ export async function withScenario<T>(
   }
 }
 
-/** Parses a scenario. `later` names the settings that the caller applies itself, which `source.set` must not contain. */
+/**
+ * Parses a scenario. `later` lists the settings that the caller will override afterward, such as the seed. Throws if
+ * `source.set` also sets one of them.
+ */
 export function parseSource(source: SweepSource, later: LaterSettings = {}): Scenario {
   checkSettings(source, later);
   return unwrap(parseScenario(source.text, source.file, { set: source.set }));
@@ -95,7 +101,10 @@ export function checkSettings(source: SweepSource, later: LaterSettings): void {
   if (conflicts.length > 0) unwrap({ ok: false, error: conflicts });
 }
 
-/** The most recent registry. The engine caches the scenario schema by registry, and rebuilding it takes longer than a short run. */
+/**
+ * Caches the most recent program registry. The engine caches the scenario schema per registry, and rebuilding that
+ * schema takes longer than a short run.
+ */
 let lastRegistry:
   | { readonly programs: readonly CustomProgram[]; readonly registry: ProgramRegistry }
   | undefined;
@@ -142,7 +151,10 @@ function isPlainObject(value: unknown): value is object {
   return Object.prototype.toString.call(value) === "[object Object]";
 }
 
-/** Replaces a position in the generated YAML, which the caller has never seen, with a path such as `scenario.run.until`. */
+/**
+ * Replaces an error's line and column with a property path, such as `scenario.run.until`. Used if the caller passed an
+ * object, because the line then refers to generated YAML that the caller has never seen.
+ */
 function withPropertyPath(error: InputError, text: string): InputError {
   if (error.file !== UNNAMED || error.line === 0) return error;
   const lineCounter = new LineCounter();

@@ -11,7 +11,8 @@ export interface BurnAlert {
   readonly burnRate: number;
   readonly longUs: number;
   /**
-   * The short window. The burn rate must be reached here too, so that the alert resolves soon after the failures stop.
+   * The length of the short window. The alert fires only if both windows reach the burn rate, so it resolves soon after
+   * the failures stop.
    */
   readonly shortUs: number;
 }
@@ -91,20 +92,21 @@ export class ResponseCountSeries implements ResponseCounts {
 export type PriorRate = (answers: ResponseCounts, at: number) => number;
 
 /**
- * An outage begins when the failures exceed the number that `HEALTHY_FAILURE_RATE` allows by this many (a CUSUM test).
+ * Threshold of the CUSUM test that detects an outage. An outage begins when there are this many more failures than
+ * `HEALTHY_FAILURE_RATE` allows.
  */
 const OUTAGE_FAILURES = 4;
 const HEALTHY_FAILURE_RATE = 0.1;
 
 /**
- * The throughput of closed-loop clients counts as dropped when their completions fall this many requests short of
- * `MIN_THROUGHPUT` times their normal rate (a CUSUM test).
+ * Threshold of the CUSUM test that detects a throughput drop in closed-loop clients. A drop begins when they complete
+ * this many fewer requests than they would at `MIN_THROUGHPUT` times their normal rate.
  */
 const MISSING_REQUESTS = 10;
 const MIN_THROUGHPUT = 2 / 3;
 /**
- * A client group that starts late counts as normal load once it has been healthy for this long, µs. If its start time
- * is smaller than this, the start time is used as the required duration.
+ * How long a client group that starts mid-run must stay healthy before its traffic counts as normal load, µs. The
+ * requirement is capped at the time that had elapsed when the group started.
  */
 const MAX_SETTLING_US = 10_000_000;
 
@@ -176,7 +178,7 @@ function normalRate(curve: RateCurve, fromUs: number, outageUs: number): number 
   if (settledUs < Infinity && settledUs + MIN_BASELINE_US <= outageUs) return rateAt(curve, settledUs);
   if (rateAt(curve, fromUs) > 0) return rateAt(curve, fromUs);
   const [warmUs, perUs] = curve.find(([us, rate]) => us >= fromUs && rate > 0) ?? [0, 0];
-  // Without any traffic before the outage, the ramp is all that is known.
+  // If the ramp starts from zero and is still rising at the outage, use the rate that it had reached by then.
   return (warmUs >= outageUs && rateAt(curve, outageUs)) || perUs;
 }
 
@@ -207,8 +209,8 @@ export function findAlertFirings(
 /**
  * Evaluates burn-rate alerts incrementally as the series grows. Each new row costs a few binary searches.
  *
- * A run is shorter than the alert windows, so requests are assumed to have arrived at the prior rate before it, and all
- * to have succeeded.
+ * The alert windows reach back to before the start of the run. For that earlier time, requests are assumed to have
+ * arrived at `priorRate` and to have all succeeded.
  */
 export class BurnRateMonitor {
   /** The firings so far, in time order. */

@@ -12,8 +12,8 @@ export interface Coverage {
   /** Requests that were still in flight at the end of the run. They are censored: neither covered nor failed. */
   readonly inFlight: number;
   /**
-   * Requests that have been in flight for longer than any request of their kind took to complete. Absent if there are
-   * none.
+   * The number of in-flight requests that are older than the slowest completed request of their kind. Absent if there
+   * are none.
    */
   readonly overdue?: number;
 }
@@ -35,11 +35,14 @@ export const MAX_NORMAL_IN_FLIGHT = 0.05;
 /** The minimum age of an overdue request, in microseconds. */
 export const MIN_OVERDUE_US = 500_000;
 
-/** Returns true if requests were overdue, or so many were still in flight that a value computed from the others may be far off. */
+/**
+ * Returns whether a metric may be badly biased by requests that never completed. That is the case if any request is
+ * overdue, or if more than `MAX_NORMAL_IN_FLIGHT` of them are still in flight.
+ */
 export function isCensored(coverage: Coverage | undefined): boolean {
   if (coverage === undefined) return false;
-  // Even one overdue request counts. It can block a closed-loop client, which then stops sending, so overdue requests
-  // stay a small fraction.
+  // A single overdue request is enough. It can block a closed-loop client, which then stops sending, so even a severe
+  // problem produces few overdue requests.
   return coverage.overdue !== undefined || coverage.inFlight > MAX_NORMAL_IN_FLIGHT * coverage.requests;
 }
 
@@ -57,10 +60,13 @@ export function formatCensoring(coverage: Coverage | undefined): string {
     : "";
 }
 
-/** Below this coverage, failures may be the reason for a small sample, and a longer run may not add to it. */
+/** Below this coverage, a small sample may be due to failed requests, so advice to send more requests may not help. */
 const MIN_HEALTHY_COVERAGE = 0.95;
 
-/** Explains why a quantile has no value. `coverage` is that of its requests, summed over the runs. */
+/**
+ * Explains that a quantile has no value because too few requests succeeded. `coverage` describes the quantile's
+ * requests, summed over all runs.
+ */
 export function formatTooFew(
   { operations, required }: { operations: number; required: number },
   coverage: Coverage | undefined,

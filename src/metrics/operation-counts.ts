@@ -2,7 +2,7 @@ import { addHistogram, createHistogram, recordValue, type Histogram } from "../b
 import type { RecordedEntry } from "../runtime/index.ts";
 import { hasDefiniteResult } from "../history/index.ts";
 
-/** Operation counts by outcome, as plain data. `ok + fail + info ≤ begun`, and the difference is still in flight. */
+/** Operation counts by outcome, as plain data. `started - ok - fail - info` operations are still in flight. */
 export interface OperationCounts {
   begun: number;
   ok: number;

@@ -37,7 +37,7 @@ export interface RequestSeries {
   readonly byStart: RequestBins;
   /** Binned by completion time. */
   readonly byEnd: RequestBins;
-  /** Keyed by the number of binary digits of the duration in µs, which is negated for failed requests. */
+  /** Buckets by powers of two. The key is the bit length of the duration in µs, negated for failed requests. */
   readonly byDuration: Map<number, DurationBins>;
 }
 

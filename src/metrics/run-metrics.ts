@@ -31,8 +31,8 @@ interface RequestCounts {
    */
   readonly latency: Histogram;
   /**
-   * Sums of `ClientEntry.spent`, the latency breakdown, over the successful requests, µs. Empty until a request has a
-   * breakdown.
+   * The total time that successful requests spent in each part of the latency breakdown, such as queueing or backoff,
+   * µs. Empty until a request has a breakdown.
    */
   readonly spentUs: number[];
   /** Sum of the latencies of the successful requests that have no latency breakdown, µs. */

@@ -1,7 +1,10 @@
 /** Finds the end of the warm-up in the configured load of a client. */
 import { countLeading, rateAt, type RateCurve } from "../base/index.ts";
 
-/** A load change that follows the start of a group within this time does not end its baseline, µs. */
+/**
+ * The minimum length of a baseline, µs. A load change within this time after a client group starts counts as part of
+ * its warm-up.
+ */
 export const MIN_BASELINE_US = 2_000_000;
 
 /** The configured load of one client. Times are in µs. */

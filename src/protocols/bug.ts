@@ -4,7 +4,10 @@ export interface BugEvidence {
   hasTriggeredBug?: true;
 }
 
-/** Returns whether `bug` is enabled, and if so records that it acted. Call it only where the bug departs from the correct behavior. */
+/**
+ * Returns whether `bug` is enabled, and if so records that it was triggered. Call this only at the point where the bug
+ * changes the protocol's behavior.
+ */
 export function triggersBug<Bug extends string>(
   { options, observed }: { readonly options: { readonly bug: Bug }; readonly observed: BugEvidence },
   bug: NoInfer<Bug>,

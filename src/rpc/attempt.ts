@@ -39,8 +39,8 @@ export function isSuccess({ outcome, error }: ClientResponse): boolean {
 }
 
 /**
- * Records a response and attributes it to an attempt. A store does not echo the attempt number, so its response is
- * attributed to the latest attempt sent before the response arrived.
+ * Records a response and determines which attempt it belongs to. A service echoes the attempt number. A data store does
+ * not, so its response is attributed to the latest attempt sent before the response arrived.
  */
 export function recordCallResponse(call: Call, response: ClientResponse, nowUs: number): void {
   const { attempt: number = 1, spent, isStateless } = response;

@@ -7,7 +7,8 @@ export interface CallOptions {
   /** Whether the program generated the operation randomly. False for scripted and operator calls. */
   readonly isDrawn: boolean;
   /**
-   * A random number in [0, 1), drawn with the operation. Selects the first node if the target does not determine it.
+   * A random number in [0, 1), drawn with the operation. Selects the node for the first attempt if the client's
+   * `target` option leaves a choice.
    */
   readonly node: number;
   /** A random number in [0, 1), drawn with the operation. Determines the call's backoff jitter. */
@@ -37,28 +38,29 @@ export interface Call extends Operation, Omit<CallOptions, "node"> {
   /** The node that the latest attempt was sent to. */
   node: NodeId;
   /**
-   * The number of requests sent. The network may duplicate each, so even a single attempt may execute after a node has
-   * rejected a copy.
+   * The number of requests sent. The network may duplicate a request, so even with one attempt, a rejection does not
+   * prove that the operation was not executed.
    */
   attempts: number;
   /** The number of redirects followed and unreachable nodes skipped since the last backoff. */
   hops: number;
   waits: number;
   /**
-   * The send time of the latest attempt or, after a response, of the attempt that received it. Microseconds on the
-   * monotonic clock.
+   * The send time of the latest attempt, in microseconds on the monotonic clock. Once a response arrives, it is the
+   * send time of the attempt that the response belongs to.
    */
   sentUs: number;
   /**
-   * The total backoff time before the attempt sent at `sentUs`, and the start time of the current backoff, in
-   * microseconds.
+   * `pausedUs` is the total backoff time before the attempt sent at `sentUs`. `pausedSinceUs` is the start time of the
+   * current backoff. Both are in microseconds.
    */
   pausedUs: number;
   pausedSinceUs: number;
   /** The time spent queued for the bulkhead, in microseconds. */
   pooledUs: number;
   /**
-   * Earlier attempts, oldest first. With a policy, these are the failed attempts. They may still receive a response.
+   * The timing of earlier attempts, oldest first, retained because they may still receive a response. With a policy,
+   * only failed attempts are listed.
    */
   earlier: AttemptTiming[] | undefined;
   /** The timing data from the response. */

@@ -67,14 +67,16 @@ export function callerBurst({ layers, options: { policy } }: RpcClient, nowUs: n
 }
 
 /**
- * A rate limit window is at risk of exhausting its quota if it is ahead of the sustained rate by more than this many
- * requests, or by a tenth of the quota if that is less.
+ * Threshold for reporting that a rate limit window may exhaust its quota: the number of requests by which usage is
+ * ahead of the sustained rate. A tenth of the quota applies instead if that is smaller.
  */
 const MAX_BORROWED_REQUESTS = 10;
 
 /**
- * Returns the cooldowns of rate limits that are blocking at `nowUs`, or whose quota for the current window is exhausted
- * or may soon be.
+ * Returns a `Cooldown` for each of these conditions that holds for any of the rate limits at `nowUs`:
+ * - It is blocking all requests for `blockDuration`.
+ * - Its quota for the current window is exhausted.
+ * - It is using the window's quota well ahead of the sustained rate.
  */
 export function limitCooldowns(
   limits: Iterable<RateLimitState>,

@@ -150,8 +150,9 @@ function slotOf({ options }: RpcClient, session: number): number {
 }
 
 /**
- * Cached routes by node ID. `contexts` records which cluster's node each entry was created for. Creating the routes on
- * every event would cost more than the call itself.
+ * Cached routes by node ID, because creating them on every event would cost more than the call itself. `contexts`
+ * records the `Context` that each entry was created for, so that another simulation's node with the same ID does not
+ * reuse it.
  */
 const routes: (readonly Route[] | undefined)[] = [];
 const contexts: (Context | undefined)[] = [];
@@ -172,7 +173,7 @@ function createRoutes(downstreams: readonly Downstream[], ctx: Context): readonl
   }));
 }
 
-/** A context that gives each of a node's callers its own timer keys. */
+/** A context that gives each of a node's RPC clients its own timer keys. */
 class ScopedCallContext implements CallContext {
   readonly #ctx: Context;
   readonly #callers: number;

@@ -35,8 +35,8 @@ export function addCallLatency(
 }
 
 /**
- * Adds the round-trip time of one request. A service reports its own breakdown, and the remainder is network time. A
- * store does not, so its time includes the network.
+ * Adds the round-trip time of one request to `sum`. A service reports its own breakdown in the response, and the
+ * remainder counts as network time. A data store reports none, so the `store` component includes the network time.
  */
 export function addRoundTrip(sum: LatencyBreakdown, roundTripUs: number, timing: Call["timing"]): void {
   const { spent, queuedUs = 0, cpuUs = 0 } = timing ?? {};
@@ -55,8 +55,8 @@ export function addRoundTrip(sum: LatencyBreakdown, roundTripUs: number, timing:
 }
 
 /**
- * Returns a server's latency breakdown, with the request's time at the node before the program saw it added in: its
- * queueing time and its CPU time.
+ * Returns a server's latency breakdown plus the time that the request spent on the node before the program handled it:
+ * queueing time and CPU time.
  */
 export function withReceiverTime(
   time: readonly number[],

@@ -33,8 +33,8 @@ export interface RpcClientOptions {
   /** The index among the system's callers, in [0, callers). */
   readonly index: number;
   /**
-   * Varies the jitter and the home replica between callers. Unlike `index`, it does not change when unrelated systems
-   * or clients are added.
+   * A per-caller number that varies the jitter and the initial `home` replica between callers. Unlike `index`, it does
+   * not change when unrelated systems or clients are added.
    */
   readonly ordinal: number;
   readonly target: Target;
@@ -67,9 +67,9 @@ export interface RpcClientOptions {
 /**
  * The client side of a program's calls to another system. Plain data, stored in the program's state.
  *
- * A session and an id uniquely identify a call, and all of its attempts carry the same pair, so a store that remembers
- * the pairs executes it at most once. A session has one call in flight at a time and is retired after an indeterminate
- * outcome.
+ * A session and an id uniquely identify a call. All attempts of a call carry the same pair, so a store that remembers
+ * the pairs executes the call at most once. A session has one call in flight at a time and is retired after an
+ * indeterminate outcome.
  */
 export interface RpcClient {
   options: RpcClientOptions;
@@ -82,12 +82,15 @@ export interface RpcClient {
   /** Counts of successful responses: those that completed a call, and those that arrived for an abandoned attempt. */
   timely: number;
   late: number;
-  /** Whether a call or an update has waited for `backoffUs`. */
+  /** Whether the client has ever waited for `backoffUs`. Used to report that the option had no effect. */
   hasBackedOff: boolean;
-  /** Whether `RpcClientOptions.retry` has been consulted for a call or an update. */
+  /**
+   * Whether a failure has ever made `RpcClientOptions.retry` relevant. Used to report that the option had no effect.
+   */
   hasNeededRetry: boolean;
   /**
-   * The number of sessions used. Each is a process in the history, and the k-th has the number `index + k * callers`.
+   * The number of sessions used. Each session appears as one Jepsen-style process in the history, and the k-th has the
+   * number `index + k * callers`.
    */
   processes: number;
   /**
@@ -100,7 +103,10 @@ export interface RpcClient {
   hint: NodeId | undefined;
   /** The configuration number with which discovery announced `hint`. Set only if the caller uses discovery. */
   configuration?: number;
-  /** The index of the home replica, which target `sticky` calls. It advances when that replica does not respond. */
+  /**
+   * The index of the replica that this caller uses with target `sticky`. It moves to the next replica when the current
+   * one does not respond.
+   */
   home: number;
   /** The latest token of each session, by slot. */
   readonly tokens: PersistentMap<number, Value>;

@@ -1,7 +1,10 @@
 import type { Saturation } from "../runtime/index.ts";
 import type { RpcClient } from "./rpc-client.ts";
 
-/** Random arrivals rarely form a queue this long: in M/M/1, 10% of arrivals see one at a utilization of 81%. */
+/**
+ * The queue length that indicates saturation. Random arrivals alone rarely form a queue this long: in an M/M/1 queue at
+ * 81% utilization, only 10% of arrivals find one.
+ */
 const LONG_QUEUE = 10;
 
 /** Counts a request that arrives at a concurrency limit while `waiting` others are queued. */

@@ -3,8 +3,9 @@ import type { NodeId } from "../runtime/index.ts";
 /**
  * The maximum number of downstream systems per node.
  *
- * Services call other systems through sessions, as clients do. Their session ids count down from -1 to avoid those of
- * clients. There is one for each combination of node, downstream system and concurrent call.
+ * Services call other systems through sessions, as clients do. A service's session ids count down from -1, so that they
+ * never collide with those of clients. There is one session for each combination of node, downstream system and
+ * concurrent call.
  */
 export const MAX_DOWNSTREAM_SYSTEMS = 16;
 
@@ -12,9 +13,9 @@ export const MAX_DOWNSTREAM_SYSTEMS = 16;
 export const SESSION_STEP = -65_536;
 
 /**
- * Returns the initial call id of a node's process. A store remembers call ids across the node's restarts and drops any
- * id that is not higher than the last. The current time in microseconds is high enough, because each call takes more
- * than a microsecond.
+ * Returns the first call id to use after a node starts or restarts. A downstream store remembers call ids across the
+ * caller's restarts and drops any id that is not higher than the last. The current time in microseconds exceeds all
+ * earlier ids, because each call takes more than a microsecond.
  */
 export function initialCallId(nowUs: number): number {
   return Math.max(0, nowUs);

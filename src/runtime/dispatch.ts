@@ -135,8 +135,8 @@ function deliverHeld(node: Node, from: NodeId, message: Message, { contexts, now
 }
 
 /**
- * Returns the outcome of a message that arrives now or has already arrived, as the event kind under which it is
- * recorded.
+ * Decides whether a message is delivered or dropped, and returns the `EventKind` to record: `deliver` or one of the
+ * drop kinds. A message that has already reached its node (`ARRIVED`) is always delivered.
  */
 function messageOutcomeOf(
   { network }: Cluster,

@@ -24,8 +24,8 @@ export const EventKind = {
   /** A node is notified that its connection to `peer` has closed. The record's tag names the reason. */
   disconnect: 12,
   /**
-   * A time marker that the `session` module adds to a run that records only counts. It is not a real event and is not
-   * part of any fingerprint.
+   * A time marker that the `session` module adds to the trace of a run that records only event counts, not individual
+   * events. It is not a real event and is not part of any fingerprint.
    */
   moment: 13,
 } as const;
@@ -35,8 +35,8 @@ export type EventKind = (typeof EventKind)[keyof typeof EventKind];
 /** Flag on a queued event that has already been scheduled on its node's CPU. */
 export const PROCESSED = 128;
 /**
- * Flag on a queued message that has reached its node and waits there, unaffected by network faults. Its `since` is its
- * arrival time.
+ * Flag on a queued message that has already reached its node and is waiting there, so network faults no longer affect
+ * it. The event queue's `since` field then holds its arrival time.
  */
 export const ARRIVED = 64;
 

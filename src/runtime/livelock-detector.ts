@@ -18,7 +18,10 @@ export interface LivelockCheckpoint {
  * no event is later than its end time.
  */
 export class LivelockDetector {
-  /** The event count at which the next check is due. It does not depend on how the run is advanced. */
+  /**
+   * The event count at which the next check is due. It is the same whether the run advances in one call or step by
+   * step.
+   */
   nextLook = CHECK_INTERVAL_EVENTS;
   /** The number of events at the current virtual time, as of the last check. */
   atOnce = 0;

@@ -20,7 +20,10 @@ export interface CustomProgram {
 
 let active: ProgramRegistry = { ...protocols, ...services };
 const loadedEntries = new Map<ProgramLoader, ProgramEntry>();
-/** The scenario schema is cached by the identity of `programs`, so each registry keeps its value until more is loaded. */
+/**
+ * Caches the value of `programs` for each registry until more programs are loaded. The object's identity must stay
+ * stable, because it is the cache key of the scenario schema.
+ */
 let loadedByRegistry = new WeakMap<ProgramRegistry, LoadedPrograms>();
 
 /** The loaded entries of the active registry, in registry order. */
@@ -44,7 +47,10 @@ export async function loadPrograms(names: readonly string[] = Object.keys(active
   return true;
 }
 
-/** Loads the programs that a scenario's unvalidated data names, or all programs if it names an unknown one or none. */
+/**
+ * Loads the programs that a scenario's unvalidated data names. Loads all programs if the data names none, or names an
+ * unknown one.
+ */
 export function loadProgramsOf(data: unknown): Promise<boolean> {
   const systems = Object.values(valueAtPath(data, ["services"]) ?? {});
   const names = [

@@ -45,7 +45,7 @@ export interface Scenario {
   readonly metrics: readonly RequestedMetric[];
   /** The claims that apply to the current settings. */
   readonly claims: readonly Claim[];
-  /** The claims that apply to other settings. */
+  /** The claims whose `with` requires other settings than the current ones. */
   readonly claimsElsewhere: readonly VariantClaim[];
   readonly params: readonly Param[];
   /** The lesson text. Present only if the caller supplied a function to read it. */

@@ -46,7 +46,7 @@ export interface SessionApi {
   event(index: number, branch?: number): Promise<EventDetail | undefined>;
   /**
    * Edits the active branch's scenario by creating and activating a new branch. The run before the edit remains as its
-   * own branch. Editing the same setting or fault again replaces the new branch instead of adding another.
+   * own branch. A second edit of the same setting or fault replaces the branch that the first edit created.
    */
   edit(change: Change): Promise<Result<RunInfo, readonly InputError[]>>;
   /** Activates the branch before the last edit. `redo` reverses this. */
@@ -66,11 +66,16 @@ export interface SessionApi {
   samples(from: number, branch?: number): Promise<SampleRows>;
   /** Evaluates checks, claims and metrics on the run so far. The results are final once the run is done. */
   evaluate(branch?: number): Promise<RunReport>;
-  /** Returns the causes of a check's violation in chronological order, or an empty list if no event exhibits it. */
+  /**
+   * Returns the causes of a check's violation in chronological order. The list is empty if the violation is not tied to
+   * an event.
+   */
   story(of: Pick<CheckView, "event" | "witness">, branch?: number): Promise<readonly StoryLine[]>;
   /** Returns the requests that a client sent for an operation, in order. */
   attempts(of: AttemptsQuery, branch?: number): Promise<readonly AttemptInfo[]>;
-  /** Traces an update through all systems, or returns the latest requests for a key. */
+  /**
+   * Traces an update through all systems if `operationId` is set. Otherwise, returns the latest requests for the key.
+   */
   follow(of: FollowQuery, branch?: number): Promise<FollowResult>;
   /** Returns the first event at which two branches differ, or undefined if their computed parts match. */
   divergence(a: number, b: number): Promise<Divergence | undefined>;
@@ -188,7 +193,10 @@ export interface RunInfo {
   /** The fault plan: the scenario's entries in order, followed by those that a nemesis generated. */
   readonly faults: readonly FaultInfo[];
   readonly params: readonly ParamInfo[];
-  /** Whether edits removed the reference to the original lesson or replaced the whole scenario. */
+  /**
+   * Whether the original scenario's lesson no longer applies, because edits removed the reference to it or replaced the
+   * whole scenario.
+   */
   readonly isLessonDetached?: boolean;
   /**
    * Whether the prediction question (`predict`) was written for this branch instead of inherited from the original
@@ -202,7 +210,10 @@ export interface RunInfo {
   readonly questionWrittenFor?:
     | { readonly branch: number; readonly text: string; readonly seed: string }
     | undefined;
-  /** The lesson's claims that apply to other settings, each with those settings by parameter name or path. */
+  /**
+   * The lesson's claims about other variants of this scenario. Each lists the settings of its variant, by parameter
+   * name or path.
+   */
   readonly claimsElsewhere: readonly {
     readonly description: string;
     readonly set: readonly (readonly [path: string, value: string])[];
@@ -236,9 +247,9 @@ export interface RunInfo {
   /** A notice about how the run was opened, such as that the link came from another engine version. */
   readonly notice?: string;
   /**
-   * The ID of the branch whose data the caller can reuse for this run: its first `keepRecords` trace records,
-   * `keepNotes` annotations and `keepHistory` history entries. These are not sent again. If this branch was active
-   * before, `keepFrom` is its own ID. The counts are 0 after `open`.
+   * Identifies data that the caller already has and that is not sent again: the first `keepRecords` trace records,
+   * `keepNotes` annotations and `keepHistory` history entries of the branch with ID `keepFrom`. If this branch was
+   * active before, `keepFrom` is its own ID. The counts are 0 after `open`.
    */
   readonly keepFrom: number;
   readonly keepRecords: number;
@@ -419,8 +430,8 @@ export interface FollowQuery {
   /** The update to follow. Default: all requests for the key. */
   readonly operationId?: number;
   /**
-   * With `operationId`, the event at which the search starts. Otherwise, the event at which the search for the key's
-   * requests ends.
+   * With `operationId`, the search runs forward from this event. Without it, the search covers the key's requests up to
+   * this event.
    */
   readonly event: number;
   /** When following an update, the previous result to continue from. */
@@ -607,7 +618,7 @@ export type Verdict = "valid" | "invalid" | "unknown";
 
 export interface CheckView {
   readonly name: string;
-  /** Shown instead of a name that would overstate the verdict. */
+  /** A display name for the check. It replaces `name` if that name would claim more than the verdict establishes. */
   readonly label?: string | undefined;
   /** A one-sentence statement of the property, with its source. */
   readonly description: string;

@@ -9,17 +9,17 @@ import type { Timeline } from "./timeline.ts";
 export interface Branch extends Recipe {
   readonly id: number;
   name: string;
-  /** Whether the user named the branch. A branch that replaces this one keeps such a name. */
+  /** Whether the user named the branch. If a later edit replaces this branch, the replacement inherits the name. */
   isNamed: boolean;
   readonly parent: number | undefined;
   /** The changes from the parent's recipe to this one. */
   readonly changes: readonly Change[];
-  /** The recipe as it was opened or last typed in the editor, without later changes. */
+  /** The scenario and seed as they were opened or last typed in the editor, without later changes. */
   readonly written: Recipe;
   readonly what: string;
   readonly subject: string | undefined;
   readonly divergeUs: number;
-  /** The targets of undo and redo. */
+  /** The IDs of the branches that undo (`before`) and redo (`after`) activate. */
   readonly before: number | undefined;
   after: number | undefined;
   /**

@@ -12,8 +12,8 @@ const MAX_CACHED_EVENTS = 2_000_000;
 /** Maximum number of branches. It keeps the tree readable and links quick to open. */
 const MAX_BRANCHES = 100;
 /**
- * Maximum cost of restoring a saved tree. Restoring reapplies every change, and a link of a few kB can contain
- * thousands. A change to a short scenario costs 30 and takes 1 to 3 ms. See `changeCost`.
+ * Maximum cost of restoring a saved tree, in the units of `changeCost`. Restoring reapplies every change, and a link of
+ * a few kB can contain thousands of changes. One change to a short scenario costs 30 units and takes 1 to 3 ms.
  */
 const MAX_RESTORE_COST = 30_000;
 /** Maximum number of replaced branches, which are reachable only through undo. */
@@ -303,7 +303,10 @@ export class Branches {
   }
 }
 
-/** Returns the recording factory for a metrics-only scenario, or undefined if every event is traced. */
+/**
+ * For a scenario with `run.record: metrics`, returns the factory for a recorder that only counts events. Returns
+ * undefined if every event is traced.
+ */
 function countingFor(scenario: Scenario): TimelineOptions["counting"] {
   return scenario.document.run.record === "metrics" ? (spec) => countingOnly(scenario, spec) : undefined;
 }

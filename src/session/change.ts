@@ -94,8 +94,8 @@ export function subjectOf(change: Change, before: Scenario): string | undefined 
 }
 
 /**
- * Returns whether a branch (`recipe`) added its own prediction question to `parent`, and an edit keeps that question.
- * Such an edit must create a new branch instead of replacing this one, because the question is graded only with the
+ * Returns whether a text edit keeps a prediction question (`predict`) that the branch `recipe` added to its `parent`.
+ * Such an edit must create a child branch instead of replacing `recipe`, because the question is graded only with the
  * settings of the branch that added it.
  */
 export function keepsOwnQuestion(change: Change, recipe: Recipe, parent: Recipe): boolean {

@@ -33,8 +33,8 @@ export function findBranchDivergence(a: Timeline, b: Timeline, equal: CommonPref
 }
 
 /**
- * Finds an event that is the same in both runs but has different outcomes, such as a timeout that only one client
- * retries.
+ * Finds the first event that is identical in both traces but adds different entries to the history, such as a timeout
+ * after which only one run's client retries.
  */
 function historyDivergence(a: Timeline, b: Timeline, equal: CommonPrefix): Divergence | undefined {
   for (; ; equal.entries++) {

@@ -58,9 +58,9 @@ function Page(): ReactNode {
   const route = parseRoute(visit.hash, firstScenario?.name ?? "");
   const page =
     routeError?.visit === visit.count ? <NotFoundPage what={routeError.why} /> : renderRoute(route, visit);
-  // Without the key, the previous page stays mounted while the next one loads. A run would keep playing there, and its
-  // updates would keep React from rendering the next page. All run routes use the same key, so the current run stays
-  // open if the next scenario is invalid.
+  // Without the key, the previous page stays mounted while the next page loads. A run would keep playing on the old
+  // page, and its updates would prevent React from rendering the new page. All run routes share one key, so the current
+  // run stays open if the next scenario is invalid.
   return <Suspense key={page?.type === RunPage ? "run" : route.page}>{page}</Suspense>;
 }
 

@@ -22,7 +22,7 @@ export const registerForms = {
   write: z.strictObject({ write: z.tuple([name, value]).describe("Key and value to write.") }),
 };
 
-/** The schemas of explicitly written operations. */
+/** The schemas of the operations that a script or fault can name, such as `{ read: x }`. */
 const operations = {
   ...registerForms,
   cas: z.strictObject({ cas: z.tuple([name, value, value]).describe("Key, expected value and new value.") }),

@@ -26,7 +26,7 @@ const transaction = z
     "Micro-operations, in order. `[r, x]` reads, `[append, x, 1]` appends to a list, and `[w, x, 1]` writes a register.",
   );
 
-/** The schema of an explicitly written transaction. */
+/** The schema of a transaction as written in a script or fault. */
 const operations = { txn: z.strictObject({ txn: transaction }) };
 
 const weight = z.number().min(0).max(1_000_000);

@@ -14,7 +14,10 @@ export interface Update {
   /** The latency breakdown of the operations completed so far. */
   readonly time: LatencyBreakdown;
   readonly key: string;
-  /** Random numbers drawn for the first read and reused for all of the update's requests. */
+  /**
+   * Random numbers that select the target node and the backoff jitter. They are drawn for the first read and reused for
+   * all of the update's requests.
+   */
   readonly node: number;
   readonly jitter: number;
   /** The number of failed compare-and-sets. */

@@ -11,8 +11,8 @@ export const name = z
   .meta({ title: "a name", forms: ["n1"] });
 
 /**
- * Schema for the argument of an operation that takes only a key. All workload kinds share it, because an operation in
- * the scenario's `faults` list is identified only by its name.
+ * Schema for the argument of an operation that takes only a key. All workload kinds must use this one schema, because
+ * an operation in the scenario's `faults` list gives only its name, such as `read`, and not its workload kind.
  */
 export const keyArgument = name.describe("Key to operate on.");
 

@@ -35,8 +35,8 @@ export interface WorkloadContext {
   /** Whether the replicas accept `Cancel` messages. Default: false. */
   readonly canCancel?: boolean;
   /**
-   * Clients that belong to other workloads. `before` counts those that precede this workload's clients, and `count`
-   * counts all of them. These are needed to keep sessions and written values unique across all clients.
+   * The clients that belong to other workloads. `before` is the number that precede this workload's clients, and
+   * `count` is the total. Both are needed to keep sessions and written values unique across all clients.
    */
   readonly others?: { readonly before: number; readonly count: number };
   /** The end of the run, in microseconds. */

@@ -34,8 +34,8 @@ export type Arrivals =
        * Set if the rate varies over time or exceeds `MAX_ROUNDED_RATE`. The client then takes its rate from
        * `LoadShape.rate`.
        *
-       * In that case, `gap` is normalized to a mean of 1 s. Each sample from it gives the amount by which the integral
-       * of the rate must grow before the next arrival.
+       * In that case, `gap` is normalized to a mean of 1 s and is not a delay itself. The next arrival occurs when the
+       * integral of the rate has grown by the sampled amount (time rescaling).
        */
       readonly followsCurve?: true;
     }
@@ -53,8 +53,8 @@ export const MAX_ROUNDED_RATE = 0.1;
  */
 export interface OperationGenerator {
   /**
-   * Generates the next operation. It must consume the same random numbers regardless of the store's earlier behavior,
-   * so that all variants get the same load. Only values may depend on earlier results.
+   * Generates the next operation. It must consume the same random numbers regardless of earlier responses, so that all
+   * variants of a scenario get the same load. Only the operation's value may depend on earlier results.
    */
   draw(random: () => number, memory: ClientMemory): DrawnOperation;
   /** Returns the value that an `Update` writes. Set if the workload generates updates. */

@@ -26,8 +26,8 @@ export interface Fold {
   readonly count: number;
   readonly result: unknown;
   /**
-   * Number of leading chunks whose values were discarded. Each was replaced by an empty array, under which the original
-   * chunk's digest is cached so that the list's hash does not change.
+   * Number of leading chunks whose values were discarded. Each was replaced by an empty array. The original chunk's
+   * digest is cached with that array as the key, so the list's hash does not change.
    */
   readonly chunks: number;
 }

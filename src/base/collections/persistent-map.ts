@@ -172,8 +172,8 @@ export class PersistentMap<K, V> implements ReadonlyMap<K, V> {
   }
 
   /**
-   * Inserts a key that this map does not contain. `taken` is the slot that the index already has for the key, if any.
-   * That happens when another fork inserted the key or this map deleted it.
+   * Inserts a key that this map does not contain. `indexedSlot` is the slot that the index already has for the key, if
+   * any. The index has one if another fork inserted the key or this map deleted it.
    */
   #insert(key: K, value: V, taken: number | undefined): void {
     // Compact the map when deleted slots outnumber live ones.

@@ -15,12 +15,12 @@ interface KeyOrder {
 }
 
 /**
- * Precomputed hash input for a shape: the key count, then the 32-bit words of each sorted key, each followed by a slot
- * for its value.
+ * Precomputed hash input for an object shape. `words` holds the key count, then each sorted key as 32-bit words. Two
+ * words after each key are reserved for its value.
  */
 export interface KeyHashInput {
   readonly words: Int32Array;
-  /** Offset of each key's value slot in `words`. The hash function writes up to two words there. */
+  /** For each key, the offset in `words` of the two words reserved for its value. The hash function writes them. */
   readonly rooms: Int32Array;
   /** Whether one of the keys is `kind`. */
   readonly hasKind: boolean;

@@ -1,6 +1,9 @@
 type Decimals = 0 | 1 | 2;
 
-/** Converts a fraction to a percentage with at most `decimals` decimal places. Pass `Math.floor` where 100 must mean "all". */
+/**
+ * Converts a fraction to a percentage with at most `decimals` decimal places. Pass `Math.floor` as `round` if a
+ * fraction below 1 must never be shown as 100%.
+ */
 export function toPercent(fraction: number, decimals: Decimals = 2, round = Math.round): number {
   const scale = [1, 10, 100][decimals]!;
   // Remove floating-point error first: 0.29 * 100 is 28.999999999999996.

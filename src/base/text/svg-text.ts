@@ -15,7 +15,7 @@ export function escapeText(text: string): string {
     .replaceAll('"', "&quot;");
 }
 
-/** An SVG drawing with a background color (`paper`). Width and height are in whole pixels. */
+/** An SVG drawing with a background color. Width and height are in whole pixels. */
 export interface SvgImage {
   readonly width: number;
   readonly height: number;

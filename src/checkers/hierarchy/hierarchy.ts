@@ -1,7 +1,7 @@
 import { levelsOf } from "../levels.ts";
 import { weakerThan, type ConsistencyLevel, type Family } from "../consistency-levels.ts";
 
-/** A consistency model as shown on the map. */
+/** A consistency model as shown on the consistency map, the UI's diagram of which models imply which. */
 export interface MapModel extends Pick<ConsistencyLevel, "name" | "title" | "definition" | "source"> {
   /** ID that is unique across families, such as `linearizable` or `transactions.causal`. */
   readonly id: string;

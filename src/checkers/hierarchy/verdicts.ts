@@ -6,8 +6,8 @@ import { mapLevelsOf } from "./hierarchy.ts";
 export type Results = Readonly<Record<string, LevelResult>>;
 
 /**
- * Adds implied results: a history that is valid under a level is valid under every weaker one, and one that is invalid
- * is invalid under every stronger one.
+ * Adds the results that follow by implication. A history that satisfies a level also satisfies every weaker level. A
+ * history that violates a level also violates every stronger level.
  */
 export function withImpliedResults(family: Family, results: Results): Results {
   const levels = mapLevelsOf(family);

@@ -1,7 +1,8 @@
 /**
  * A hash table of the configurations (search nodes) that a `LinearizationSearch` has visited, packed into one typed
- * array. Each configuration takes a few words. Its key is its level (the number of completions passed), the model's
- * state, and the pending operations that have taken effect. Configurations are numbered from 0 and never removed.
+ * array. Each configuration takes a few words. Its key is its level (the number of completions that the search has
+ * passed), the model's state, and the in-flight operations that have taken effect. Configurations are numbered from 0
+ * and never removed.
  */
 export class Configurations {
   count = 0;
@@ -56,9 +57,10 @@ export class Configurations {
   }
 
   /**
-   * Returns whether a stored configuration makes the given one redundant. The stored configuration must have the same
-   * level, state and pending operations. The open (indeterminate) operations that it has applied must be a subset of
-   * those in `bits`.
+   * Returns whether a stored configuration makes the given one redundant. That is the case if both of these hold:
+   *
+   * - They have the same level and state, and have applied the same pending (in-flight) operations.
+   * - Every open (indeterminate) operation that the stored configuration has applied is also in `bits`.
    */
   covers(level: number, state: number, bits: Int32Array): boolean {
     const { words, stride } = this;

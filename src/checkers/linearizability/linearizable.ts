@@ -103,7 +103,7 @@ function sizeOf(check: PartitionCheck): number {
 }
 
 /**
- * The search for the shortest invalid prefix may use this multiple of the steps spent on the verdict, plus
+ * The search for the shortest invalid prefix may use `WITNESS_FACTOR` times the steps spent on the verdict, plus
  * `WITNESS_STEPS`.
  */
 const WITNESS_FACTOR = 4;

@@ -70,8 +70,8 @@ export class LinearizationSearch {
    */
   readonly #pendingWords: number;
   /**
-   * The operations that have taken effect in the configuration under construction, as a bit set. `#seen` counts the
-   * read-only operations that were applied while building that configuration.
+   * The operations that have taken effect in the configuration under construction, as a bit set. `#observersApplied`
+   * counts the read-only operations that were applied while building that configuration.
    */
   readonly #bits: Int32Array;
   #seen = 0;

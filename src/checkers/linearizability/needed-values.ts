@@ -2,8 +2,8 @@ import { countLeading } from "../../base/index.ts";
 import type { SearchProblem } from "./search-problem.ts";
 
 /**
- * The maximum number of writers of a value to examine. If there are more, one of them is assumed to be able to write
- * the value again.
+ * The maximum number of writers of a value to examine. If there are more, the lookahead assumes that one of them can
+ * write the value again, and does not prune.
  */
 const MAX_WRITERS_EXAMINED = 64;
 
@@ -16,7 +16,7 @@ export class NeededValues {
   readonly #problem: SearchProblem;
   readonly #numbers = new Map<string, number>();
   /**
-   * For each value, the completed operations that need it, in completion order. `#sources` lists the operations that
+   * For each value, the completed operations that need it, in completion order. `#writers` lists the operations that
    * write the value, also in completion order, with indeterminate operations last.
    */
   readonly #needers: number[][] = [];

@@ -4,7 +4,7 @@
  * Each list is in completion order and is built lazily from the previous level's list.
  */
 export class PendingOperations {
-  /** The concatenated lists. Level L occupies the index range [starts[L], starts[L + 1]). */
+  /** The per-level lists, concatenated. Level L's list occupies the index range [starts[L], starts[L + 1]). */
   items = new Int32Array(256);
   readonly starts: Int32Array;
 

@@ -18,9 +18,9 @@ export interface BadPrefix {
  * Operations that are still in flight at the end of a prefix may or may not have taken effect.
  *
  * Linearizability is prefix-closed (Herlihy & Wing 1990), so this is a binary search over the completion entries.
- * `failed`, the unsuccessful search of the full history, provides a starting point. The prefix that it linearized is
- * valid, and the first completion that it could not pass usually ends the shortest invalid prefix. An exponential
- * search runs backward from there.
+ * `failed`, the unsuccessful search of the full history, provides a starting point. The prefix that `failed` linearized
+ * is valid, and the first completion that it could not pass usually ends the shortest invalid prefix. An exponential
+ * search runs backward from that completion.
  */
 export function findShortestBadPrefix(
   operations: readonly Operation[],

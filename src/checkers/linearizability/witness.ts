@@ -20,8 +20,8 @@ export interface Witness {
   /** The operation whose completion makes the prefix non-linearizable. */
   readonly culprit: Operation;
   /**
-   * The operations on the key that were concurrent with the culprit, including indeterminate ones that may take effect
-   * late.
+   * The operations on the key that were concurrent with the culprit. These include earlier indeterminate operations,
+   * which may take effect at any later time.
    */
   readonly concurrent: readonly Operation[];
   /** The tail of a linearization of the operations before the culprit, each with its resulting state. */
@@ -39,7 +39,9 @@ export interface LinearizedOperation {
 
 /** The maximum number of operations for which the search is repeated to produce an explanation. */
 const MAX_EXPLAINED_OPERATIONS = 50_000;
-/** The limit is lower for sets because their states grow with the number of elements. */
+/**
+ * Replaces `MAX_EXPLAINED_OPERATIONS` for sets. It is lower because a set's state grows with the number of elements.
+ */
 const MAX_EXPLAINED_SET_OPERATIONS = 2_000;
 /** The maximum number of operations in `Witness.order`. */
 const MAX_ORDER_LENGTH = 100;

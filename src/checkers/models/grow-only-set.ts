@@ -18,9 +18,9 @@ import { elementsOf } from "../sets/set-history.ts";
  * no operation completed before an operation in an earlier block was invoked.
  *
  * If an element is added several times, the add that was invoked first is treated as the effective one. A duplicate add
- * may go in the same block or any later one. It always fits in the last block whose predecessors were all invoked
- * before the duplicate completed, because every operation after that block completes after an invocation that is later
- * than the duplicate.
+ * may go in the same block or any later one, so it does not constrain later blocks. To place it, take the last block B
+ * such that all operations before B were invoked before the duplicate completed. Every operation after B completes
+ * after an invocation that is later than the duplicate, so the duplicate fits in B.
  */
 export function decideGrowOnlySet(
   operations: readonly Operation[],
@@ -94,8 +94,8 @@ function findFirstSizes(reads: readonly Read[], count: number): Float64Array | u
 }
 
 /**
- * An operation and its block in the linearization (see `decideGrowOnlySet`). `isFree` marks a duplicate add, which may
- * also go in a later block.
+ * An operation and its block in the linearization (see `decideGrowOnlySet`). `isDuplicate` marks a repeated add of an
+ * element, which may also go in a later block.
  */
 interface BlockOperation {
   readonly block: number;

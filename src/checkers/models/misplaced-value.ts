@@ -4,9 +4,9 @@ import type { ModelMismatch } from "../model.ts";
 /**
  * Reports a register or key-value operation whose value is recorded in the wrong field:
  *
- * - A read that is invoked with a value. This is usually the key, put there by mistake. It is accepted if it equals the
- *   result, because a recorder may write the result into both entries.
- * - A write with a value only in its completion. This is ambiguous, because it could be the previous value.
+ * - A read that is invoked with a value. That value is usually a misplaced key. It is accepted if it equals the result,
+ *   because a recorder may write the result into both entries.
+ * - A write with a value only in its completion. This is ambiguous, because that could be the previous value.
  * - A cas whose input is not a pair.
  */
 export function findMisplacedValue(

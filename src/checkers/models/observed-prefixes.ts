@@ -9,20 +9,20 @@ interface Appendable {
   isObserver(operation: Operation): boolean;
   overwrites(operation: Operation): boolean;
   /**
-   * Encodes an observed value; `written` encodes a written one. Appending a value must correspond to appending its
-   * encoding.
+   * Encodes a value that a read returned. `written` encodes a value that a write stores or appends. Appending a value
+   * must correspond to appending its encoding.
    */
   seen(output: Value): string;
   written(input: Value): string;
 }
 
 /**
- * The state of an append-only object, represented by the read results that it can still grow into. These are the sorted
- * results in the index range [low, high), and the state is their common prefix of `length` characters.
+ * The state of an append-only object, represented by the read results that start with it. In the sorted list of all
+ * read results, these occupy the index range [low, high). The state is their first `length` characters.
  *
  * An empty range represents every state that is not a prefix of any read result. No append can turn such a state into a
- * read result, so reads cannot distinguish these states and only an overwrite leaves them. The states are therefore the
- * positions in the trie of read results plus one dead state. Each takes three integers instead of the full string.
+ * read result, so reads cannot distinguish these states, and only an overwrite can leave them. The states are therefore
+ * the positions in the trie of read results plus one dead state. Each takes three integers instead of the full string.
  */
 interface Prefix {
   readonly low: number;

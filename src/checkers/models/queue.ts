@@ -80,9 +80,9 @@ export function findUseful(operations: readonly Operation[]): (info: Operation) 
 }
 
 /**
- * The queue contents, and the enqueue progress of the elements that the history shows being dequeued. Those elements
- * are ranked by when their dequeue completed. All ranks below `next` have been enqueued, and so have the ranks in
- * `ahead`.
+ * The queue contents, plus a record of which elements have been enqueued so far. The record covers only elements that
+ * the history enqueues once and dequeues once, ranked by when their dequeue completed. All ranks below `next` have been
+ * enqueued, and so have the ranks in `ahead`.
  */
 interface OrderedQueueState {
   readonly items: readonly string[];

@@ -134,8 +134,10 @@ function narrow(operations: readonly Operation[], init: string): Model<string> {
 /**
  * Returns a filter that drops an indeterminate write or cas of an unobserved value. Proof: take a linearization that
  * contains such a write. No operation that needs a specific value can take effect until the next write, so the next
- * operation, if any, overwrites the value. Removing the write therefore changes no result. A failed cas accepts any
- * value except the expected one, so all operations are retained if the history contains a failed cas.
+ * operation, if any, overwrites the value. Removing the write therefore changes no result.
+ *
+ * The proof does not cover a failed cas, which accepts any value except the expected one. If the history contains a
+ * failed cas, all operations are retained.
  */
 function findUseful(operations: readonly Operation[]): (info: Operation) => boolean {
   if (operations.some(isMismatch)) return () => true;

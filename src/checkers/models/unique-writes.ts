@@ -119,8 +119,8 @@ function isLinearizable(clusters: Clusters, entries: number): boolean {
 }
 
 /**
- * Returns the clusters sorted by the start of their zones (see `decideUniqueWrites`). Starts are integer entry indexes,
- * so the packed sort key start * count + cluster is exact.
+ * Returns the clusters sorted by the start of their zones (see `decideUniqueWrites`). Each sort key packs two integers
+ * as `start * count + cluster`, which is exact because starts are history entry indexes.
  */
 function byStart(
   count: number,

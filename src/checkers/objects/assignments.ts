@@ -8,7 +8,7 @@ import type { FindViolation, Violation } from "./violation.ts";
 /** The result of searching for an assignment of reads to writes. */
 export type AssignmentResult =
   | { readonly verdict: "valid"; readonly isCertain: boolean }
-  /** These operations are a violation under every assignment of the ambiguous reads. */
+  /** The operations in `violation` violate the level under every assignment of the ambiguous reads. */
   | { readonly verdict: "invalid"; readonly history: ObservedHistory; readonly violation: Violation }
   /** Every assignment fails, but no single violation is common to all of them. */
   | { readonly verdict: "exhausted"; readonly ways: number }

@@ -3,9 +3,9 @@ import { writesSeen } from "./causal/causal-paths.ts";
 import type { ObservedHistory } from "./observed-history.ts";
 
 /**
- * Returns a short cycle of process-order and reads-from edges. The causal order must be cyclic. Where the cycle runs
- * along a process, only the first and last operation of that segment are returned. The result is the shortest of the
- * cycles found through the operations in `blocked`.
+ * Returns a short cycle of process-order and reads-from edges. The causal order must be cyclic. For consecutive
+ * operations of one process, only the first and last are returned. The result is the shortest of the cycles found
+ * through the operations in `blocked`.
  */
 export function findBlockedCycle(history: ObservedHistory, { blocked }: CausalOrder): number[] {
   const cycles = blocked.map((start) => cycleThrough(history, start)).filter((cycle) => cycle.length > 0);

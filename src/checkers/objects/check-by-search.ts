@@ -17,7 +17,7 @@ const MAX_PRAM_OPERATIONS = 5_000;
 const MAX_CAUSAL_OPERATIONS = 300;
 
 /**
- * A verdict without a witness. `stranger` is an operation that is a violation on its own, such as a dequeue of an
+ * A verdict without a witness. `culprit` is an operation that is a violation on its own, such as a dequeue of an
  * element that was never enqueued. `pattern` names that violation.
  */
 export interface SearchVerdict {

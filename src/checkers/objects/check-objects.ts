@@ -72,7 +72,7 @@ const FAILED_CAS_EXPLANATION =
 const LONG_HISTORY_OPERATIONS = 50_000;
 const CHEAP_LEVELS = ["monotonic-reads", "read-your-writes", "monotonic-writes", "writes-follow-reads"];
 const STRONGEST_LEVELS = ["linearizable", "sequential"];
-/** The steps per operation spent on testing whether a stronger level holds. */
+/** The step budget, per operation, for a quick test of whether a stronger level (linearizability) holds. */
 const PROBE_STEPS_PER_OPERATION = 16;
 /** The step limit for the sequential consistency search that ignores ambiguous reads. */
 const MAX_RELAXED_SEARCH_STEPS = 200_000;
@@ -175,7 +175,8 @@ class ObjectChecker {
       return this.#sets.checkLevel(name);
     }
     const { readings, isCertain } = this.#readings();
-    // With ambiguous reads, finding a total order is faster than proving that none exists.
+    // With ambiguous reads, check the strongest levels first, because finding a total order is faster than proving that
+    // none exists. If one of those levels holds, it implies this level.
     for (const other of isCertain ? [] : STRONGEST_LEVELS) {
       if (other === name) break;
       this.check(other);
@@ -258,8 +259,8 @@ class ObjectChecker {
   }
 
   /**
-   * Builds an `invalid` result when no bad pattern explains the violation. The witness is the smallest violating subset
-   * found.
+   * Builds an `invalid` result for a violation that matches no named pattern (such as `WriteCORead`). The witness is
+   * the smallest violating subset found.
    */
   #withWitness(why: string, name: string): LevelResult {
     if (this.#verdictOnly) return { verdict: "invalid", why };

@@ -90,7 +90,7 @@ export class Decomposer {
   #decomposeGreedily(text: string): readonly number[] {
     const ends = this.#ends;
     const common = countLeading(ends.length, (index) => text.startsWith(this.#last.slice(0, ends[index])));
-    // An empty common prefix does not identify the base.
+    // If the only shared piece is an empty base, start over, because the new string may have a different base.
     const shared = common === 1 && ends[0] === 0 ? 0 : common;
     ends.length = this.#reached.length = shared;
     this.#last = text;

@@ -68,7 +68,7 @@ function explainWitness({ because, key, culprit, isShortest }: Witness): string 
 
 /** The step limit for shrinking the witness. */
 const SHRINK_STEPS = 2_000_000;
-/** Shrinking considers only this many of the latest operations if they are enough to show the violation. */
+/** If the latest `SHRINK_WINDOW` operations are enough to show the violation, shrinking ignores all earlier ones. */
 const SHRINK_WINDOW = 1_000;
 
 /** Shrinks the operations invoked before the culprit completed to a small subset that is still not linearizable. */

@@ -1,6 +1,6 @@
 import type { ObservedHistory } from "./observed-history.ts";
 
-/** The latest write by `process` that another process has observed, and the first read that observed it. */
+/** The latest write by `process` that the tracked process has observed, and the first read that observed it. */
 export interface Observation {
   readonly process: number;
   readonly write: number;

@@ -37,7 +37,7 @@ interface Seen {
  * Restricts a history to a subset of its operations.
  *
  * - If the write that a read observed is removed, the read is removed too. For a value built by appends, that write is
- *   the overwrite that the value starts with.
+ *   the base: the overwrite to which the appends were added.
  * - A cas whose observed write is removed becomes a plain write.
  * - A removed append is deleted from the values that reads observed.
  *

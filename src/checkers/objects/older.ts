@@ -6,9 +6,10 @@ import type { ObservedHistory } from "./observed-history.ts";
  * session guarantees are defined in terms of this relation.
  *
  * A value is definitely older than a write w to its key if it is the initial value, or if w's process wrote it before
- * w. Without a common clock, no other ordering holds for all observers. For example, a value that w's process read
- * before w is older only for that process and for those that follow its reads (see read your writes and writes follow
- * reads). PRAM lets other processes observe the two in reverse order.
+ * w. Without a common clock, no other ordering holds for all observers.
+ *
+ * For example, suppose that a process reads v and then writes w. Then v is older than w only for that process (read
+ * your writes) and under writes follow reads. PRAM lets other processes observe w before v.
  *
  * A value built by appends is older than w if both of these hold:
  *

@@ -77,8 +77,8 @@ export function findReadCandidates(
 }
 
 /**
- * Resolves the expected value of each failed cas to versions. A process or key that occurs only in failed operations is
- * not in `layout`, so it gets the next unused number.
+ * Returns each failed cas with the versions that match its expected value. A process or key that occurs only in failed
+ * operations is not in `layout`, so it gets the next unused number.
  */
 function findFailedCas(
   operations: readonly Operation[],

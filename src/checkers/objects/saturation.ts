@@ -38,8 +38,8 @@ export class Saturation {
   /** The inferred edges, indexed by label. */
   readonly #concluded: InferredEdge[] = [];
   /**
-   * The versions built by appends that have their own graph node. That node's number is the number of operations plus
-   * the version's number.
+   * The versions built by appends that have their own graph node. The node's number is the operation count plus the
+   * version number.
    */
   readonly #isNode = new Set<number>();
   readonly #known = new Set<number>();
@@ -191,9 +191,11 @@ export class Saturation {
   }
 
   /**
-   * Finds the writes that precede `reader` but that it did not observe, and orders them before the overwrite that its
-   * value starts with. If the value derives from the initial value instead, such a write is a violation and is
-   * returned. Otherwise, returns -1.
+   * Finds the writes that precede `reader` but that it did not observe. Orders them before the base of the observed
+   * value, which is the overwrite that the value starts with.
+   *
+   * If the value starts with the initial value instead, such a write is a violation and is returned. Otherwise, returns
+   * -1.
    */
   #growAt(reader: number, onNew: () => void): number {
     const { layout, versions, reads } = this.#history;

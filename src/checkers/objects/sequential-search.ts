@@ -20,9 +20,9 @@ export interface Machine {
   /** Returns whether the operation has a known predecessor that has not taken effect according to `isDone`. */
   mustWait?(operation: number, isDone: (operation: number) => boolean): boolean;
   /**
-   * Returns the state that the operation requires, provided that this state can occur only once. The operation can then
-   * never take effect after the search leaves that state. Returns undefined if the operation requires no particular
-   * state or if states can recur.
+   * Returns the state that the operation requires, if that state can occur only once. The search must not leave that
+   * state until the operation has taken effect. Returns undefined if the operation requires no particular state or if
+   * states can recur.
    */
   needs?(operation: number): number | undefined;
 }

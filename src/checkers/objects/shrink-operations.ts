@@ -124,7 +124,10 @@ interface KeyGroup {
   hasAppends: boolean;
 }
 
-/** A witness with more operations gets no edges, because they would take cubic time to compute and be unreadable. */
+/**
+ * A witness with more operations than this gets no edges, because they would take cubic time to compute and be
+ * unreadable.
+ */
 const MAX_OPERATIONS_WITH_EDGES = 200;
 
 /**

@@ -68,7 +68,10 @@ function attempt(
   return violation === undefined ? undefined : { history: part, violation };
 }
 
-/** Returns the operations plus, for each version that they read, the overwrite that it starts with. */
+/**
+ * Returns the operations plus the base write of each version that they read. The base is the overwrite that the version
+ * starts with, before any appends.
+ */
 function withBases({ versions, reads }: ObservedHistory, operations: readonly number[]): Set<number> {
   const retained = new Set(operations);
   for (const operation of operations) {

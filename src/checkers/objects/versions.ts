@@ -5,8 +5,8 @@ export interface WritePosition {
 }
 
 /**
- * The first and last of one process's writes in a version, as ranks (see `WritePosition`). Writes in between may be
- * missing.
+ * The first and last of one process's writes in a version, as ranks (see `WritePosition`). The version may lack writes
+ * between those two.
  */
 export interface Span {
   readonly process: number;
@@ -30,7 +30,7 @@ export class Versions {
   readonly #writes: number[] = [];
   readonly #bases: number[] = [];
   readonly #rows: (Rows | undefined)[] = [];
-  /** Version numbers, keyed by `nameOf`. */
+  /** Version numbers, keyed by `packKey`. */
   readonly #numbers = new Map<number, number>();
   readonly #positionOf: (write: number) => WritePosition;
 
@@ -98,8 +98,11 @@ export class Versions {
   }
 
   /**
-   * Returns the rank of the process's first write that proves the version is stale. Such a write is missing from the
-   * version, although the version starts with the initial value or contains an earlier write by the same process.
+   * Returns the rank of the process's first write that proves the version is stale. A write proves this if the version
+   * lacks it and one of these holds:
+   *
+   * - The version starts with the initial value.
+   * - The version contains an earlier write by the same process.
    */
   firstStaleRank(version: number, process: number): number {
     const fromInitial = this.#bases[version]! < 0;
@@ -197,7 +200,7 @@ export class Versions {
 interface Row {
   readonly oldest: number;
   readonly newest: number;
-  /** The first rank of the contiguous run that ends at `newest`. */
+  /** The lowest rank such that the version contains every write from this rank through `newest`. */
   readonly runFrom: number;
   /** The rank of the process's first write whose absence proves that the version is stale (see `firstStaleRank`). */
   readonly firstGap: number;
@@ -230,7 +233,7 @@ function extendRow({ oldest, newest, runFrom, firstGap }: Row, rank: number): Ro
 /** The maximum number of operations in a history. */
 const MAX_WRITES = 1 << 26;
 
-/** Packs a version, or -1 for none, and the following write into one number. */
+/** Packs a version (or -1 for none) and the write that extends it into one number. */
 function nameOf(version: number, write: number): number {
   return (version + 1) * MAX_WRITES + write;
 }

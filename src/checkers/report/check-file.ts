@@ -42,9 +42,9 @@ import { reportStaleness } from "./staleness.ts";
  * Parses a recorded history in any format, checks it against the requested levels, and reports the cause and location
  * of each violation. Never throws because of a file's contents.
  *
- * An input error refers either to the file or to an option, in which case its `file` is the flag's name. Without a
- * clock, the check is limited by step count instead of time. Per-client files are merged into one history (see
- * `historyFilesOf`).
+ * An input error refers either to the file or to an option. For an option, the error's `file` is the flag's name.
+ * Without a clock, the check is limited by step count instead of time. Per-client files are merged into one history
+ * (see `historyFilesOf`).
  */
 export function checkHistoryFile(
   source: OneFile | readonly HistoryFile[],

@@ -30,11 +30,14 @@ export interface CheckReport {
   /** For transactions, the sorted names of the anomalies found, in Adya's terminology. */
   readonly anomalies?: readonly string[];
   /**
-   * For an invalid history, the count and first occurrence of each kind of violation. Only kinds that can be counted
-   * cheaply, without a separate search for each instance, are included.
+   * For an invalid history, the count and first occurrence of each kind of violation. A kind is included only if it can
+   * be counted without a separate search for each instance.
    */
   readonly occurrences: readonly ReportedOccurrence[];
-  /** Sentences describing assumptions that an invalid verdict depends on, or warning about what was not checked. */
+  /**
+   * Notes for the user, as sentences. They name assumptions that an invalid verdict depends on, or warn about what was
+   * not checked.
+   */
   readonly hints: readonly string[];
   /** A summary of the parsed file. */
   readonly read: ParseSummary;
@@ -61,7 +64,7 @@ export interface ReportedOccurrence {
   readonly name: string;
   /** A lower bound on the number of independent instances: reads, keys, or cycles with no transaction in common. */
   readonly count: number;
-  /** The total number of candidates, if known. */
+  /** The number of reads or keys that were examined, if known. */
   readonly of?: number;
   /** The first operation that exhibits the violation, and the last if there are several. */
   readonly first: ReportedOperation;

@@ -10,7 +10,7 @@ import type { ReportedOperation } from "./check-report.ts";
 
 /** The outcomes of set elements: counts, plus details for the anomalous elements. */
 export interface ElementsSummary extends Omit<ElementsReport, "elements"> {
-  /** A bounded list, ordered by outcome: lost, unexpected, duplicated, resurrected, stale, never read. */
+  /** A bounded list, ordered by outcome: lost, unexpected, duplicated, reappeared, stale, never read. */
   readonly elements: readonly ReportedElement[];
 }
 

@@ -20,7 +20,7 @@ import {
 import { sharedObjects } from "./objects-of.ts";
 import { findVersions, type Version } from "./versions.ts";
 
-/** An expected result for a read: had the read returned it, the read would not be part of a violation. */
+/** A result that a read could have returned without being part of a violation. */
 export interface ExpectedValueCandidate extends Version {
   /** In a transaction, the key that was read. */
   readonly key?: string;
@@ -35,8 +35,8 @@ export interface ExpectedValueCandidate extends Version {
 /** Maximum number of expected results per read. */
 const MAX_CANDIDATES = 8;
 /**
- * Maximum number of a witness's reads for which expected results are computed. Only reads of objects that other witness
- * operations also access qualify, and the last ones are chosen.
+ * Maximum number of reads in a witness for which expected results are computed. The last reads are chosen, among those
+ * whose key another operation in the witness also accesses.
  */
 const MAX_READS = 12;
 /** The maximum number of search steps for checking one alternative result. */
@@ -130,8 +130,10 @@ function findCandidates(
 
 /**
  * Deduplicates the versions by value, preferring a version whose write was acknowledged. Values written before the read
- * come first, and values of indeterminate writes come last. If there are more than `MAX_CANDIDATES`, the `observed`
- * values take priority, because other reads may rule out all the rest.
+ * come first, and values of indeterminate writes come last.
+ *
+ * At most `MAX_CANDIDATES` versions are returned. Values in `observed` (those that the witness's reads returned) are
+ * retained first, because those reads may rule out all other values.
  */
 function distinctVersions(
   versions: readonly Version[],
@@ -154,10 +156,11 @@ function distinctVersions(
 }
 
 /**
- * Returns the versions that the read could have returned. A version qualifies if, with it as the read's result, the
- * key's history is linearizable up to the end of the read. That test fails if the history is too large to check or is
- * not linearizable even without the read. In those cases, a version qualifies if it removes the violation from the
- * witness.
+ * Returns the versions that the read could have returned. A version qualifies if substituting it for the read's result
+ * makes the key's history linearizable up to the end of the read.
+ *
+ * No version passes that test if the history is too large to check, or is not linearizable even without the read. In
+ * those cases, a version qualifies if it removes the violation from the witness.
  */
 function filterLinearizableVersions(
   versions: readonly Version[],
@@ -179,7 +182,7 @@ function filterLinearizableVersions(
     return versions
       .filter((_, index) => verdicts[index] === "valid")
       .map((version) => (isGiven(version) ? { ...version, isGiven: true } : version));
-  // A string built by appends does not equal any single written value.
+  // Skip the fallback for `kv`, because a string built by appends does not equal any single written value.
   if (model.name === "kv") return [];
   const isValidBefore = verdictOf(past.filter(({ index }) => index !== read.index)) === "valid";
   return versions.filter(

@@ -57,8 +57,10 @@ const BLIND_WRITES = new Set([
 ]);
 
 /**
- * Returns a hint if a `valid` verdict proves little: either no read succeeded, so any store would pass, or the history
- * has bank transfers, so any store that conserves the total balance would pass.
+ * Returns a hint if a `valid` verdict proves little. There are two cases:
+ *
+ * - No read succeeded, so any store would pass.
+ * - The history has bank transfers, so any store that conserves the total balance would pass.
  */
 export function findVacuity(operations: readonly Operation[]): string[] {
   if (!operations.some(observesState))

@@ -15,7 +15,7 @@ export interface FoundOccurrence {
   readonly name: string;
   /** A lower bound on the number of independent instances: reads, keys, or cycles with no transaction in common. */
   readonly count: number;
-  /** The total number of candidates, if known. */
+  /** The number of reads or keys that were examined, if known. */
   readonly of?: number;
   /** The first operation in invocation order that exhibits the violation, and the last if there are several. */
   readonly first: Operation;
@@ -35,7 +35,10 @@ interface ViolationContext {
 /** Step budget for counting non-linearizable keys. */
 const MAX_KEY_COUNT_STEPS = 5_000_000;
 
-/** Counts the violations in a non-transactional history that can be distinguished without a search per instance. */
+/**
+ * Counts the violations in a non-transactional history: stale reads, reads of unwritten values, and non-linearizable
+ * keys. Other kinds would need a separate search for each instance.
+ */
 export function countObjectViolations(context: ViolationContext): FoundOccurrence[] {
   const { operations, measured, model, initial, linearization, limits } = context;
   const stale = measured.filter(({ versions }) => versions > 0).map(({ read }) => read);

@@ -1,7 +1,7 @@
 import { describeOperation } from "../index.ts";
 import { toKeyString, microOperationsOf, type Operation, type Value } from "../../history/index.ts";
 
-/** Longer transactions are abbreviated to their steps on the relevant objects. */
+/** A transaction with more steps than this is abbreviated to its steps on the relevant keys. */
 const MAX_STEPS = 4;
 /** Maximum length of a formatted operation, in characters. */
 const MAX_LENGTH = 160;

@@ -102,7 +102,8 @@ function findLongest(operations: readonly Operation[], key: string | undefined):
 
 /**
  * Returns the version that a write produced. If no read returned an appended element, its position in the list is
- * unknown. It is placed at the end if it is the only such element. Otherwise, the result is undefined.
+ * unknown. Such an element is placed at the end if it is the only unread one. If there are several, the result is
+ * undefined.
  */
 function toVersion(
   { value, isAppend, writer }: Write,

@@ -34,7 +34,10 @@ class CausalSweep {
   /** The index of each add's clock in `#addClocks`, assigned in visit order. */
   readonly #clockIndexOf: Int32Array;
   #clockCount = 0;
-  /** For each process, the number of operations visited and the number that may be visited so far. */
+  /**
+   * For each process, the number of operations visited (`#done`) and the number that the sweep has released for
+   * visiting so far (`#limits`).
+   */
   readonly #done: Int32Array;
   readonly #limits: Int32Array;
   /** For each add that has not been visited yet, the processes whose next read observed it and must wait for it. */
@@ -158,7 +161,7 @@ class CausalSweep {
     };
   }
 
-  /** Finds a cycle among the remaining processes, each of which waits for an add by a blocked process. */
+  /** Finds a cycle among the processes that are still blocked. Each of them waits for an add by a blocked process. */
   #findCycle(): Violation | undefined {
     const { byProcess, process } = this.#history.layout;
     const sources = new Map<number, number>();

@@ -101,7 +101,10 @@ export class SetChecker {
   }
 }
 
-/** Adds a check for thin-air reads (of an element that was never added), which PRAM and all stronger levels forbid. */
+/**
+ * Adds a check for thin-air reads (reads of an element that was never added), which PRAM and all stronger levels
+ * forbid.
+ */
 function withThinAirCheck(find: FindSetViolation): FindSetViolation {
   return (history, budget) => findThinAir(history) ?? find(history, budget);
 }

@@ -13,9 +13,9 @@ export type FindSetViolation = (history: SetHistory, budget: Budget) => Violatio
 const MAX_ASSIGNMENTS = 2_000;
 
 /**
- * Extends a checker to histories in which an element was added more than once, so that it is ambiguous which add a read
- * observed. The checker first runs with such elements ignored, and a violation found then is definite. If there is
- * none, the history is valid if any assignment of reads to adds is valid.
+ * Extends a checker to histories in which an element was added more than once, which makes it ambiguous which add a
+ * read observed. The checker first runs with such elements ignored. A violation found in that pass is definite.
+ * Otherwise, the history is valid if at least one assignment of reads to adds is valid.
  */
 export function withAssignmentSearch(
   find: (history: SetHistory, budget: Budget, choose: ChooseAdd) => Violation | undefined,

@@ -65,8 +65,8 @@ function toHistory(adds: readonly Operation[], reads: readonly Operation[]): Set
 }
 
 /**
- * Returns the subsets of adds that sum to the read's result, sorted by similarity to the adds invoked before the read
- * completed.
+ * Returns the subsets of adds that sum to the read's result, most likely first. The most likely subset is the one
+ * closest to the set of all adds invoked before the read completed.
  */
 function subsetsOf(adds: readonly Operation[], read: Operation, counter: Counter): Operation[][] {
   const sum = (typeof read.output === "number" ? read.output : 0) - counter.initialOf(read.key);

@@ -22,8 +22,11 @@ export interface ElementHistory {
   readonly outcome: ElementOutcome;
   readonly add?: number;
   /**
-   * Operation indexes of three reads: the earliest to complete among those that contained the element, the last to be
-   * invoked among those that contained it, and the last to be invoked among those that lacked it.
+   * Operation indexes of three reads:
+   *
+   * - `firstRead`: the first to complete among the reads that contained the element.
+   * - `lastRead`: the last to be invoked among the reads that contained it.
+   * - `lastMissing`: the last to be invoked among the reads that lacked it.
    */
   readonly firstRead?: number;
   readonly lastRead?: number;
@@ -35,8 +38,8 @@ export interface ElementHistory {
   /** A read that returned the element more than once. */
   readonly duplicated?: number;
   /**
-   * The latency, measured from when the element was first known to be present. For a stable element, it ends when all
-   * later reads contain the element. For a lost element, it ends when no later read does.
+   * The time from when the element was first known to be present until its outcome was settled. A stable element is
+   * settled once all later reads contain it. A lost element is settled once no later read contains it.
    */
   readonly latencyUs?: number;
 }

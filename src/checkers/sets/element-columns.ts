@@ -69,7 +69,10 @@ export class ElementColumns {
     }
   }
 
-  /** Scans the reads of a key backward, tracking the elements that every read so far contains. */
+  /**
+   * Records the last read that lacked each element. Scans the key's reads backward, tracking the elements that every
+   * read so far contains.
+   */
   #findMissing(key: number, reads: readonly number[]): void {
     const { startOf, reads: sets } = this.#history;
     const start = startOf[key]!;

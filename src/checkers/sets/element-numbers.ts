@@ -1,7 +1,8 @@
 import { toCanonicalJson, type Value } from "../../history/index.ts";
 
 /**
- * An integer goes in the array only if it is less than `count * SPARSENESS + MARGIN`, which bounds the array's size.
+ * An integer is stored in the lookup array of `ElementNumbers` only if it is less than `count * SPARSENESS + MARGIN`.
+ * This bounds the array's size.
  */
 const SPARSENESS = 8;
 const MARGIN = 64;

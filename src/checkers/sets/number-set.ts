@@ -68,7 +68,7 @@ export class NumberSet {
 
 const NO_NUMBERS = new Int32Array(0);
 
-/** Removes the members of `out` from the first `count` entries of `buffer` and returns the new count. */
+/** Removes the members of `excluded` from the first `count` entries of `buffer` and returns the new count. */
 function removeMembers(buffer: Int32Array, count: number, out: NumberSet): number {
   let left = 0;
   for (let index = 0; index < count; index++) if (!out.has(buffer[index]!)) buffer[left++] = buffer[index]!;

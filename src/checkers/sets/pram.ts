@@ -56,9 +56,11 @@ function toFuture(read: number, add: number): Violation {
 }
 
 /**
- * Builds the violation for an add that `read` lacks. The add must be visible for one of two reasons: the reading
- * process issued it, or that process has observed the same add or a later add by the same writer. In the second case,
- * the explanation cites the first such read.
+ * Builds the violation for an add that `read` lacks. The add must be visible for one of two reasons:
+ *
+ * - The reading process issued it.
+ * - The reading process has observed this add or a later add by the same writer. The explanation cites the first read
+ *   that did so.
  */
 function toMissing(history: SetHistory, read: number, missing: number, choose: ChooseAdd): Violation {
   const { layout, reads } = history;

@@ -24,8 +24,8 @@ class GreedyScheduler {
   /** For a read, the version that it returned. For an add, the first version that contains its element. */
   readonly #versions: Int32Array;
   /**
-   * For each key: the current version, the number of that version's elements not yet added, and the number of its reads
-   * not yet scheduled.
+   * Three arrays indexed by key: the current version, the number of that version's elements not yet added, and the
+   * number of that version's reads not yet scheduled.
    */
   readonly #current: Int32Array;
   readonly #missing: Int32Array;

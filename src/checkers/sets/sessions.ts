@@ -137,8 +137,8 @@ function toWritesFollowReadsViolation(
 }
 
 /**
- * Looks among the read's elements that were added more than once for one whose adds all satisfy `isWrong`. Returns that
- * element's first add.
+ * Finds an element in the read's result that was added more than once and whose adds all satisfy `isWrong`. Returns
+ * that element's first add.
  */
 function findUnexplained(
   history: SetHistory,
@@ -177,7 +177,8 @@ class PastReads {
   }
 
   /**
-   * Returns a read that the adding process made before `add` and that contained an element that `read` lacks, or -1.
+   * Returns an earlier read that contained an element that `read` lacks, or -1. Only reads made before `add` by the
+   * process that issued `add` are considered.
    */
   findMissed(read: number, add: number, from = this.#before[add]!): number {
     const { reads } = this.#history;

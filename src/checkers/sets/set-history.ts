@@ -4,10 +4,11 @@ import { ElementNumbers } from "./element-numbers.ts";
 import { NumberSet } from "./number-set.ts";
 
 /**
- * A history of grow-only sets, with elements interned as numbers. If an element was added only once, the reads that
- * contain it are exactly those that observed that add. The history contains the successful reads and the adds that may
- * have taken effect. An indeterminate add is the last operation of its process, so it precedes only the reads that
- * observed its element.
+ * A history of grow-only sets, with elements interned as numbers. It contains the successful reads and the adds that
+ * may have taken effect.
+ *
+ * If an element was added only once, the reads that contain it are exactly those that observed that add. An
+ * indeterminate add is the last operation of its process, so it precedes only the reads that observed its element.
  */
 export interface SetHistory {
   readonly layout: Layout;

@@ -1,15 +1,18 @@
 import type { Violation } from "../objects/violation.ts";
 import { addOf, type SetHistory } from "./set-history.ts";
 
-/** The distinct read results of a key, in the order in which a single set would grow through them. */
+/**
+ * The versions of a key: its distinct read results, from smallest to largest. A single copy of the set would pass
+ * through them in this order.
+ */
 export interface KeyVersions {
   readonly count: number;
   /** The reads, grouped by version. Those of version v start at `readsFrom[v]`. */
   readonly reads: readonly number[];
   readonly readsFrom: readonly number[];
   /**
-   * The elements, grouped by the first version that contains them and indexed by `elementsFrom`. Unread elements come
-   * last.
+   * The elements, grouped by the first version that contains them. Those of version v start at `elementsFrom[v]`.
+   * Elements that no read returned come last.
    */
   readonly elements: readonly number[];
   readonly elementsFrom: readonly number[];

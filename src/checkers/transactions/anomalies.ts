@@ -52,9 +52,14 @@ export function listAnomalies({ inference, budget, anomalies }: CheckState, isAc
 }
 
 /**
- * Finds the anomalies in the graph of known dependencies, classified as in Elle. It looks for cycles of data
- * dependencies, then cycles that need process order, then cycles that need real-time order, skipping components that
- * already had a cycle. The result may be incomplete if the budget is exhausted.
+ * Finds the anomalies in the graph of known dependencies, classified as in Elle. It searches in three passes:
+ *
+ * 1. Cycles of data dependencies.
+ * 2. Cycles that need process order.
+ * 3. Cycles that need real-time order.
+ *
+ * Each pass skips strongly connected components in which an earlier pass found a cycle. The result may be incomplete if
+ * the budget is exhausted.
  */
 function findAnomalies(inference: Inference, budget: Budget): Occurrence[] {
   const classifier = new AnomalyClassifier(inference, budget);

@@ -14,8 +14,8 @@ import type { Finding } from "./inference.ts";
 import type { CheckState } from "./levels.ts";
 
 /**
- * The work limit of one search, in micro-operations checked. It does not depend on the time limit, so the verdict is the
- * same on every machine and in every front end.
+ * The work limit of one search, counted in micro-operations checked. It does not depend on the time limit, so the
+ * verdict is the same on every machine and in the CLI, the library and the web app.
  */
 const MAX_SEARCH_STEPS = 400_000;
 /**
@@ -55,9 +55,11 @@ export class AssignmentSearch {
   readonly #context: CheckContext;
   readonly #findings: readonly Finding[];
   /**
-   * The assignments that avoid dirty reads. Attributing a read to a dirty write violates read committed, so that level
-   * and stronger ones need not try it. Use these assignments only for verdicts and not for witnesses, because a cycle
-   * found in them may not exist if a read was in fact dirty.
+   * The assignments that avoid dirty reads. Attributing a read to an aborted or intermediate write violates read
+   * committed, so that level and stronger ones need not try such writes.
+   *
+   * Use these assignments only for verdicts, not for witnesses. A cycle found in them may not exist if a read was in
+   * fact dirty.
    */
   readonly #committed: Space;
   #all: Space | undefined;
@@ -153,7 +155,10 @@ export class AssignmentSearch {
     };
   }
 
-  /** Builds a witness by dropping transactions that no remaining read can have observed, while the violation persists. */
+  /**
+   * Builds a witness after the search rejected every assignment. It drops transactions one at a time as long as the
+   * violation persists. A transaction is dropped only if no remaining read can have observed it.
+   */
   #explainExhaustion(level: string): LevelResult {
     const budget = this.#createBudget(MAX_SHRINK_STEPS);
     const { size } = this.#committed.assignments;
@@ -282,8 +287,9 @@ function graphAnomalies(state: CheckState): Anomalies {
 }
 
 /**
- * Returns whether a finding holds regardless of which write each read observed. An `incompatible-order` finding does so
- * only if it has no relations, because it then just compares two reads. Its relations depend on a guessed writer.
+ * Returns whether a finding holds regardless of which write each read observed. An `incompatible-order` finding
+ * qualifies only if it has no relations: it then just compares two reads, whereas a relation depends on a guessed
+ * writer.
  */
 function dependsOnlyOnValues({ anomaly, relations }: Finding): boolean {
   if (anomaly === "incompatible-order") return relations.length === 0;

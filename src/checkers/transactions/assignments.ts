@@ -23,7 +23,8 @@ export interface Choice {
   /** A choice that must be made before this one. */
   readonly after: Choice | undefined;
   /**
-   * The most likely write, as its unique tag: the one that a serial execution in completion order would have observed.
+   * The unique tag of the most likely write. That is the write that the read would have observed if the transactions
+   * had run serially in completion order.
    */
   readonly likely: Value;
   /** Returns the tags of the writes that are possible given the earlier choices, most likely first. Never empty. */
@@ -52,7 +53,7 @@ interface Write {
   readonly tag: Value;
   /** The same transaction's next write to the key. */
   next: Write | undefined;
-  /** The list position at which the writing transaction read this write back. */
+  /** The list position at which the writing transaction itself later read this appended element. */
   readAt: Position | undefined;
 }
 
@@ -75,7 +76,10 @@ interface Key {
   longestRead: readonly Position[];
 }
 
-/** A node in the trie of a key's list reads. A list has one history, so reads with equal prefixes saw the same appends. */
+/**
+ * A position in a list, as a node in the trie of a key's list reads. A list is append-only, so reads with equal
+ * prefixes saw the same appends.
+ */
 interface Position {
   readonly value: Value;
   readonly writers: Writers | undefined;
@@ -88,7 +92,7 @@ interface Position {
   readonly owners: Write[];
   tag: Value;
   choice: Choice | undefined;
-  /** The last ambiguous position on the path from the root to this position, inclusive. */
+  /** The choice of the last ambiguous position on the path from the root to this position, inclusive. */
   lastChoice: Choice | undefined;
 }
 
@@ -142,7 +146,7 @@ export class Assignments {
   /**
    * Returns, for each list whose elements are only partly assigned to writes, a synthetic transaction that reads the
    * assigned prefix. That transaction is concurrent with all others, so it constrains only the order of appends. This
-   * refutes a wrong prefix before the whole list is assigned.
+   * lets the search reject a wrongly assigned prefix before the whole list is assigned.
    */
   prefixReaders(assignment: Assignment): Operation[] {
     const completeEntry = 2 * this.#transactions.length;
@@ -150,8 +154,8 @@ export class Assignments {
       const open = longestRead.findIndex(({ choice }) => choice !== undefined && !assignment.has(choice));
       if (open <= 0) return [];
       const prefix = longestRead.slice(0, open).map((position) => tagAt(position, assignment));
-      // Extend the prefix to the last append of the transaction that wrote its final element, because only that is a
-      // committed version.
+      // If the transaction that wrote the prefix's final element appended more elements, add them too. Only the list
+      // after a transaction's last append is a committed version.
       for (let write = this.#writeOf.get(prefix.at(-1)!)?.next; write !== undefined; write = write.next)
         if (!prefix.includes(write.tag)) prefix.push(write.tag);
       const steps = [["r", name, prefix]];
@@ -276,8 +280,8 @@ export class Assignments {
       if (allowsDirty || !isExplained) yield* dirtyTags();
     }
     const [likely, second] = tags();
-    // The read is unambiguous. If it has no candidate at all, the transaction read a value that only it writes, in a
-    // later step.
+    // The read has at most one candidate. If it has none, the transaction read a value that only the transaction itself
+    // writes, in a later step.
     if (second === undefined) return { tag: likely ?? (committed[0] ?? dirty[0]!).tag };
     return { likely: likely!, candidates: () => [...tags()] };
   }

@@ -80,9 +80,11 @@ function checkCircularFlow(state: CheckState): LevelResult {
 }
 
 /**
- * Checks read uncommitted, which forbids G0 (write cycles). Register histories always pass, because they reveal write
- * order only through reads, which may be dirty at this level. An indeterminate transaction may have aborted even if its
- * writes were read, so a cycle counts only if it remains without indeterminate transactions.
+ * Checks read uncommitted, which forbids G0 (write cycles).
+ *
+ * Register histories always pass, because they reveal write order only through reads, which may be dirty at this level.
+ * In a list history, a cycle counts only if it remains without the indeterminate transactions, because those may have
+ * aborted even if their writes were read.
  */
 function checkReadUncommitted(state: CheckState): LevelResult {
   if (state.inference.style === "list-append") {
@@ -140,9 +142,12 @@ function checkLostUpdate({ inference, callerOf, anomalies }: CheckState): LevelR
 
 /**
  * Rewrites the inferred dependencies for cursor stability (PL-CS in Adya, MIT 1999, §4.1), assuming that every read
- * uses a cursor. A transaction's last read of a key before it writes that key excludes other writers, so that read is
- * kept. Any other read implies only that its writer came first. It is therefore moved to a fresh key that no other
- * transaction writes.
+ * uses a cursor.
+ *
+ * - A transaction's last read of a key before it writes that key holds the cursor, which excludes other writers. That
+ *   read is retained.
+ * - Any other read implies only that its writer came first. It is moved to a fresh key that no other transaction
+ *   writes.
  */
 function restrictToCursorReads(inference: Inference): Inference {
   const { transactions } = inference;

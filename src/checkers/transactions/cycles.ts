@@ -27,8 +27,8 @@ const SEARCH_STEPS = 400_000;
  */
 export class CycleSearchBuffers {
   /**
-   * For each search state (see `CycleSearch`): the last search that visited it, the incoming edge, and the previous
-   * state.
+   * Three arrays indexed by search state (see `CycleSearch`): the last search that visited the state, the edge that led
+   * to it, and the previous state.
    */
   readonly visited: Int32Array;
   readonly via: Int32Array;
@@ -175,9 +175,12 @@ function classifyCycle(cycle: readonly Dependency[]): string {
 
 /**
  * Returns Adya's name for a cycle, taking its history into account. A write-only cycle is G0 only if every version in
- * it was definitely installed in that order. That is uncertain in two cases: an indeterminate transaction may have
- * aborted, and the version order of registers is inferred from reads. The cycle is then reported as G1c, since the
- * reads behind it either form a G1c cycle or are dirty.
+ * it was definitely installed in that order. That is uncertain in two cases:
+ *
+ * - The cycle includes an indeterminate transaction, which may have aborted.
+ * - The history uses registers, whose version order is inferred from reads.
+ *
+ * The cycle is then reported as G1c, because the reads that reveal it either form a G1c cycle or are dirty.
  */
 export function classifyCycleInHistory(
   { style, transactions }: Inference,

@@ -118,9 +118,11 @@ function addOverwrites(
 }
 
 /**
- * Adds edges for transactions that both read a version and write a later one. They cannot use the intermediate gate
- * node, which would create a self-loop, so the first of them gets direct edges. If there are several, each must precede
- * the others. That is a lost update, and a ring of edges is enough to show it.
+ * Adds edges for transactions that both read a version and write a later one. Routing their edges through the shared
+ * intermediate node (the gate) would make each depend on itself, so the first of them gets direct edges.
+ *
+ * If there are several such transactions, each must precede the others. That is a lost update, and a ring of edges is
+ * enough to show it.
  */
 function addReadersThatWrite(
   both: readonly number[],

@@ -7,7 +7,7 @@ import type { Inference, Version } from "./inference.ts";
 
 /** A dependency with a custom explanation, for edges that do not follow from the versions alone. */
 export interface ExplainedDependency extends Dependency {
-  /** Formats the explanation, given a function that names `from`, `to` and the transactions in `because`. */
+  /** Formats the explanation, given a function that names `from`, `to` and the transactions in `evidence`. */
   readonly tell?: (names: (transaction: number) => string) => string;
   /** Returns the other transactions that the explanation mentions. */
   readonly because?: () => readonly number[];

@@ -2,7 +2,9 @@ import { toKeyString, microOperationsOf, type Value } from "../../history/index.
 import type { Inference, Version } from "./inference.ts";
 import { identity } from "./steps.ts";
 
-/** A read of another transaction's write, or of a version that the reader had already overwritten. */
+/**
+ * A read of another transaction's write, or of a version that the reading transaction had itself already overwritten.
+ */
 export interface OrderedExternalRead {
   readonly read: Version;
   /** Whether the transaction had already written the key. */

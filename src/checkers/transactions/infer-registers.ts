@@ -25,8 +25,10 @@ interface ExternalRead {
 
 /**
  * Infers the direct dependencies in a history of register transactions. It assumes that each value is written once per
- * key, so that a read identifies its writer. Only two facts about version order are known: the initial version comes
- * first, and a transaction that reads anything from another transaction follows it on every key that both write.
+ * key, so that a read identifies its writer. Only two facts about version order are known:
+ *
+ * - The initial version comes first.
+ * - If T2 reads anything from T1, then T2's version follows T1's on every key that both write.
  */
 export function inferRegisters(operations: readonly Operation[], initial: Initial = null): Inference {
   const steps = readSteps(operations);
@@ -146,8 +148,8 @@ function joinVersions(
   const versionOf = (operation: number, { key, value }: Step): Version => {
     const write = writes[key]!.get(identity(value))!;
     if (write.operation === operation) return byWrite.get(write)!;
-    // Another transaction wrote the same value and gets all the reads of it, so this write gets a separate version with
-    // no readers.
+    // Another transaction wrote the same value, and all reads of the value are attributed to that transaction. This
+    // write therefore gets a separate version with no readers.
     const version = createVersion(key, value, numbers[operation]!);
     unread.push(version);
     return version;

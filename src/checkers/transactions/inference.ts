@@ -17,11 +17,11 @@ export interface Version {
   readonly writer: number;
   /** The position in the key's version order: -1 for the initial version, or undefined if unknown. */
   readonly position: number | undefined;
-  /** The transactions that read this version from outside, as opposed to reading their own write. */
+  /** The transactions that read this version, excluding its writer. */
   readers: number[];
   /**
-   * The writers of versions known to come later. For lists, these are all possible immediate successors; for registers,
-   * a subset.
+   * The writers of versions known to come later. For lists, these are the writers of every version that may come
+   * immediately next. For registers, only some of the later writers are known.
    */
   later: number[];
 }

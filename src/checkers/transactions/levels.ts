@@ -52,8 +52,7 @@ const ORDERS = {
 export type OrderLevel = keyof typeof ORDERS;
 
 /**
- * The budget is divided by this number to give the limit of a potentially unbounded search, so that no level starves
- * the others.
+ * A potentially unbounded search may use the step budget divided by this number, so that no level starves the others.
  */
 const BUDGET_DIVISOR = 5;
 
@@ -107,9 +106,9 @@ export function checkMonotonicAtomicView(state: CheckState): LevelResult {
 }
 
 /**
- * Returns undefined if some version order explains all reads. Otherwise, every order has a transaction that observed
- * another transaction but missed one of its writes. That is a cycle with a single anti-dependency, so it is reported as
- * G-single.
+ * Checks that some version order explains all reads, and returns undefined if one does. Otherwise, in every order, some
+ * transaction observed another transaction but missed one of its writes. That is a cycle with a single anti-dependency,
+ * so it is reported as G-single.
  */
 function checkVisibility(state: CheckState, seen: "direct" | "monotonic"): LevelResult | undefined {
   const { inference, budget } = state;
@@ -206,8 +205,9 @@ function explainUnsatisfiable(
   const part = findCore(state.inference, formOfPart, evidence, budget);
   const form = formOf(level, part.transactions.length);
   const ofPart = { ...state, inference: part };
-  // Try the weakest time order first. A derived edge can depend on session or real-time order even if the cycle has no
-  // such edge, and the anomaly should get the `-process` or `-realtime` suffix only if it needs that order.
+  // Try no time order first, then session order, then real-time order. The anomaly should get the `-process` or
+  // `-realtime` suffix only if it needs that order. The cycle's edges do not show this, because a derived edge can
+  // itself depend on session or real-time order.
   for (const time of TIMES.slice(0, TIMES.indexOf(form.time) + 1)) {
     if (budget.exceeded !== undefined) break;
     const result = explainNoOrder(ofPart, { ...form, time }, budget);

@@ -15,8 +15,8 @@ export function hasRealTimeOrder(
 ): boolean {
   const { nodes, starts, targets, kinds } = graph;
   /**
-   * For each node, the number of unscheduled predecessors, plus 1 for a start node whose invocation has not been
-   * reached.
+   * For each node, the number of unscheduled predecessors. A transaction's start node counts 1 more until the time
+   * cursor reaches the transaction's invocation.
    */
   const waiting = new Int32Array(nodes);
   for (let edge = 0; edge < targets.length; edge++)

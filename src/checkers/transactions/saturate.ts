@@ -95,8 +95,8 @@ class Saturator {
   }
 
   /**
-   * Returns the node of `writer` that an earlier writer of the same key must commit before. This is its snapshot under
-   * snapshot isolation, and its commit otherwise.
+   * Returns the graph node of `writer` that must follow the commit of any earlier writer of the same key. This is the
+   * snapshot node under snapshot isolation, and the commit node otherwise.
    */
   #mark(writer: number): number {
     const { begin, end } = this.#form.layout;

@@ -2,7 +2,10 @@ import { countLeading } from "../../base/index.ts";
 import { visitTimeOrder } from "./dependencies.ts";
 import type { Inference } from "./inference.ts";
 
-/** The maximum total size of the vector clocks. Larger histories compute visibility per transaction instead. */
+/**
+ * The maximum total number of vector clock entries. For larger histories, visibility is computed by a graph walk per
+ * transaction instead.
+ */
 const MAX_CLOCK_CELLS = 1 << 24;
 
 /**

@@ -21,8 +21,8 @@ export type VisibilityResult = readonly ExplainedDependency[] | "valid" | "runni
 export type VisibilityRule = "monotonic" | "direct" | "transitive" | "causal";
 
 /**
- * An inferred write order. `reader` observed the transaction `before`, but read another version (`read`) of a key that
- * `before` wrote. `before` must therefore precede that version's writer.
+ * An inferred write order. `reader` observed the transaction `before`, which wrote some key. Yet `reader` read a
+ * different version of that key, `read`. So `before` must precede the writer of `read`.
  */
 interface InferredOrder {
   readonly before: number;

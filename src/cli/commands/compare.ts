@@ -58,8 +58,8 @@ async function compareVariants(
     const { scenario, limits } = variant.value;
     const run = createRun(scenario, limits);
     await complete(run, limits.shouldStop, cancellation);
-    // The violations that the scenario expects apply only to its unmodified run, not to a variant. The exception is a
-    // variant that overrides `checks`.
+    // A violation that the scenario expects is required only in its unmodified run. In a variant it is allowed but not
+    // required, unless the variant overrides `checks`.
     const isVariant = set.length > 0 && !set.some(([path]) => path.startsWith("checks"));
     // Omit an interrupted variant, because its metrics cover less time than the others.
     const result =
@@ -86,7 +86,10 @@ async function compareVariants(
   return worstExitCode(code, EXIT.unknown);
 }
 
-/** Returns the distinct overrides that the claims define, preceded by an empty list for the unmodified scenario. */
+/**
+ * Returns the distinct lists of setting overrides that the scenario's claims define. The first list is empty and
+ * represents the unmodified scenario.
+ */
 function variantSettings({ claimsElsewhere }: Scenario): (readonly SettingText[])[] {
   const known = new Map<string, readonly SettingText[]>([["[]", []]]);
   for (const { set } of claimsElsewhere) known.set(JSON.stringify(set), set);

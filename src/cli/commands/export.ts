@@ -52,8 +52,8 @@ async function exportFile(
     if (saved !== undefined && facts.fingerprint !== undefined)
       warnOnFingerprintMismatch(saved, facts.fingerprint);
     if (cancellation.why !== undefined) {
-      // If the run has more than `PREFIX_EVENTS` events, `writeExport` has already reported which events the file
-      // covers.
+      // Say where the run stopped, unless it has more than `PREFIX_EVENTS` events. In that case, `writeExport` has
+      // already reported which events the file covers.
       const { events, nowUs } = run.cluster;
       const extent =
         events <= PREFIX_EVENTS && outcome !== "done"

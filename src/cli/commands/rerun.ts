@@ -79,7 +79,7 @@ function checkPlugins(
   given: readonly string[],
 ): InputError[] {
   const hashes = given.map(hashPlugin);
-  // The command reports a plugin that cannot be read.
+  // If a plugin cannot be read, skip the comparison. The recorded command reports that error when it loads the plugin.
   if (hashes.includes(undefined)) return [];
   const unmatched = recorded.filter(({ sha256 }) => !hashes.includes(sha256));
   if (given.length < new Set(recorded.map(({ sha256 }) => sha256)).size)
@@ -137,7 +137,10 @@ function readRecord(name: string): Result<Recorded | undefined, readonly InputEr
   return fail(`invalid record at ${path.join(".")}: ${message}`);
 }
 
-/** Explains why output without a record cannot be rerun. Returns undefined for a file that `lightcone run` may open. */
+/**
+ * Returns the reason why a file that has no `rerun` record cannot be rerun. Returns undefined if the file may be a
+ * scenario, saved run or trace, which needs no record because `lightcone run` opens it directly.
+ */
 function explainMissingRecord(text: string, file: string): string | undefined {
   if (/\.ya?ml$/.test(file) || isRunFile(text) || readTraceFile(text, file) !== undefined) return undefined;
   if (/^(?:.*,)?seed,fingerprint,/.test(text))

@@ -111,7 +111,7 @@ async function runUntilCanceled<Job, Output>(
 
 /** The outcome of an experiment whose jobs are runs of a scenario. */
 export interface ExperimentOutcome extends ExecutionOutcome {
-  /** The exit code of the worst run. */
+  /** The most severe exit code of any run. */
   readonly code: ExitCode;
   readonly skippedFaultRuns: SkippedFaultRuns | undefined;
 }
@@ -148,9 +148,9 @@ export async function executeRuns(
   return { ...outcome, code, skippedFaultRuns: warnings.skippedFaultRuns };
 }
 
-/** Returns an experiment that consists of the jobs whose rows are not in `known`. */
+/** Returns an experiment that runs only the jobs whose rows are not in `resumedRows`. */
 function resume(experiment: Experiment, known: RowsReader): Experiment {
-  /** The known rows of the current round. */
+  /** The rows of the current round that were read from the checkpoint instead of being computed. */
   let prefix: readonly SweepRow[] = [];
   return {
     next() {

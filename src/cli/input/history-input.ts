@@ -46,7 +46,10 @@ export async function readHistoryStream(stream: Readable): Promise<Uint8Array[]>
   return parts;
 }
 
-/** Converts the chunks of a stream to the source of a history. */
+/**
+ * Combines the chunks of a stream into input for the history parser: one byte array if the stream is small, or else
+ * lazily decoded text chunks.
+ */
 export function joinChunks(parts: readonly Uint8Array[]): Uint8Array | TextChunks {
   const length = parts.reduce((sum, part) => sum + part.length, 0);
   return length <= SMALL_FILE_BYTES ? Buffer.concat(parts) : { length, pieces: () => decode(parts) };

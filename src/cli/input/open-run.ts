@@ -22,7 +22,10 @@ export interface OpenedRun {
   readonly saved?: SavedFingerprint;
 }
 
-/** Adds the flags for a single run. `time` is the help text of `--time-limit`, whose meaning depends on the command. */
+/**
+ * Adds the flags for a single run. `timeLimitHelp` is the help text of `--time-limit`, whose meaning depends on the
+ * command.
+ */
 export function addRunFlags(command: Command, time: string): Command {
   return command
     .addArgument(scenarioArgument())

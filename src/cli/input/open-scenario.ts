@@ -70,8 +70,8 @@ export function openScenario(
 }
 
 /**
- * Returns the conflicts among the settings. If there are none, prints a warning for each key inside a `--set` map that
- * has no effect because the command sets that key itself.
+ * Returns the conflicts among the settings. If there are none, prints a warning for each ignored key: a key inside a
+ * map-valued `--set` that the command overrides.
  */
 export function checkSettings(source: SweepSource, later: LaterSettings): InputError[] {
   const conflicts = findSettingConflicts(source, later);

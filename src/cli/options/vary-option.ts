@@ -34,7 +34,7 @@ export function varyOption(): Option {
     .default([], "none");
 }
 
-/** Maximum number of sample points, analogous to the limit on combinations. */
+/** Maximum value of `--sample`. It equals the limit on the number of combinations in a sweep. */
 const MAX_POINTS = 100_000;
 
 export function sampleOption(): Option {

@@ -51,7 +51,7 @@ function halfWidthOf(low: number, high: number): number {
 }
 
 /**
- * Returns the table cells for a mean over `all` runs, such as `234.1 ms  229.6 to 238.5  ±1.9%`, and a note about
+ * Returns the table cells for a mean over `totalRuns` runs, such as `234.1 ms  229.6 to 238.5  ±1.9%`, and a note about
  * excluded data.
  */
 function formatMeanCells(metric: string, mean: MeanOfRuns, all: number): readonly string[] {
@@ -85,7 +85,10 @@ function formatMeanCells(metric: string, mean: MeanOfRuns, all: number): readonl
   ];
 }
 
-/** Returns the table cells for a metric over `all` runs: a fraction of the runs if it is boolean, and a mean otherwise. */
+/**
+ * Returns the table cells for a metric over `totalRuns` runs: a fraction of the runs if the metric is boolean, and a
+ * mean otherwise.
+ */
 export function formatMetricCells(name: string, mean: MeanOfRuns, all: number): readonly string[] {
   if (!isBooleanMetric(name) || mean.value === undefined) return formatMeanCells(name, mean, all);
   const passed = Math.round(mean.value * mean.runs);
@@ -135,7 +138,7 @@ export function formatProportionCells(
 ): readonly string[] {
   if (value === undefined) return ["–", "", "no run could decide it"];
   const points = (proportion: number): string => String(toPercent(proportion, 1));
-  // Reserve 0% and 100% for exactly no runs and all runs.
+  // Print 0% only if no run passed, and 100% only if every run passed.
   const isRoundedAway = passed > 0 && passed < runs && ["0", "100"].includes(points(value));
   return [
     `${isRoundedAway ? (value < 0.5 ? "<0.1" : ">99.9") : points(value)}%`,

@@ -39,8 +39,8 @@ export function formatWallTime(ms: number): string {
 }
 
 /**
- * Formats a number with enough decimals for two significant digits of its interval's half-width. Without an interval,
- * uses enough decimals that the fractional part is not rounded away.
+ * Formats an estimate with enough decimals to show two significant digits of `halfWidth`, the half-width of its
+ * confidence interval. If `halfWidth` is 0, uses enough decimals that the fractional part is not rounded away.
  */
 export function formatEstimateValue(value: number, half: number): string {
   if (half > 0) return withSeparators(value.toFixed(decimalPlacesFor(half)));

@@ -6,15 +6,20 @@ import { printLine, formatThousands } from "./print.ts";
 /** Number of events that can be replayed, evaluated and exported in a fraction of a second. */
 export const PREFIX_EVENTS = 5_000;
 
-/** Wall-clock limit for replaying a prefix, in milliseconds. */
+/** Wall-clock limit for replaying the first events of an interrupted run, in milliseconds. */
 const PREFIX_MS = 300;
 
 /** Number of events between clock reads. An event can take milliseconds if a metric is updated after each one. */
 const STEP_EVENTS = 16;
 
 /**
- * Advances a run until it has `maxEvents` events in total, reaches `untilUs` (by default its next sample time), or
- * `performance.now()` passes `endMs`. Slice boundaries do not affect the result of the run.
+ * Advances a run until the first of these limits:
+ *
+ * - The run has executed `maxEvents` events in total.
+ * - Virtual time reaches `untilUs`. Default: the run's next sample time.
+ * - `performance.now()` passes `endMs`.
+ *
+ * How a run is divided into such slices does not affect its result.
  */
 export function advanceSlice(
   run: Run,
@@ -36,7 +41,7 @@ export function advanceSlice(
  * Replays the start of an interrupted run that is too large to process within a second, and prints how to reproduce the
  * whole run.
  *
- * @param what - The output that will be generated from the replay, such as "The export".
+ * @param outputLabel - The output that will be generated from the replay, such as "The export".
  * @param isSimulated - Whether the simulation reached its end, in which case no `--until` hint is needed.
  */
 export function replayPrefix({ scenario, seed, cluster }: Run, what: string, isSimulated: boolean): Run {

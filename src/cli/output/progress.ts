@@ -13,7 +13,10 @@ export class Progress {
   #lastMs = this.#startMs;
   #shown = false;
 
-  /** Displays the percentage `done` of `all` (both ≥ 0), a `count` of `what`, and the estimated remaining time. */
+  /**
+   * Displays `done` as a percentage of `total` (both ≥ 0), then `count` with its `label` (such as "runs"), then the
+   * estimated remaining time.
+   */
   update(done: number, all: number, what: string, count: number): void {
     const nowMs = performance.now();
     if (!this.#isDue(nowMs)) return;

@@ -62,7 +62,8 @@ export function addWarnings(command: Command): void {
       minimize?: string;
       condition?: string;
     }>();
-    // Include the metrics of a search condition, because a setting may take effect only when they are measured.
+    // Add the settings that make the runs evaluate the search condition, as the command will. Some scenario settings
+    // have an effect only if a metric of the condition is measured.
     const measured = condition === undefined ? [] : conditionSettings(parseSearchCondition(condition));
     const file = command.args[0]!;
     // A single run prints its own warnings.

@@ -2,7 +2,10 @@ import type { Redis } from "ioredis";
 import { ENGINE } from "../../scenario/index.ts";
 import { printLine } from "../output/print.ts";
 
-/** `sweep` stands for any experiment. Other engine versions look for this name to report a version mismatch. */
+/**
+ * The kind of process that owns a Redis connection. `sweep` is used for every kind of experiment. Other engine versions
+ * look for these names to report a version mismatch.
+ */
 type Role = "sweep" | "worker";
 
 /**

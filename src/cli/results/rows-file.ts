@@ -198,7 +198,7 @@ export class RowsWriter {
   #rows: number;
   #bytes: number;
 
-  /** @param after - A reader of the same file. Writing continues after the file's last complete row. */
+  /** @param resumed - A reader of the same file. Writing continues after the file's last complete row. */
   constructor(file: string, head: RowsHeader, after?: RowsReader) {
     this.#file = file;
     if (after !== undefined) {

@@ -9,7 +9,10 @@ await loadThreadPrograms();
 
 export interface Verified {
   readonly result: DeterminismReport;
-  /** Present for a saved run whose two executions agree. */
+  /**
+   * The comparison with the saved fingerprint. Present only if the file is a saved run and both executions gave the
+   * same result.
+   */
   readonly comparison?: Comparison;
 }
 

@@ -17,8 +17,8 @@ const MAX_PROCESSES = 3;
  * write writes n, and processes and keys are numbered in order of appearance. A read returns null or any value written
  * to its key.
  *
- * With `byClock`, yields all interleavings of the processes. Otherwise the processes run one after another, because
- * models that ignore time cannot distinguish interleavings.
+ * With `usesRealTime`, yields all interleavings of the processes. Otherwise the processes run one after another,
+ * because models that ignore time cannot distinguish interleavings.
  *
  * Omits histories that have no read or that read an unwritten value, because all models give them the same verdict.
  */

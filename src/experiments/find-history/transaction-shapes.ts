@@ -30,7 +30,7 @@ export function* transactionShapesOf(size: number): Generator<TransactionShape> 
     for (const skeleton of skeletonsOf(size, transactions, [])) yield* withReadValues(skeleton);
 }
 
-/** Extends `before` with `transactions` more transactions that have `left` steps in total. */
+/** Extends `prefix` with `transactions` more transactions that have `remainingSteps` steps in total. */
 function* skeletonsOf(left: number, transactions: number, before: Skeleton): Generator<Skeleton> {
   if (transactions === 0) {
     if (left === 0 && before.some(({ steps }) => steps.some(([f]) => f === "r"))) yield before;

@@ -15,7 +15,9 @@ export interface BranchPoint {
   visits: number;
 }
 
-/** No branch point is created within this time of the end of the period in which faults can occur. */
+/**
+ * No branch point is created this close to the end of the fault period, the part of a run in which faults can occur.
+ */
 const END_MARGIN_US = 20_000;
 
 /**

@@ -30,7 +30,7 @@ export interface CampaignResult {
   readonly tried: FuzzCoverage;
   /** The coarse cluster states reached (see `abstractState`). */
   readonly states: readonly string[];
-  /** The pairs of fault kind and message type that coincided in the first trial. */
+  /** The pairs of fault kind and message type that coincided in the first trial, such as `crash × AppendEntries`. */
   readonly coincidences: readonly string[];
 }
 

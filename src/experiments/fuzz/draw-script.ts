@@ -11,7 +11,9 @@ export interface Traffic {
   readonly gapUs: number;
 }
 
-/** Generates the action of a scripted operation. `fresh` is a number that no other operation in the script uses. */
+/**
+ * Generates the action of a scripted operation. `uniqueValue` is a number that no other operation in the script uses.
+ */
 type DrawOperation = (workload: FuzzWorkload, key: string, fresh: number, random: FuzzRandom) => RawScenario;
 
 const register: DrawOperation = ({ mix = { read: 50, write: 40, cas: 10 } }, key, fresh, rng) => {

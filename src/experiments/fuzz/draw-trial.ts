@@ -21,7 +21,7 @@ export interface Campaign {
 }
 
 /**
- * Time from the end of the last fault to the liveness probe, an operation that must succeed. `PROBE_WAIT_US` is the
+ * Time from the end of the fault period to the liveness probe, an operation that must succeed. `PROBE_WAIT_US` is the
  * time from the probe to the end of the run.
  */
 const RECOVERY_US = 700_000;

@@ -43,7 +43,9 @@ export interface VariedParam {
 
 const PRESERVED_SECTIONS = ["lightcone", "cluster", "services", "network", "clients"];
 
-/** Workload settings that determine which operations run and when. A trial replaces them with a script. */
+/**
+ * Workload settings that determine which operations run and when. Each fuzz run replaces them with a generated script.
+ */
 const DRAWN_BY_TRIALS = [
   "clients",
   "rate",
@@ -62,7 +64,10 @@ const DRAWN_BY_TRIALS = [
   "elements",
 ];
 
-/** For `findSettingConflicts`: the paths that trials replace or omit. */
+/**
+ * The scenario paths that `--set` must not change, each with the reason: fuzz runs replace or omit them. See
+ * `findSettingConflicts`.
+ */
 export const RESERVED_BY_FUZZ: Readonly<Record<string, string>> = {
   seed: "each trial has its own seed; use --seed for another search",
   ...reserve(["faults", "nemesis"], "each trial draws its own faults"),
@@ -135,9 +140,10 @@ export function highestClientIn(kept: RawScenario): number {
 }
 
 /**
- * Returns the checks that the fuzzer skips because they would fail immediately and mask other failures: those whose
- * violation the scenario expects, and consistency models that the scenario does not list. The latter are skipped
- * because not every store guarantees a consistency model.
+ * Returns the checks that the fuzzer skips, because they could fail immediately and mask other failures:
+ *
+ * - Checks that the scenario expects to be violated.
+ * - Consistency models that the scenario does not list under `checks`. Not every store guarantees a consistency model.
  */
 function findSkippedChecks({ violations, checks, document }: Scenario): FuzzTarget["skippedChecks"] {
   return checks.flatMap((name): FuzzTarget["skippedChecks"] => {

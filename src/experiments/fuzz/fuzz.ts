@@ -29,7 +29,7 @@ export function runFuzzJob(job: FuzzJob, runner: TrialRunner): FuzzJobResult {
 export interface FuzzResult {
   readonly runs: number;
   readonly events: number;
-  /** One failure for each set of properties that a minimal scenario violates. */
+  /** The shrunk failures. Properties that the same minimal scenario violates are reported as one failure. */
   readonly failures: readonly Failure[];
   /** A failure that was found but not shrunk because time ran out. */
   readonly unfinished?: FuzzFinding;
@@ -37,8 +37,8 @@ export interface FuzzResult {
   /** The pairs of fault kind and message type that coincided, such as `crash × AppendEntries`. */
   readonly coincidences: readonly string[];
   /**
-   * `count` is the number of distinct coarse cluster states reached (see `abstractState`). `late` is how many of them
-   * were first reached in the last `lateRuns` runs, which are roughly the last quarter of the search.
+   * `count` is the number of distinct coarse cluster states reached (see `abstractState`). `recent` is how many of them
+   * were first reached in the last `recentRuns` runs, which are roughly the last quarter of the search.
    */
   readonly states: { readonly count: number; readonly recent: number; readonly recentRuns: number };
 }
@@ -56,7 +56,7 @@ export class Fuzzer implements Experiment<FuzzJob, FuzzJobResult> {
   readonly isPipelined = true;
   readonly #plan: FuzzPlan;
   readonly #early = new Map<number, CampaignResult>();
-  /** Violations waiting to be shrunk. The first is in progress if `#isReducing` is set. */
+  /** Violations waiting to be shrunk. The first is in progress if `#isShrinking` is set. */
   readonly #finds: FuzzFinding[] = [];
   readonly #failures: Failure[] = [];
   #isReducing = false;
@@ -67,7 +67,7 @@ export class Fuzzer implements Experiment<FuzzJob, FuzzJobResult> {
   #tried = EMPTY_COVERAGE;
   readonly #coincidences = new Set<string>();
   readonly #states = new Set<string>();
-  /** The totals after each campaign. */
+  /** The cumulative numbers of runs and of distinct states after each campaign. */
   readonly #growth = [{ runs: 0, states: 0 }];
 
   constructor(plan: FuzzPlan) {
@@ -142,8 +142,8 @@ export class Fuzzer implements Experiment<FuzzJob, FuzzJobResult> {
   }
 
   /**
-   * Returns whether a known failure covers the property. Properties that one minimal scenario violates count as one
-   * failure.
+   * Returns whether an already shrunk failure violates the property, in which case the property needs no failure of its
+   * own.
    */
   #isKnown(property: string): boolean {
     return this.#failures.some(({ properties }) => properties.includes(property));
@@ -176,8 +176,8 @@ export function whyInconclusive(
 ): string | undefined {
   if (runs === 0) return "no run finished";
   const unchecked = checked.filter((name) => coverage.undecided[name] === runs);
-  // A program's invariants (named `program/name`) are checked by default, even those that its options turn off. An
-  // invariant without a verdict therefore counts only if no other property has a verdict either.
+  // A program's invariants (named `program/name`) are checked by default, even those that the program's options turn
+  // off. So an invariant without a verdict makes the search inconclusive only if no property at all has a verdict.
   const isMissing = unchecked.length === checked.length || unchecked.some((name) => !name.includes("/"));
   return isMissing ? `no run gave a verdict on ${unchecked.join(", ")}` : undefined;
 }

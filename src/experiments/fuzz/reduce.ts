@@ -35,8 +35,8 @@ export function reduce(
     onSmaller?.(property === PROGRESS ? stuckFinding(data) : { ...find, ...trialViolations(trial)[0], data }),
   );
   if (property === PROGRESS) return { ...stuckFinding(value), properties: [PROGRESS], isSmallest: isDone };
-  // Rerun with all required checks. If some no longer apply to the shrunk scenario and make it invalid, run it with its
-  // own checks instead.
+  // Rerun the shrunk scenario with all required checks. If some of those checks no longer apply, the scenario fails
+  // validation. In that case, run it with only the checks that it lists.
   const broken = trialViolations(runner.run({ ...value, checks: demanded }) ?? runner.run(value)!);
   const properties = broken.map((one) => one.property);
   const violation = broken.find((one) => one.property === property);

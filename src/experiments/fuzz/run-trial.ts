@@ -13,11 +13,11 @@ const FILE = "trial.yaml";
 const MAX_CHECK_POLLS = 30;
 
 /**
- * Number of events between calls to `onLook`. This is frequent enough to catch a leader that has only just announced
+ * Number of events between calls to `onObserve`. This is frequent enough to catch a leader that has only just announced
  * itself.
  */
 const OBSERVE_INTERVAL = 12;
-/** Event count after which `onLook` is no longer called. */
+/** Event count after which `onObserve` is no longer called. */
 const MAX_OBSERVED_EVENTS = 50_000;
 
 /** A finished trial run. */
@@ -89,8 +89,8 @@ export function trialViolations({ result, cluster }: Trial): PropertyViolation[]
 }
 
 /**
- * Returns the time of an event that violated an invariant or completed an operation, or the end of the run if there is
- * none.
+ * Returns the time of an event that violated an invariant or completed an operation. Falls back to the end of the run
+ * if the event did neither.
  */
 function timeOf(event: number | undefined, { violations, history, spec }: Run["cluster"]): number {
   const shown = [...violations, ...valuesOf(history)].find((one) => one.event === event);

@@ -8,9 +8,10 @@ export interface Bounds {
    * - `once`: each message is delivered once, at any time.
    * - `lossy`: like `once`, and dropping a message is a separate step.
    * - `set`: a message stays in flight and can be delivered any number of times, as in most TLA+ specifications.
-   * - `late`: like `once`, but a delivery that the node would ignore is skipped, so the message stays in flight. This
-   *   misses no invariant violation: a message need never arrive, so the state before such a delivery allows everything
-   *   that the state after it does. This model cannot check liveness.
+   * - `late`: like `once`, but a message that its receiver would ignore is not delivered and stays in flight.
+   *
+   * The `late` model cannot check liveness, but it misses no invariant violation. A message need never arrive, so
+   * anything that can happen after an ignored delivery can also happen without it.
    */
   readonly messages: "late" | "once" | "lossy" | "set";
   /** Whether an fsync completes in the step that issues it, so that no crash can intervene. */

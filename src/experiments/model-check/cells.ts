@@ -81,12 +81,12 @@ export const MOVE_WIDTH = 5;
 export class Cells {
   readonly events = new Events();
   readonly localOf = new IntList();
-  /** The offset of each cell's first move. See `endOf`. */
+  /** For each cell, the offset in `moves` of its first move, or -1 until `endOf` has computed its moves. */
   readonly firstMove = new IntList();
   readonly moves = new IntList();
   /** Packed message lists: a length, followed by pairs of receiver and message. The list at offset 0 is empty. */
   readonly sent = new IntList();
-  /** The bounds on local state that have prevented at least one step. */
+  /** Which of `maxTerms` and `maxEntries` have prevented at least one step. */
   readonly reached = new Set<"maxTerms" | "maxEntries">();
   /** A bit mask of the client operations that succeed in some interleaving. */
   succeeded = 0;
@@ -260,12 +260,12 @@ export class Cells {
   }
 
   /**
-   * Returns the offset in `#stepsTaken` of the result of applying an event to a local state. The result has four
+   * Returns the offset in `#stepResults` of the result of applying an event to a local state. The result has four
    * fields:
    *
    * 0. The next local state, or -1 if it is out of bounds.
    * 1. The offset of the sent messages.
-   * 2. 1 if the program refused the event.
+   * 2. 1 if the program ignored the event.
    * 3. The bit mask of the client operations that succeeded.
    */
   #stepAt(local: number, event: number): number {
@@ -289,7 +289,7 @@ export class Cells {
     return true;
   }
 
-  /** Returns the message IDs of a list, in send order. */
+  /** Returns the IDs of the messages in the list at the given offset in `sent`, in send order. */
   messagesIn(list: number): readonly number[] {
     const { data } = this.sent;
     return Array.from({ length: data[list]! }, (_, index) => data[list + 2 + 2 * index]!);

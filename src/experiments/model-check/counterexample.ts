@@ -8,7 +8,7 @@ const PRESERVED_SECTIONS = ["cluster", "services"] as const;
 
 /**
  * Formats a path as an ordinary scenario with manual scheduling, whose fault plan executes one step per millisecond.
- * `what` describes the violation, and `check` names the violated invariant, if any.
+ * `description` describes the violation, and `check` names the violated invariant, if any.
  */
 export function formatCounterexample(
   scenario: Scenario,

@@ -20,7 +20,10 @@ export class EventBudget {
     this.#bounds = bounds;
   }
 
-  /** Returns the packed consumption after an event of this cost, or -1 if the bounds forbid the event. */
+  /**
+   * Adds an event's cost to `spent`, the packed counters of the budget used so far. Returns the new counters, or -1 if
+   * the bounds forbid the event.
+   */
   spend(spent: number, cost: number): number {
     if (cost >= Cost.operation) {
       const bit = 1 << (3 * COUNTER_BITS + cost - Cost.operation);

@@ -47,8 +47,9 @@ function countFrom(
       if (sleeping.some((one) => one.node === node && one.event === event && one.cost === cost)) continue;
       if (left.depth === 0) left.steps = 0;
       if (--left.steps < 0) return count;
-      // Sleep set: a move that was already explored stays excluded, because another interleaving covers it. Moves at
-      // the same node as this move do not commute with it, so they become eligible again.
+      // Sleep set: a move that was already explored stays excluded, because another interleaving covers it. Moves of
+      // the node that just moved are the exception. They do not commute with the move just taken, so they become
+      // eligible again.
       const stillAsleep = sleeping.filter((one) => one.node !== node);
       left.depth--;
       count += countFrom(search, next, stillAsleep, left);

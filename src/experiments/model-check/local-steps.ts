@@ -19,7 +19,7 @@ export interface LocalStep {
   readonly sent: readonly Sent[];
   /** The operations, by index, that succeeded in this step. */
   readonly succeeded: readonly number[];
-  /** Whether the handler wrote nothing, which means that the program does not accept the event in this state. */
+  /** Whether the program ignored the event, which means that its handler wrote nothing to the node's state. */
   readonly isRefused: boolean;
 }
 

@@ -22,7 +22,7 @@ export interface Property {
   /** The invariant's name, or the condition. */
   readonly name: string;
   finding: Finding;
-  /** The violation, the reason for `unknown`, or a restriction of `holds`. */
+  /** Explains the finding: what was violated, why the finding is `unknown`, or a caveat on `holds`. */
   why?: string;
   /** Length of the shortest counterexample, or of the shortest witness for `sometimes`. */
   steps?: number;
@@ -47,7 +47,7 @@ export interface ModelCheckResult {
   readonly properties: readonly Property[];
   /** Nodes that make random choices, of which only one outcome was explored. */
   readonly randomizedNodes: readonly string[];
-  /** Settings of the scenario that apply only to runs. */
+  /** Settings of the scenario that the model checker ignores, such as `network` and `faults`. */
   readonly ignored: readonly string[];
 }
 
@@ -214,10 +214,10 @@ export class ModelChecker {
     for (const [index, property] of this.#properties.entries()) {
       const { kind, finding } = property;
       if (finding !== "unknown") continue;
-      // Invariants come first, in the same order as `watches`.
+      // `#properties` starts with the invariants, in the same order as `monitors`.
       const watch = this.search.past.watches[index];
       if (watch?.servesClients === true) {
-        // If no step changed what the invariant records, it may hold vacuously.
+        // If no step changed the invariant's ghost state (history variable), the invariant may hold vacuously.
         if (watch.ghosts.length === this.#initialGhosts[index]) {
           property.why =
             operations.length === 0

@@ -22,8 +22,8 @@ export function createImage(): NodeImage {
 }
 
 /**
- * Returns a key that is equal for two snapshots of a node if and only if they are equivalent. It omits the state's
- * `options`, which never change, and `observed`, on which no behavior depends.
+ * Returns a key that is equal for two snapshots of a node if and only if they are equivalent. The key omits two fields
+ * of the program state: `options`, which never changes, and `observed`, which does not affect behavior.
  */
 export function imageKey({ isUp, state, disk, timers }: NodeImage): string {
   if (!isUp) return `down ${diskKey(disk)}`;

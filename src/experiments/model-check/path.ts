@@ -26,7 +26,10 @@ export function pathTo(search: Search, parents: Int32Array, state: number): Path
   return states.reverse().map((next) => stepTo(search, vector, next));
 }
 
-/** Advances `vector` to a state whose representative is `next`. */
+/**
+ * Finds a move that leads from `vector` to the state `next`, up to symmetry. Applies the move to `vector` in place and
+ * returns it as a step.
+ */
 function stepTo(search: Search, vector: Int32Array, next: number): PathStep {
   const { cells, replicas } = search;
   const tried = vector.slice();

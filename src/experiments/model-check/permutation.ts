@@ -26,7 +26,9 @@ export class CellPermuter {
   readonly #locals: LocalSteps;
   readonly #specs: readonly NodeSpec[];
   readonly #nodes: readonly NodeId[];
-  /** Memo tables, by cell, local state or message, and by permutation. */
+  /**
+   * Cached results of permuting a cell, a local state or a message. Rows are their IDs, and columns are permutations.
+   */
   readonly #movedCells: Grid;
   readonly #movedLocals: Grid;
   readonly #movedMessages: Grid;

@@ -67,12 +67,12 @@ export class RecordingContext implements Context {
     return this.#programOf(group)?.server?.cancels === true;
   }
 
-  /** The model checker ignores `initiallyDown`. */
+  /** Always false, because the model checker ignores `initiallyDown` and starts every node. */
   isStoppedSpare(): boolean {
     return false;
   }
 
-  /** The model checker computes no metrics. */
+  /** Always empty, because only metrics need these calls and the model checker computes no metrics. */
   callsInDoubt(): ReadonlySet<number> {
     return new Set();
   }

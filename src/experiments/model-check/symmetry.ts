@@ -30,7 +30,9 @@ export class Symmetry {
    * Interned signatures: descriptions of a cell, local state or message in which node IDs are replaced by placeholders.
    */
   readonly #numbers = new Map<string, number>();
-  /** Memoized signatures, by cell, local state or message, and by node. */
+  /**
+   * Cached signatures. Rows are the IDs of cells, local states or messages, and columns are the node being examined.
+   */
   readonly #cellSignatures: Grid;
   readonly #localSignatures: Grid;
   readonly #messageSignatures: Grid;

@@ -32,7 +32,7 @@ export type Cost =
 export interface OptimizePlan {
   readonly points: readonly SweepSet[];
   readonly cost: Cost;
-  /** The constraint. It must hold in at least the fraction `share` of the runs. */
+  /** The constraint. It must hold in at least the fraction `probability` of the runs. */
   readonly condition: Condition;
   readonly share: number;
   readonly confidence: number;
@@ -62,7 +62,7 @@ export interface EvaluatedSetting {
   readonly missingCosts?: number;
   /** The reason for an infinite cost, from the first run that had one. */
   readonly whyUnbounded?: string;
-  /** For a latency cost, the requests that succeeded, summed over the runs. */
+  /** If the cost is a latency metric, the counts of the requests that it is computed from, summed over the runs. */
   readonly coverage?: Coverage;
   /** Absent before the first run. */
   readonly requests?: RequestCounts;
@@ -88,8 +88,8 @@ export interface EvaluatedSetting {
    */
   readonly evidence?: string;
   /**
-   * The result of repeating this setting with much longer runs. This is done only for the best setting and for slightly
-   * cheaper ones. These runs do not count toward `runs`, and the only verdict that they can change is `holds`.
+   * The result of repeating this setting with much longer runs, which is done only for the best setting and for
+   * slightly cheaper ones. Long runs do not count toward `runs`. They can overturn a `holds` verdict, but no other.
    */
   readonly longRuns?: LongRunResult;
   /** Why `longRuns` is absent, if the first long run was skipped. */
@@ -288,8 +288,9 @@ export class Optimizer implements Experiment {
   }
 
   /**
-   * Returns a confidence interval for the paired cost difference `one` minus `best`, plus the tolerance. For censored
-   * costs, it uses the smallest difference that the bounds allow. Returns undefined if there are too few runs.
+   * Returns a confidence interval for the cost of `one` minus the cost of `best`, paired by seed, plus the tolerance
+   * (see `COST_TOLERANCE`). For censored costs, it uses the smallest difference that the bounds allow. Returns
+   * undefined if there are too few runs.
    */
   #excessOf(one: Candidate, best: Candidate): Pick<Estimate, "low" | "high"> | undefined {
     if (best.totals.high === Infinity) return { low: -Infinity, high: -Infinity };
@@ -301,7 +302,10 @@ export class Optimizer implements Experiment {
     return meanInterval(createMoments(differences), this.#plan.confidence);
   }
 
-  /** Returns the settings that need more runs to show whether the measured cost of `leader` is the lowest. */
+  /**
+   * Returns the settings that need more runs to show whether `leader`, the cheapest setting so far, really has the
+   * lowest measured cost.
+   */
   #nextToCompare(leader: Candidate | undefined): Candidate[] {
     const { cost, mostRuns } = this.#plan;
     if (cost.kind === "known" || leader === undefined || this.#verdictOf(leader) !== "holds") return [];

@@ -16,14 +16,14 @@ export interface DirectRun {
   /** For each run that reached the target level, the time at which it first did. */
   readonly hitsUs: readonly number[];
   readonly maxLevel: number;
-  /** A few high levels, with the number of excursions that reached each. */
+  /** A few high levels, each with the number of excursions (rises above the baseline) that reached it. */
   readonly peaks: readonly { readonly level: number; readonly count: number }[];
   /**
    * Describes a random event that the scenario declares but that is too rare to be sampled by runs of this length, if
    * there is one.
    */
   readonly rareBranch: string | undefined;
-  /** The first run, if it reached the target level. */
+  /** The seed and hit time of the first run, if that run reached the target level. */
   readonly path: RarePath | undefined;
   /**
    * Set if the run was stopped before it used its event budget. It is then too short to test the assumptions of
@@ -38,7 +38,10 @@ const EVENTS_PER_SPLIT = 10_000;
  * ±6%.
  */
 const MAX_HITS = 1_000;
-/** Selects the entries of `peaks`: the levels reached by the highest, 5th, 20th and 100th highest excursions. */
+/**
+ * Ranks of the excursions whose maximum levels are reported in `peaks`: the highest, and the 5th, 20th and 100th
+ * highest.
+ */
 const PEAK_RANKS = [1, 5, 20, 100];
 /** Number of events in the sample run from which `findRareBranch` estimates how often each random event occurs. */
 const BRANCH_SAMPLE_EVENTS = 10_000;
@@ -79,7 +82,7 @@ export function observeDirectly(
   }
 
   heights.sort((one, other) => other - one);
-  // Also report the first level that was never reached, which is evidence too.
+  // Also report the lowest level that no excursion reached. Its count of 0 can contradict a splitting estimate, too.
   const levels = new Set([
     Math.min(threshold, maxLevel + 1),
     ...PEAK_RANKS.flatMap((rank) => heights[rank - 1] ?? []),

@@ -145,7 +145,10 @@ class Sampler {
     return { ...common, probability, path: { seed, reseeds, reachedUs: checkpoint.timeUs } };
   }
 
-  /** Returns runs that have just exceeded the baseline, and the mean time that they spent at or below it. */
+  /**
+   * Returns checkpoints of runs whose gauge has just exceeded the baseline, and the mean time that the gauge spent at
+   * or below the baseline before each.
+   */
   #leaveBaseline(): { readonly arrivals: readonly Arrival[]; readonly calmUs: number } {
     const { baseline, threshold, splits } = this.#plan;
     const arrivals: Arrival[] = [];
@@ -168,7 +171,10 @@ class Sampler {
     return { arrivals, calmUs: calmUs / splits };
   }
 
-  /** Returns the level that about one in seven pilot branches reaches. */
+  /**
+   * Chooses the next intermediate level by running pilot branches from `arrivals`. Returns the level that about one in
+   * seven of them reaches.
+   */
   #nextLevel(arrivals: readonly Arrival[], level: number): number {
     const { splits, threshold } = this.#plan;
     const highest = Array.from(

@@ -32,7 +32,7 @@ interface Branch {
 
 /** A run, with counts of the opportunities for each random choice. */
 interface Sample extends Pick<Run, "scenario" | "cluster"> {
-  /** The ratio of the run length of interest to this run's length. Counts are multiplied by it. */
+  /** The duration to extrapolate to, divided by this run's duration. Expected counts are multiplied by it. */
   readonly scale: number;
   readonly estimand: Estimand;
   /** By node, the requests that a client sent or a replica received. */
@@ -62,8 +62,8 @@ const TIMERS = new Set(
   ),
 );
 /**
- * The minimum number of times that a timer must fire. Timers are regular, so they need fewer samples than
- * `MIN_OCCURRENCES`.
+ * The minimum number of times that a timer must fire for a run to sample it. It is lower than `MIN_OCCURRENCES`, the
+ * minimum for random events, because timers are regular.
  */
 const MIN_PERIODS = 10;
 
@@ -124,8 +124,11 @@ export function findRareBranch(
 
 /**
  * Describes a reaction of the system, such as a failover or a rebalance, that occurred but too few times to be sampled
- * well. Its rate depends on the system's state, so it cannot be derived from the scenario. A reaction during the
- * warm-up counts, because it can recur: a service that scales to zero starts again after every idle period.
+ * well. Reactions are counted in the run, because their rate depends on the system's state and cannot be derived from
+ * the scenario.
+ *
+ * A reaction during the warm-up counts too, because it can recur. For example, a service that scales to zero has a cold
+ * start after every idle period.
  */
 export function findRareReaction(run: Run): string | undefined {
   const { cluster } = run;
@@ -154,9 +157,9 @@ export function findRareReaction(run: Run): string | undefined {
 }
 
 /**
- * Describes a reaction of the system that never occurred in the run, but that could still reject more than
- * `maxFraction` of the requests. By the rule of three, an event that did not occur in a run is expected at most 3 times
- * per run, with 95% confidence.
+ * Describes a reaction of the system, such as a circuit breaker opening, that never occurred in the run but could still
+ * reject more than `maxFraction` of the requests. By the rule of three, an event that did not occur in a run is
+ * expected at most 3 times per run, with 95% confidence.
  *
  * @param stressed - A run of the scenario under stress. If nothing could trigger a reaction in either run, that
  *   reaction is considered impossible.
@@ -179,9 +182,9 @@ export function findUnseenOutage(run: Run, stressed: Run, maxFraction: number): 
 }
 
 /**
- * Describes retries or redeliveries that occur only a few times in `longer`, a continuation of `run`. The load is then
- * close to a feedback loop that the run does not sample. Retries and redeliveries within `run` itself do not count,
- * because most of them occur during startup.
+ * Describes retries or redeliveries that occur only a few times in `longer`, a continuation of `run`. They show that
+ * the load is close to starting a feedback loop, such as a retry storm, that `run` is too short to sample. Retries and
+ * redeliveries within `run` itself do not count, because most of them occur during startup.
  */
 export function findRareFeedback(run: Run, longer: Run): string | undefined {
   const counts = new Map<string, number>();
@@ -235,7 +238,7 @@ function systemBranches({ name = "cluster", program, settings, replicas }: Syste
       : total;
   const fractions = { all: 1, reads: reads / total, writes: 1 - reads / total };
   const changes = initialFaults(sample, [name, ...replicas]).filter((fault) => fault.do === "reconfigure");
-  // Replicas without options of their own share one object.
+  // Group the replicas by their options object. Replicas that override no options share the same object.
   const variants = new Map<unknown, NodeId[]>();
   for (const id of ids) {
     const options = scenario.replicaOptions[id];
@@ -301,8 +304,8 @@ function clientBranches(group: ClientGroup, sample: Sample): Branch[] {
 }
 
 /**
- * Returns the expected number of requests from a group in the run. It uses the group's settings, because a low-rate
- * group may send none.
+ * Returns the expected number of requests from a client group in the run. A low-rate group may have sent none by
+ * chance, so a small count is derived from the group's settings instead.
  */
 function expectRequests({ name = "clients", workload, clients }: ClientGroup, sample: Sample): number {
   const { cluster, requests } = sample;

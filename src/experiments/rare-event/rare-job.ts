@@ -43,7 +43,10 @@ const UNBOUNDED_RUN_SETTINGS: SweepSource["set"] = [
   ["claims", "[]"],
 ];
 
-/** For `findSettingConflicts`: the paths that a rare-event search replaces. */
+/**
+ * The scenario paths that `--set` must not change, because a rare-event search replaces them. See
+ * `findSettingConflicts`.
+ */
 export const RESERVED_BY_RARE = Object.fromEntries(
   UNBOUNDED_RUN_SETTINGS.map(([path]) => [
     path,

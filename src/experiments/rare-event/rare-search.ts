@@ -205,8 +205,8 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
       return 2 * calmUs > durationUs
         ? `the level seldom rises above ${baseline}: --baseline is above its usual level, or the load is very low`
         : `the level seldom returns to ${baseline}: the system is overloaded, or --baseline is below its usual level`;
-    // Each estimate branches from only the first `splits` excursions of a run, so it would miss a cycle that is slower
-    // than those.
+    // Each splitting estimate branches from only the first `splits` excursions of a run. Those cover too little time to
+    // average over a slow periodic effect, such as rare pauses or a long TTL.
     const cycle = findSlowCycle(scenario, (durationUs * splits) / excursions);
     if (cycle !== undefined) return `${cycle.description}, so the risk varies over time`;
     // Splitting follows a gradual rise of the gauge. It misses a target that is reached in one jump, by a single
@@ -236,8 +236,8 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
 
   #fromDirectRun({ hitsUs, durationUs, excursions }: DirectRun): Finding | undefined {
     const samples = hitsUs.map((atUs): RatioSample => [atUs / 1e6, 1]);
-    // A run that ended without reaching the target is a censored sample: it adds time but no hit. If that time
-    // dominates, the hits say nothing about the mean.
+    // A run that ended without reaching the target is a censored sample: it adds time but no hit. If censored time
+    // dominates the total, the hits say nothing about the mean time.
     const censoredUs = hitsUs.reduce((leftUs, atUs) => leftUs - atUs, durationUs);
     if (censoredUs > 0) samples.push([censoredUs / 1e6, 0]);
     const { confidence } = this.#limits;

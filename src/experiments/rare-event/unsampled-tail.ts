@@ -18,7 +18,10 @@ type Point = readonly [probability: number, us: number];
 const MAX_TAIL = 0.1;
 /** Less probable values are ignored. */
 const MIN_TAIL = 1e-15;
-/** A confidence interval is too narrow if the true variance is this many times that of the sampled part. */
+/**
+ * The tail matters if the true variance is more than this many times the variance without the tail. A confidence
+ * interval would then be too narrow.
+ */
 const MAX_VARIANCE_FACTOR = 3;
 /**
  * The tail is negligible if it contributes less than these fractions of the mean and of the second moment (which
@@ -27,8 +30,8 @@ const MAX_VARIANCE_FACTOR = 3;
 const NEGLIGIBLE_MEAN = 0.001;
 const NEGLIGIBLE_SQUARE = 0.01;
 /**
- * A tail has a jump if going to a quantile that is ten times as rare multiplies the value by more than this factor. For
- * an exponential tail, the factor is at most 2.
+ * A tail has a jump if the quantile that is ten times as rare (p99.9 instead of p99, say) is more than this many times
+ * as large. For an exponential tail, that ratio is at most 2.
  */
 const MAX_JUMP = 3;
 

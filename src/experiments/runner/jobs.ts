@@ -12,7 +12,7 @@ export type JobType<Job = never, Output = unknown> = (
   | { readonly kind: "fuzz" }
   | { readonly kind: "rare-event" }
 ) & {
-  /** Never set. It associates the types of the jobs and of their results with this value. */
+  /** A phantom field that is never set. It only carries the types of the jobs and of their results. */
   readonly signature?: (job: Job) => Output;
 };
 
@@ -44,7 +44,10 @@ export class BatchRunner {
   readonly #trials = new TrialRunner();
   readonly #rareEvents = new RareRunner();
 
-  /** Runs at least the first job. An invalid job ends the batch, and its errors are returned only if it is the first. */
+  /**
+   * Runs the jobs in order, and always at least the first. A job with an invalid scenario ends the batch. If that job
+   * is the first, its errors are returned. Otherwise the results of the earlier jobs are returned.
+   */
   run<Output>(
     { type, jobs }: JobBatch<Output>,
     { shouldYield, isCanceled }: BatchLimits = {},
@@ -74,8 +77,8 @@ export class BatchRunner {
 /**
  * Returns an executor that runs jobs on the calling thread.
  *
- * @param schedule - Runs a batch, with the limits of its choice. It can first yield to the event loop. Default: runs the
- *   whole batch immediately.
+ * @param schedule - Decides when and how each batch runs. It can first yield to the event loop, and can pass
+ *   `BatchLimits` to `runBatch`. Default: runs the whole batch immediately.
  */
 export function createInlineExecutor<Job, Output>(
   type: JobType<Job, Output>,

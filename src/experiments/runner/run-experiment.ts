@@ -53,7 +53,8 @@ export async function runExperiment<Job, Output>(
   const completions: (() => void)[] = [];
   let inFlight = 0;
   let wake: (() => void) | undefined;
-  // Read once per round, because it can be expensive to compute.
+  // Cache `experiment.progress` and refresh it only when a round starts or ends, because it can be expensive to
+  // compute.
   let progress = experiment.progress;
 
   /** Starts one batch, from a new round if necessary. Returns false if none is available. */

@@ -4,8 +4,8 @@ import { findVariedConflicts, parseCombination, type SweepSource } from "../swee
 import { factorValue, toIntegerFactor, type Factor } from "./factor.ts";
 
 /**
- * Validates both bounds of each factor against the scenario. A factor that rejects a fractional value is restricted to
- * integers.
+ * Validates both bounds of each factor (varied parameter) against the scenario. If the scenario rejects a fractional
+ * value for a factor, the factor is restricted to integers.
  */
 export function resolveFactors(
   source: SweepSource,

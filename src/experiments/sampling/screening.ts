@@ -35,7 +35,7 @@ export function screeningLevels(factor: Factor): readonly string[] {
  * Cariboni 2011). Differences keep their sign until they are averaged, so noise cancels instead of adding up to an
  * effect.
  *
- * @param walks - The results by independent trajectory, then by level. NaN marks a missing result.
+ * @param trajectories - The results by independent trajectory, then by level. NaN marks a missing result.
  * @param factors - Number of factors whose intervals must all hold with probability `confidence`.
  * @returns Undefined if no two levels both have results in `MIN_TRAJECTORIES` trajectories.
  */

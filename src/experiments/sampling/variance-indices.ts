@@ -13,8 +13,8 @@ export interface VarianceIndices {
   /** Second-order indices: the variance that two groups explain only together. */
   readonly pairs: readonly { readonly one: number; readonly other: number; readonly index: Estimate }[];
   /**
-   * Whether the variance can be distinguished from sampling error. If not, each interval is 0 to 1, and the point
-   * estimates assume that only the groups with an already detected effect matter.
+   * Whether the total variance is significantly greater than 0, given the sampling error. If not, every index has the
+   * interval 0 to 1. The point estimates then assume that a group matters only if screening has detected its effect.
    */
   readonly isResolved: boolean;
   /** Standard deviation of the result between seeds at the same point. The Sobol indices exclude this variance. */
@@ -41,7 +41,7 @@ export function sampleBlock(
   return [a, b, ...groups.flatMap((group) => [mix(a, b, group), mix(b, a, group)])];
 }
 
-/** The difference between the results at two points of a block. */
+/** Two indexes into the points of a block. They stand for the result at `point` minus the result at `minus`. */
 type Difference = readonly [point: number, minus: number];
 
 const [A, B] = [0, 1];

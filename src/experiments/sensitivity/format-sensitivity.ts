@@ -12,7 +12,9 @@ export interface RankedFactor {
   readonly size?: Estimate;
   /** The direction of a detected effect, or the reason that there is none. */
   readonly finding: string;
-  /** Sobol indices, if the factor has its own. */
+  /**
+   * The first-order and total Sobol indices. Absent if the factor was screened out and so has no indices of its own.
+   */
   readonly alone?: Estimate;
   readonly total?: Estimate;
 }
@@ -67,7 +69,7 @@ function findingOf({ kind }: Factor, effect: Effect, format: (value: number) => 
     return levels.some(({ excluded }) => excluded > 0)
       ? "inconclusive: too many of its runs gave no value, were censored or stopped early"
       : `inconclusive: too few runs (${runs}) varied this setting`;
-  // A range can have a peak or a dip between its screening levels.
+  // For a range, say that only a few values were tested, because the metric can have a peak or a dip between them.
   const tested = kind === "list" ? "" : ` at the ${levels.length} values tested`;
   return `not detected in ${runs} runs${size!.high > 0 ? `; on average at most ${format(size!.high)}${tested}` : ""}`;
 }

@@ -6,8 +6,8 @@ import type { SweepJob, SweepRow, SweepSet } from "../sweep/sweep.ts";
 const MAX_BATCH = 5_000;
 
 /**
- * A design of equally sized blocks of points. Points in a block share their seeds, and different blocks use different
- * seeds.
+ * An experimental design that consists of equally sized blocks of parameter points. Points in a block share their
+ * seeds, and different blocks use different seeds.
  */
 export interface BlockDesign {
   readonly blocks: number;
@@ -81,7 +81,10 @@ export class PointRuns {
     return this.#byBlock((point) => sums[point]! / counts[point]!);
   }
 
-  /** Returns the number of runs that stopped early, were censored or gave no value, by completed block, then by point and replicate. */
+  /**
+   * Returns the number of excluded runs, indexed like the result of `meansOf`. A run is excluded if it stopped early,
+   * was censored or gave no value.
+   */
   excludedOf(metric: string): number[][] {
     const { counts } = this.#metrics.get(metric)!;
     return this.#byBlock((point) => this.#design.seeds - counts[point]!);

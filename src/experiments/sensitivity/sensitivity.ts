@@ -31,7 +31,10 @@ export interface SensitivityPlan {
    * point.
    */
   readonly trajectories: number;
-  /** Number of base points in the second stage, or 0 to skip it. Each costs four runs per factor, plus four. */
+  /**
+   * Number of base points for the Sobol indices, or 0 to skip them. Each base point costs four runs per factor, plus
+   * four.
+   */
   readonly points: number;
   /** Number of runs averaged at each point. */
   readonly seeds: number;
@@ -68,7 +71,10 @@ export interface MetricSensitivity extends Pick<MeanOfRuns, "missing" | "tooFew"
   readonly censored?: number;
   /** The effect of each factor. */
   readonly effects: readonly Effect[];
-  /** Indexed like `SensitivityResult.examined`, followed by one entry for all screened-out factors together, if there are any. */
+  /**
+   * The Sobol indices. Each array has one entry per factor in `SensitivityResult.examined`. If any factors were
+   * screened out, a last entry covers all of them together.
+   */
   readonly variance?: VarianceIndices;
   /** The reason that the Sobol indices are inconclusive. */
   readonly inconclusive?: "excluded-runs" | "too-few-points" | "sampling-error";
@@ -101,13 +107,16 @@ const MIN_POINTS = 16;
  */
 export class Sensitivity implements Experiment {
   readonly #plan: SensitivityPlan;
-  /** Each factor's levels, and the position of the first one in a trajectory. */
+  /**
+   * For each factor, its levels (tested values), and the index within a trajectory of the point that tests its first
+   * level.
+   */
   readonly #levels: readonly { readonly values: readonly string[]; readonly offset: number }[];
   readonly #screening: PointRuns;
   readonly #all: Cell;
   /** The number of censored runs by metric. */
   readonly #censored = new Map<string, number>();
-  /** Undefined until screening is complete. */
+  /** Indexes of the factors that get Sobol indices of their own. Undefined until screening is complete. */
   #examined: readonly number[] | undefined;
   #variance: PointRuns | undefined;
 

@@ -15,7 +15,10 @@ function instantsOf({ faults, script, untilUs }: Sketch): readonly number[] {
   return Array.from(new Set([0, ...planned, untilUs])).sort((a, b) => a - b);
 }
 
-/** Makes one gap rounder or shorter, shifting everything after it. */
+/**
+ * Yields variants in which one gap between scheduled times is rounder or shorter. Everything after that gap shifts
+ * accordingly.
+ */
 export function* withRounderGaps(sketch: Sketch): Iterable<Sketch> {
   const instants = instantsOf(sketch);
   for (const [index, fromUs] of instants.slice(0, -1).entries()) {

@@ -5,7 +5,10 @@ import type { Estimate } from "./estimate.ts";
 
 /** Between 10 and 30 batches are enough, and more gain little (Schmeiser, "Batch size effects", Operations Research 1982). */
 const BATCHES = 20;
-/** Weight of the heavy-tail allowance, calibrated on M/G/1 queues with lognormal service times (squared CV up to 8.5). */
+/**
+ * Scales how far the upper confidence limit is raised for a heavy tail. Calibrated on M/G/1 queues with lognormal
+ * service times (squared coefficient of variation up to 8.5).
+ */
 const TAIL_WEIGHT = 20;
 
 /**

@@ -34,7 +34,10 @@ export function ratioInterval(samples: readonly RatioSample[], confidence: numbe
   return { value, low: Math.min(value, limit(-1)), high: Math.max(value, limit(1)) };
 }
 
-/** Returns the ratio of the means, and each sample's first-order effect on its logarithm. */
+/**
+ * Returns the ratio of the two means. Also returns a residual for each sample: its first-order effect on the logarithm
+ * of that ratio.
+ */
 function linearize(samples: readonly RatioSample[]): { value: number; residuals: number[] } {
   const top = createMoments(samples.map(([numerator]) => numerator)).mean;
   const bottom = createMoments(samples.map(([, denominator]) => denominator)).mean;

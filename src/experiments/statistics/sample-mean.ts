@@ -92,10 +92,10 @@ export function differenceInterval(
 }
 
 /**
- * Returns the distance from the mean to the far end of its interval, relative to the mean.
+ * Returns the distance from the mean to the far end of its confidence interval, relative to the mean.
  *
- * If most runs gave the same value, a rare other outcome could be missing from the sample entirely. The result is then
- * at least the upper confidence limit on the frequency of such an outcome.
+ * If most runs gave the same value, a rare outcome could be missing from the sample entirely. The result is then at
+ * least the upper confidence limit on the probability of an outcome that no run showed.
  *
  * @returns Infinity for fewer than two values and for a mean of 0.
  */

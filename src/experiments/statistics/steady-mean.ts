@@ -3,7 +3,10 @@ import { effectiveSamples } from "./effective-samples.ts";
 import type { Estimate } from "./estimate.ts";
 import { findWarmUp } from "./warm-up.ts";
 
-/** The mean of a series after its first `warmUp` values, or the length that the series would need. */
+/**
+ * The mean of a series after its first `warmUp` values. If the series is too short, the length that it would need
+ * instead.
+ */
 export type SteadyMean =
   | (Estimate & { readonly kind: "found"; readonly values: number; readonly warmUp: number })
   | { readonly kind: "too-short"; readonly values: number; readonly atLeast: number };
@@ -18,9 +21,11 @@ const LENGTH_MARGIN = 2;
  * Estimates the steady-state mean of an autocorrelated series that starts with a transient.
  *
  * `pilot` is an independent series of the same process and about the same length. It determines the warm-up and whether
- * the series is long enough. Deciding that from `values` itself would cause selection bias toward series that happen to
- * have no long busy period. Their intervals are both too low and too narrow: for M/M/1 at ρ = 0.8 with 16,000 requests,
- * only about half of them cover the mean.
+ * the series is long enough.
+ *
+ * Deciding those from `values` itself would cause selection bias toward series that happen to have no long busy period.
+ * The confidence intervals of such series are both too low and too narrow: for M/M/1 at ρ = 0.8 with 16,000 requests,
+ * only about half of them cover the true mean.
  */
 export function steadyMean(
   values: readonly number[],
@@ -30,8 +35,8 @@ export function steadyMean(
   const tooShort = (atLeast: number): SteadyMean => ({
     kind: "too-short",
     values: values.length,
-    // The length derived from the pilot can be less than the series already has, because the pilot can be shorter.
-    // Suggest a multiple of the current length in that case.
+    // The pilot can be shorter than the series, so the length that it suggests may not exceed the current length. In
+    // that case, suggest a multiple of the current length.
     atLeast: Math.max(
       MIN_VALUES,
       Math.ceil((atLeast > values.length ? atLeast : LENGTH_MARGIN * values.length) / 1000) * 1000,

@@ -1,7 +1,10 @@
 /** The warm-up: the prefix of a series that is discarded because it still depends on the initial state. */
 export type WarmUp =
   | { readonly kind: "found"; readonly cut: number; readonly mean: number }
-  /** The minimum error is in the second half, so the series may not have converged. `atLeast` is a suggested length. */
+  /**
+   * The best truncation point is in the second half of the series, or the series is too short to look for one. The
+   * series may not have converged. `atLeast` is a suggested length.
+   */
   | { readonly kind: "too-short"; readonly values: number; readonly atLeast: number };
 
 /** Number of values per batch. Individual values are too noisy. */

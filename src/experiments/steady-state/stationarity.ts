@@ -91,9 +91,9 @@ export function findLateLoad({ document }: Scenario, untilUs: number): string | 
  * Describes a Pareto distribution whose tail is too heavy for a confidence interval of the mean latency, if there is
  * one.
  *
- * A plain delay has infinite variance if its shape is at most 2. For `serviceTime` the limit is 3, because the queueing
- * delay depends on one higher moment (Pollaczek–Khinchine): its mean is infinite up to shape 2, and its variance up to
- * shape 3.
+ * A plain delay, such as network latency, has infinite variance if its shape is at most 2. For `serviceTime`, the limit
+ * is 3, because the queueing delay depends on the next higher moment of the service time (Pollaczek–Khinchine). The
+ * queueing delay has an infinite mean up to shape 2, and an infinite variance up to shape 3.
  */
 export function findHeavyTail(scenario: Scenario): string | undefined {
   const { network, disk } = compile(scenario);

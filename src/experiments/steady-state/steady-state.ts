@@ -80,9 +80,9 @@ interface Request {
 const MIN_SUCCESS_RATIO = 0.999;
 /** To confirm an estimate, the run is continued to this multiple of its duration. */
 const LOOKAHEAD_FACTOR = 4;
-/** Confidence level of the estimate's interval when it is compared with the latency in the continuation of the run. */
+/** Confidence level of the interval that is used to test whether the mean latency changes when the run is continued. */
 const LOOKAHEAD_CONFIDENCE = 0.99;
-/** A smaller relative change of the mean latency after the run is ignored. */
+/** When the run is continued, a change of the mean latency by less than this fraction is ignored. */
 const MIN_SHIFT = 0.01;
 /**
  * The minimum number of latencies for detecting a trend. A shorter series may rise only because of one ordinary busy
@@ -92,8 +92,9 @@ const MIN_VALUES_FOR_TREND = 500;
 /** All client groups must start within this initial fraction of the run. */
 const MAX_START_FRACTION = 0.1;
 /**
- * The variance, in squared cycles, that a closed-loop client's phase must accumulate over the run to count as random. A
- * random phase decorrelates at a variance of 1 / (2π²), so at this threshold it has done so about 100 times.
+ * Threshold for treating the timing of a closed-loop client as random instead of periodic. It is the variance, in
+ * squared cycles, that the client's phase must accumulate over the run. A phase decorrelates at a variance of 1 /
+ * (2π²), so at this threshold it has decorrelated about 100 times.
  */
 const MIN_PHASE_VARIANCE = 5;
 const TOO_RARE = "the run is too short to sample a rare event";
@@ -194,7 +195,8 @@ function findCollapse(
 }
 
 /**
- * Describes how a group's later requests deviate from the estimate, for any reason. Returns undefined if they do not.
+ * Describes how a client group's later requests deviate from its estimated mean latency: too many fail, or their mean
+ * latency differs. Returns undefined if they do not deviate.
  */
 function findLaterChange(
   { low, high, values }: Extract<SteadyMean, { kind: "found" }>,
@@ -232,8 +234,9 @@ function estimate(
 ): SteadyLatency {
   if (pilot.kind === "inconclusive") return inconclusive(`in a pilot run with another seed, ${pilot.reason}`);
   const { values } = main;
-  // If the pilot run is identical, the scenario is deterministic, but batch means assume random errors. Events with
-  // constant periods can drift into another relative phase after any length of time.
+  // If the pilot run is identical, the scenario is deterministic, and batch means do not apply because they assume
+  // random errors. A deterministic run can still change after any length of time, when periodic events drift into
+  // another relative phase.
   if (
     values.length === pilot.values.length &&
     values.every((value, index) => value === pilot.values[index])

@@ -29,7 +29,10 @@ export interface Cell {
   vacuous: number;
   /** The values from finished runs, by metric. */
   readonly metrics: ReadonlyMap<string, Tally>;
-  /** Request coverage by metric, summed over completed runs. Metrics that do not report coverage have no entry. */
+  /**
+   * For each latency or availability metric, the counts of the requests that it is based on, summed over finished runs.
+   * Other metrics have no entry.
+   */
   readonly coverage: Map<string, Coverage>;
   /**
    * For each metric, the number of runs in which its value is censored (known only within bounds), and the total width
@@ -64,7 +67,10 @@ export interface MeanOfRuns extends Partial<SampleMean> {
   readonly coverage?: Coverage;
   /** Set if many of the metric's requests were still in flight at the end, so that the mean may be badly biased. */
   readonly isCensored?: true;
-  /** The reason that a quantile has no value or interval. */
+  /**
+   * Set if the metric is a latency quantile and the runs have too few requests to estimate it. There is then no value
+   * or interval.
+   */
   readonly tooFew?: TooFew;
 }
 
@@ -148,8 +154,9 @@ export function observedValue(row: SweepRow, { kind, name }: SweepColumns["resul
 }
 
 /**
- * Returns the bounds of a metric if it is censored in a finished run, whether or not the run also reports a value.
- * Returns undefined for a metric that reports request coverage, whose censoring `isCensored` handles instead.
+ * Returns the bounds of a metric if its value is censored (known only within bounds) in a finished run, whether or not
+ * the run also reports a value. Returns undefined for latency and availability metrics, which report request coverage.
+ * `isCensored` detects their censoring instead.
  */
 export function observedBounds(
   row: SweepRow,
@@ -167,7 +174,7 @@ export function isPassingSelfCheck(name: string, proportions: readonly Proportio
   return isSelfCheck(name) && proportions.every(({ passed, runs }) => passed === runs);
 }
 
-/** Adds the coverage of a run to that of earlier runs, if there are any. */
+/** Adds a run's request counts for a metric to the totals of earlier runs, if there are any. */
 export function sumCoverage(a: Coverage, b: Coverage | undefined): Coverage {
   return b === undefined
     ? a
@@ -186,8 +193,8 @@ function addVerdict(passed: PassCount, value: number | null): void {
 }
 
 /**
- * Reports that the runs have too few requests to estimate a quantile. Returns undefined if they have enough, or for any
- * other metric.
+ * Returns the actual and required request counts if the metric is a latency quantile and the runs have too few requests
+ * to estimate it. Otherwise returns undefined.
  */
 export function tooFewIn(
   { metrics, coverage }: Cell,

@@ -96,8 +96,9 @@ function describeRefusal(
 }
 
 /**
- * Changes an error's location from `--set` to `--vary` if the offending value came from `--vary`. It matches by value,
- * because the location has the parameter's path instead of the name that the user gave.
+ * Changes an error's location from `--set` to `--vary` if the offending value came from `--vary`. The match is by value
+ * instead of by name, because the location contains the parameter's scenario path, which may differ from the name that
+ * the user gave.
  */
 export function placeOf(file: string, { vary, set }: Pick<SweepQuestion, "vary" | "set">): string {
   const hasValue = (value: string): boolean => file.endsWith(`=${value}`);

@@ -113,7 +113,10 @@ export function prepareSweep(
   return ok({ source, columns, units: Object.fromEntries(units), warnings });
 }
 
-/** The fractional part of the golden ratio. Its multiples spread evenly and do not align with any number of values. */
+/**
+ * The fractional part of the golden ratio, used to sample combinations. Its multiples modulo 1 spread evenly and do not
+ * repeat in step with any parameter's list of values.
+ */
 const GOLDEN = 0.6180339887498949;
 
 function combinationsToValidate(vary: Variations, maxCombinations: number): SweepSet[] {

@@ -26,7 +26,10 @@ export interface ReplicationPlan {
 export interface ReplicationResult extends CellSummary {
   readonly confidence: number;
   readonly precision?: number;
-  /** Whether all required metrics reached the precision. Undefined if there is no precision or no metric. */
+  /**
+   * Whether all required metrics reached the requested precision. Undefined if no precision was requested or there is
+   * no metric.
+   */
   readonly isPrecise?: boolean;
   /** The metric with the largest relative error, which needed the most runs. */
   readonly slowest?: string;
@@ -168,7 +171,10 @@ export class Replication implements Experiment {
     return count === 0 || (min === 0 && max === 0 && this.#errorOf(metric) === Infinity);
   }
 
-  /** Returns a metric's error, or Infinity until it has enough values for the first precision check. */
+  /**
+   * Returns the error of a metric's mean: its sampling error plus the possible bias from censored runs. Returns
+   * Infinity until the metric has enough values for the first precision check.
+   */
   #errorOf(metric: string): number {
     const { confidence, mostRuns } = this.#plan;
     const isMeasured = this.#cell.metrics.get(metric)!.count >= Math.min(INITIAL_RUNS, mostRuns);

@@ -5,7 +5,10 @@ import type { SweepRow } from "./sweep.ts";
 
 /** A varied setting that has not shown an effect yet, with the runs needed to compare its values. */
 interface Candidate {
-  /** The first run for each combination of seed and other settings. */
+  /**
+   * For each combination of seed and other settings, the first run's value of this setting and a serialized summary of
+   * its results.
+   */
   readonly first: Map<string, { readonly value: string; readonly outcome: string }>;
   /** The values that took part in a comparison. */
   readonly compared: Set<string>;
@@ -16,7 +19,10 @@ const MAX_STORED_RUNS = 50_000;
 
 /** Finds varied settings that changed no run, by comparing the runs that have the same seed and differ only in that setting. */
 class IdenticalRuns {
-  /** The candidate for each setting, or null once it is ruled out. */
+  /**
+   * The comparison state for each varied setting, by path. Null once the setting can no longer be reported, for example
+   * because it changed a run.
+   */
   readonly #candidates = new Map<string, Candidate | null>();
 
   take(rows: readonly SweepRow[]): void {
@@ -63,8 +69,7 @@ export class RunWarnings {
   readonly #identical = new IdenticalRuns();
   readonly #missed = { some: 0, all: 0, total: 0 };
   /**
-   * The run to cite in the warning. A run in which no fault had an effect is preferred over one in which only some had
-   * none.
+   * The run to cite in the warning about faults without effect. A run in which all faults had no effect is preferred.
    */
   #example: SweepRow | undefined;
   /**

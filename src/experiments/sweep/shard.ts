@@ -50,7 +50,7 @@ export class ShardRuns implements Experiment {
   }
 }
 
-/** Returns how many of `all` runs belong to a shard. */
+/** Returns how many of a sweep's `totalRuns` runs belong to a shard. */
 function runsOfShard(all: number, { number, of }: Shard): number {
   return Math.ceil((all - number + 1) / of);
 }

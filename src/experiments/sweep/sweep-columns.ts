@@ -18,7 +18,10 @@ export interface SweepColumns {
   readonly parameters: readonly string[];
   /** The unit of each parameter, or undefined if it is not numeric. */
   readonly quantities: readonly (SettingQuantity | undefined)[];
-  /** Metrics that are computed from only some of the requests. */
+  /**
+   * The metrics that are computed from only some of the requests, such as latency. They get extra columns that show how
+   * many.
+   */
   readonly withCoverage: readonly string[];
   /** Every metric, check and claim that occurs in any combination. */
   readonly results: readonly Pick<Column, "kind" | "name">[];
@@ -44,7 +47,8 @@ const AFTER_RESULTS: readonly TableColumn[] = [
 /** Returns the columns of a sweep over these scenarios. The varied values may change which metrics and checks exist. */
 export function sweepColumns(parameters: readonly string[], scenarios: readonly Scenario[]): SweepColumns {
   const results = new Map<string, Pick<Column, "kind" | "name">>();
-  // Claims that are tied to specific settings do not apply to the settings of a sweep.
+  // If parameters are varied and some claims are written for specific settings, omit all claim columns, because such
+  // claims do not apply to the sweep's settings.
   const haveClaims =
     parameters.length === 0 || scenarios.every(({ claimsElsewhere }) => claimsElsewhere.length === 0);
   for (const { kind, name } of scenarios.flatMap(columnsOf))

@@ -41,7 +41,10 @@ export interface SweepSource {
   readonly set: SweepSet;
 }
 
-/** For `findSettingConflicts`: every experiment chooses the seeds of its runs. */
+/**
+ * The seed setting, which `--set` must not change because every experiment chooses the seeds of its runs. See
+ * `findSettingConflicts`.
+ */
 export const RESERVED_SEED = {
   seed: "the experiment chooses the seed of each run (in a sweep, see --seeds)",
 };
@@ -97,7 +100,9 @@ export interface SweepRow {
   readonly verdict: RunResult["verdict"];
   /** The limit that stopped the run. */
   readonly exceededLimit?: string;
-  /** Absent if every entry of `faults` had an effect, or if the run stopped early. */
+  /**
+   * The first entry of `faults` that had no effect. Absent if every entry had an effect, or if the run stopped early.
+   */
   readonly skippedFault?: SkippedFaultEntry;
   /** In a search, the values that the condition was evaluated on, or the reason that the run does not decide it. */
   readonly evidence?: string;
@@ -362,8 +367,8 @@ export class JobRunner {
       seed: job.seed,
       trace: "off",
       record: "least",
-      // Evaluating a condition claim or a cost metric requires the analysis of backlogs. A cost is present if there is
-      // a second metric.
+      // A search needs the backlog analysis if its condition is a claim or if it measures a cost. A boolean condition
+      // is the first metric, so a second metric must be the cost.
       analyzesRecovery: job.isSearch === true && (scenario.claims.length > 0 || scenario.metrics.length > 1),
       ...(used === undefined ? {} : { used }),
     });

@@ -25,7 +25,7 @@ export function withMetrics(
 }
 
 /**
- * Attributes errors in the generated `metrics` setting to the `--metric` option. `asked` holds the values of that
+ * Attributes errors in the generated `metrics` setting to the `--metric` option. `requested` holds the values of that
  * option. If it is empty, the errors are returned unchanged.
  */
 export function asMetricErrors(

@@ -102,8 +102,8 @@ export class CapacitySearch implements Experiment {
 /**
  * Returns whether the system is shedding load. Such a system is stable, so the recovery check alone would pass it.
  *
- * Availability must be below `baseline`, the availability at the lowest load. The drop must exceed both three standard
- * errors and `RESOLUTION`.
+ * It counts as shedding if its availability is below `baseline`, the availability at the lowest load, by more than
+ * three standard errors and by more than `RESOLUTION`.
  */
 function isShedding({ metrics, coverage }: SweepRow, baseline: number): boolean {
   const completed = coverage?.["availability"]?.covered ?? 0;

@@ -27,7 +27,10 @@ export function conditionSettings({ kind, text }: Condition): (readonly [path: s
   ];
 }
 
-/** For `findSettingConflicts`: the paths that `conditionSettings` replaces. */
+/**
+ * The scenario paths that `--set` must not change, because `conditionSettings` replaces them. See
+ * `findSettingConflicts`.
+ */
 export const RESERVED_BY_CONDITION = Object.fromEntries(
   ["checks", "metrics", "claims"].map((path) => [path, "the runs evaluate only the condition of the search"]),
 );

@@ -28,7 +28,8 @@ const MAX_SLOPE = 20;
 /**
  * Returns the profile likelihood interval of the value at which a logistic curve reaches the given probability
  * (Williams, "Interval estimation of the median lethal dose", Biometrics 1986). It needs fewer runs than
- * `thresholdInterval`, and also reserves half of the allowed error for repeated testing.
+ * `thresholdInterval`. Like that function, it uses only half of the allowed error probability, because the search tests
+ * the interval repeatedly.
  *
  * `trials` must be in ascending order. `point` and `width` come from an initial fit. Returns undefined if the nearby
  * trials do not fit a logistic curve or do not enclose the threshold.

@@ -15,14 +15,17 @@ export interface ThresholdEstimate extends ThresholdInterval {
   readonly trials: readonly Trials[];
   /** False if the condition holds more often at higher values. */
   readonly isFalling: boolean;
-  /** The trials with a decreasing response. If the response increases, they count failures instead. */
+  /**
+   * The trials, oriented so that the pass rate falls as the value rises. If `isFalling` is false, `passed` counts the
+   * failures instead.
+   */
   readonly falling: readonly Trials[];
   readonly point: number;
   /** The width of the fitted logistic curve. */
   readonly width: number;
   /**
-   * The interval's assumption about the response: only that it is monotonic, or also that it is logistic near the
-   * threshold.
+   * What the interval assumes about the pass rate as a function of the value: only that it is monotonic (`falling`), or
+   * also that it follows a logistic curve near the threshold (`logistic`).
    */
   readonly assumes: "falling" | "logistic";
   readonly isPrecise: boolean;
@@ -88,7 +91,7 @@ export function reconcile(
   return { ...estimate, point: (Math.max(from, plan.range.low) + Math.min(to, plan.range.high)) / 2 };
 }
 
-/** Returns trials with a decreasing response. For an increasing one, it negates the condition. */
+/** Returns trials whose pass rate falls as the value rises. If `isFalling` is false, it swaps passes and failures. */
 export function toDecreasing(trials: readonly Trials[], isFalling: boolean): readonly Trials[] {
   return isFalling ? trials : trials.map((one) => ({ ...one, passed: one.runs - one.passed }));
 }

@@ -1,7 +1,10 @@
 import { ln } from "../../base/index.ts";
 import { pool, type Trials } from "./trials.ts";
 
-/** Evidence against a decreasing response: the condition held significantly more often at `higher` than at `lower`. */
+/**
+ * Evidence that the pass rate does not fall monotonically: the condition held significantly more often at the values in
+ * `higher` than at those in `lower`.
+ */
 export interface Reversal {
   readonly lower: readonly Trials[];
   readonly higher: readonly Trials[];
@@ -11,8 +14,9 @@ export interface Reversal {
 const CRITICAL_VALUE = 16;
 
 /**
- * Finds the most significant increase in a response that should only decrease. Compares adjacent groups of values with
- * a likelihood ratio test of two proportions against one (Wilks 1938). Returns undefined if no increase is significant.
+ * Finds the most significant increase in a pass rate that should only fall as the value rises. Compares adjacent groups
+ * of values with a likelihood ratio test of two proportions against one (Wilks 1938). Returns undefined if no increase
+ * is significant.
  */
 export function findReversal(trials: readonly Trials[], atLeast = CRITICAL_VALUE): Reversal | undefined {
   let maxStatistic = atLeast;

@@ -28,12 +28,14 @@ export function safeProbability(share: number): number {
 }
 
 /**
- * Searches for a safe value, starting near the threshold and backing off exponentially.
+ * Searches for a safe value: one at which the condition holds in nearly all runs. It starts near the threshold and
+ * backs off exponentially.
  *
- * The fitted curve only proposes candidates. Each candidate is confirmed with fresh runs by Wald's sequential
- * probability ratio test, which assumes nothing about the shape of the response. The test compares the highest allowed
- * failure rate against a tenth of that rate. The kth candidate may use 2⁻ᵏ of the allowed error probability. A
- * candidate that passes is still rejected if much longer runs contradict it.
+ * The fitted logistic curve only proposes candidates. Each candidate is confirmed with fresh runs by Wald's sequential
+ * probability ratio test, which does not depend on that curve. The test's two hypotheses are the highest allowed
+ * failure rate and a tenth of that rate. The kth candidate may use 2⁻ᵏ of the allowed error probability.
+ *
+ * A candidate that passes is still rejected if much longer runs contradict it.
  */
 export class SafeValueSearch {
   readonly #plan: ThresholdPlan;
@@ -120,7 +122,10 @@ export class SafeValueSearch {
     return -ln(this.#error) - this.#evidence(this.#passed, this.#runs - this.#passed);
   }
 
-  /** Returns the log-likelihood ratio. */
+  /**
+   * Returns the log-likelihood ratio of the sequential test for these counts. Higher values are evidence that the
+   * candidate is safe.
+   */
   #evidence(passed: number, failed: number): number {
     return passed * ln((1 - (1 - this.#probability) / 10) / this.#probability) + failed * ln(1 / 10);
   }

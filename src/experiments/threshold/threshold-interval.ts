@@ -9,13 +9,15 @@ export interface ThresholdInterval {
 }
 
 /**
- * Returns the confidence interval of the value up to which a condition holds with the given probability. It inverts a
- * likelihood ratio test for a nonincreasing response and assumes no parametric curve. A threshold is plausible if the
- * best fit that crosses the probability there explains the trials nearly as well as the best nonincreasing fit.
+ * Returns the confidence interval of the value up to which a condition holds with the given probability. It assumes
+ * only that the pass rate is nonincreasing, and inverts a likelihood ratio test. The test compares two nonincreasing
+ * fits: the best one overall, and the best one that crosses `probability` at a candidate threshold. The candidate is in
+ * the interval if the second fit explains the trials nearly as well as the first.
  *
  * See Banerjee & Wellner, "Likelihood ratio tests for monotone functions" (Annals of Statistics 2001), and for values
- * on a grid, Tang, Banerjee & Kosorok (2012). The critical value is that of χ² with one degree of freedom, the larger
- * of their two limits. It is taken at half the allowed error, because adaptive sampling and stopping reduce coverage.
+ * on a grid, Tang, Banerjee & Kosorok (2012). The two papers derive different limiting distributions. This function
+ * uses χ² with one degree of freedom, which gives the larger critical value. It uses only half of the allowed error
+ * probability, because adaptive sampling and stopping reduce coverage.
  *
  * Undecided runs widen both ends: `low` is valid even if all of them failed, and `high` even if all of them passed.
  * `trials` must be in ascending order.

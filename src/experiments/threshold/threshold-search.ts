@@ -43,8 +43,8 @@ export interface ThresholdResult extends Scope {
   /** The requests of the runs at the safe value. */
   readonly requestsAtSafe?: RequestCounts;
   /**
-   * The reason that there is no safe value although the condition holds in part of the range: no value qualifies, or
-   * the run limit was reached.
+   * Why there is no safe value although the condition holds in part of the range: no value qualifies (`unreliable`), or
+   * the run limit was reached first (`too-few-runs`).
    */
   readonly noSafeValue?: "unreliable" | "too-few-runs";
   /** The estimated threshold, at which the condition holds with about the requested probability. */
@@ -53,8 +53,8 @@ export interface ThresholdResult extends Scope {
   readonly low?: number;
   readonly high?: number;
   /**
-   * The interval's assumption about the response: only that it is monotonic, or also that it is logistic near the
-   * threshold.
+   * What the interval assumes about the pass rate as a function of the value: only that it is monotonic (`falling`), or
+   * also that it follows a logistic curve near the threshold (`logistic`).
    */
   readonly assumes?: "falling" | "logistic";
   readonly precision: number;
@@ -98,8 +98,8 @@ interface Probe {
 const SCAN_VALUES = 9;
 const SCAN_RUNS = 4;
 /**
- * Number of additional runs at each value where the initial scan suggests a reversal (a non-monotonic response). They
- * distinguish chance from a second threshold.
+ * Number of additional runs at each value where the initial scan suggests that the pass rate is not monotonic. These
+ * runs distinguish chance from a second threshold.
  */
 const RESCAN_RUNS = 12;
 /** The likelihood ratio statistic above which an apparent reversal gets additional runs. */
@@ -112,8 +112,8 @@ const WIDE_RUNS = 8;
 const NARROW_RUNS = 16;
 const BATCH_GROWTH = 0.1;
 /**
- * For a logistic response, the minimum distance of new runs from the threshold, in multiples of the curve's `width`.
- * Runs at this distance reveal the slope.
+ * If the pass rate fits a logistic curve, the minimum distance of new runs from the threshold, in multiples of the
+ * curve's `width`. Runs at this distance reveal the slope.
  */
 const MIN_OFFSET_WIDTHS = 0.5;
 /**
@@ -241,8 +241,8 @@ export class ThresholdSearch implements Experiment {
     const trials = this.#sorted(this.#probe === undefined ? pending : []);
     const located = this.#safe === undefined ? this.#locate(trials) : this.#estimate;
     const estimate = located && reconcile(located, trials, this.#plan);
-    // Drop the advice to repair the scenario's baseline if the condition passed at some values. The varied parameter is
-    // then what makes the baseline unhealthy.
+    // An undecided run's reason may advise the user to make the scenario healthy without the fault. Drop that advice if
+    // the condition passed at some values, because the varied parameter is then what makes the system unhealthy.
     const undecidedReason = trials.some(({ passed }) => passed > 0)
       ? this.#undecidedReason?.replace(BASELINE_ADVICE, "")
       : this.#undecidedReason;
@@ -402,9 +402,9 @@ export class ThresholdSearch implements Experiment {
   }
 
   /**
-   * Returns extra runs for the case in which all runs so far have the same outcome. The direction of the response is
-   * then unknown, so either end of the range can be the worse one. The end that the other stages neglect gets as many
-   * runs as the opposite end. If the condition holds, it also gets enough runs to show that it is safe.
+   * Returns extra runs if all runs so far have the same outcome. It is then unknown whether higher or lower values are
+   * worse, but the other stages sample mostly one end of the range. This gives the neglected end as many runs as the
+   * opposite end. If the condition holds, the neglected end also gets enough runs to show that it is safe.
    */
   #balanceEnds({ trials }: ThresholdEstimate): readonly number[] {
     const { passed, runs } = pool(trials);
@@ -439,8 +439,8 @@ export class ThresholdSearch implements Experiment {
   }
 
   /**
-   * Returns the number of runs available for locating the threshold. The rest are reserved for confirming a safe value,
-   * unless even half of all runs would be too few for that. In that case nothing is reserved.
+   * Returns the number of runs available for locating the threshold. The rest, at most half of all runs, are reserved
+   * for confirming a safe value. If half would be too few to confirm even one candidate, nothing is reserved.
    */
   #thresholdBudget(): number {
     const { mostRuns, share } = this.#plan;
@@ -495,7 +495,7 @@ function repeatValue(value: number, times: number): number[] {
   return Array.from({ length: times }, () => value);
 }
 
-/** Returns a reversal with the original pass counts, regardless of the response's direction. */
+/** Returns the reversal with the pass counts as measured, undoing any swap of passes and failures by `toDecreasing`. */
 function asMeasured({ lower, higher }: Reversal, trials: readonly Trials[]): Reversal {
   const measured = (some: readonly Trials[]): readonly Trials[] =>
     some.map(({ at }) => trials.find((one) => one.at === at)!);

@@ -23,9 +23,10 @@ export const FORMAT_TITLES: Readonly<Record<HistoryFormat, string>> = {
 };
 
 /**
- * Detects the format from the start of the text, using the file extension only to break ties. An opening brace or
- * bracket indicates JSON if a double quote follows, and EDN otherwise. A line with columns or a logger name indicates a
- * log.
+ * Detects the format from the start of the text, and uses the file extension only to break ties.
+ *
+ * - An opening brace or bracket indicates JSON if a double quote follows, and EDN otherwise.
+ * - A line with Jepsen's columns (`0 :invoke :read nil`) or a logger name indicates a log.
  */
 export function detectFormat(text: string, fileName: string): EntryFormat {
   const start = /^(?:[\s,]|;[^\n]*(?:\n|$))*/.exec(text.slice(0, 65_536))![0].length;

@@ -36,7 +36,10 @@ const LEVEL = /\b(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR|FATAL)\b/;
 /** Matches the lines of a Java stack trace that follows a message. */
 const STACK_TRACE =
   /^(?:\s+at\s|\s*Caused by:|\s*\.\.\. \d+ |[\w.$]+(?:Exception|Error)\b|\s*clojure\.lang\.)/;
-/** Matches an entry type between two columns, which marks a line as an operation even if it is corrupted. */
+/**
+ * Matches an entry type followed by a keyword, such as `:invoke :read`. A line that matches is treated as an operation,
+ * even if it is corrupted.
+ */
 const OPERATION = /(?:^|\s):(?:invoke|ok|fail|info)\s+:/;
 
 function readLine(
@@ -106,7 +109,8 @@ function readFault(entry: RawEntry, columns: RegExpExecArray, line: string): Raw
 }
 
 /**
- * Parses the columns of one operation embedded in another log format. All fields and errors are located at `offset`.
+ * Parses one operation in column format (`0 :invoke :read nil`) that is embedded in another log format, such as a JSON
+ * log message. All fields and errors are located at `offset`.
  */
 export function parseLogColumns(text: string, offset: number, onEntry: (entry: RawEntry) => void): void {
   const [line] = text.split("\n", 1);

@@ -6,8 +6,12 @@ const STEP_NAMES = ["r", "w", "append"] as const;
 const READ = 0;
 
 /**
- * Encodings of a step's value: null, an inline integer, the length of a prefix of the key's longest list, or an index
- * into a side table.
+ * How a step's value is encoded in its 32-bit cell:
+ *
+ * - `null`: the value is null and the cell is unused.
+ * - `integer`: the cell holds the value.
+ * - `prefix`: the value is a prefix of the longest list read from the key, and the cell holds its length.
+ * - `other`: the cell holds an index into a side table.
  */
 const ENCODING = { nothing: 0, integer: 1, beginning: 2, other: 3 } as const;
 
@@ -21,8 +25,8 @@ const MAX_CELLS = PAGE_SIZE >> 4;
  */
 export class StepColumns {
   /**
-   * Encoded transactions, stored consecutively. Each is a cell count followed by two cells per step: the packed key,
-   * name and encoding, then the value.
+   * Encoded transactions, stored consecutively. A transaction is its cell count followed by two cells per step. The
+   * first cell packs the key ID, operation name and encoding. The second holds the encoded value.
    */
   readonly #pages: Int32Array[] = [];
   #used = PAGE_SIZE;

@@ -6,7 +6,7 @@ import type { Value } from "../value.ts";
 
 /** A format's syntax for transaction steps. */
 export interface StepSyntax {
-  /** Each step name with its trailing separator, indexed like `STEP_NAMES`. */
+  /** The source text of each step name, including its trailing separator, in the order r, w, append. */
   readonly names: readonly string[];
   /** Advances from the end of one element to the start of the next. Returns false if there is none. */
   readonly separate: (cursor: Cursor) => boolean;
@@ -26,9 +26,12 @@ const MAX_CACHED_KEYS = 64;
 const [OPEN, CLOSE, COMMA, SPACE] = [0x5b, 0x5d, 0x2c, 0x20];
 
 /**
- * Fast path that parses transactions in the common syntax directly into `StepColumns`. When a list starts with the same
- * text as the previous list read from that key, the common prefix is not parsed again. Such prefixes make up most of a
- * long history. Use one instance per text chunk, because a cached substring retains its whole chunk in memory.
+ * A fast path that parses transactions in the common syntax directly into `StepColumns`.
+ *
+ * Successive reads of a key return lists with a common prefix, and those prefixes make up most of a long history. The
+ * reader caches the source text of each key's last list and skips the matching prefix instead of parsing it again.
+ *
+ * Use one instance per text chunk, because a cached substring retains its whole chunk in memory.
  */
 export class StepReader {
   readonly #columns: StepColumns;
@@ -128,8 +131,8 @@ export class StepReader {
 }
 
 /**
- * Returns the number of elements that the list at `start` has in common with the cached list if one is a prefix of the
- * other, and 0 otherwise.
+ * Compares the list at `start` with the cached list. If either is a prefix of the other, returns the number of elements
+ * they share. Otherwise returns 0.
  */
 function countCommon({ text: known, ends }: CachedList, text: string, start: number): number {
   const end = start + known.length;

@@ -1,6 +1,6 @@
 /**
- * Text that may be too large for a single string. Each call to `pieces` iterates over chunks of arbitrary length from
- * the start.
+ * Text that may be too large for a single string. Each call to `pieces` returns a new iteration from the start of the
+ * text. Chunks may have any length.
  */
 export interface TextChunks {
   /** Approximate total size in bytes. */

@@ -41,8 +41,8 @@ interface Role {
 const roles = new Map<string, Role | undefined>();
 
 /**
- * Fields for which a file must use the same alias in every entry. Otherwise, two different clients such as `client: 1`
- * and `thread: 1` would be merged into one, and likewise two objects.
+ * Fields for which a file must use the same alias in every entry. Otherwise, `client: 1` and `thread: 1` would be
+ * merged into one process even if they are different clients. The same applies to keys.
  */
 const CONSISTENTLY_NAMED_FIELDS = ["process", "key"] as const;
 

@@ -4,13 +4,14 @@ import type { LocatedEntry } from "../entry.ts";
 const UNKNOWN_REASON = "no reason given";
 
 /**
- * Adds an "unknown reason" error to each failed `cas` that has no error, but only if some other kind of operation also
- * failed without an error. The first such failure is returned as `because`.
+ * Marks failed `cas` operations as ambiguous if the recorder does not log errors.
  *
- * Jepsen's `fail` means only that the operation did not take effect. A recorder that logs errors omits the error when
- * the store rejected the comparison, so a failed `cas` without an error normally proves that the register held a
- * different value. If reads or writes also fail without an error, the omission proves nothing: a node without a leader
- * rejects all operations alike.
+ * Jepsen's `fail` means only that the operation did not take effect. A `cas` that failed without an error normally
+ * proves more: the comparison failed, so the register held a different value. That inference is unsafe if reads or
+ * writes also fail without an error, because the cause may be an outage, such as a node without a leader.
+ *
+ * In that case, this function adds an "unknown reason" error to each failed `cas` that has none, and returns the first
+ * failed non-`cas` entry without an error as `evidence`.
  */
 export function markAmbiguousCasFailures(entries: LocatedEntry[]): {
   entries: LocatedEntry[];

@@ -7,13 +7,15 @@ import { toKeyString, toCanonicalJson, type Value } from "../value.ts";
  * Detects a history from `jepsen.independent`, which runs one test over many keys and writes each value as a
  * `[key value]` pair: `[x nil]` for a read, `[x 3]` for a write, `[x [1 2]]` for a cas.
  *
- * A history qualifies if no entry has a `key`, every invocation and `ok` holds a pair whose first element is a valid
- * key, and the second element of every `cas` is itself a pair. Other histories almost always contain a `read`
- * invocation with the value nil, which rules them out.
+ * A history qualifies if all of these hold:
  *
- * A history that only writes two-element vectors is misdetected, but it is `valid` either way. The `cas` rule prevents
- * misdetecting a history that contains only `cas [1 2]`, where the pair is the expected and new value of a single
- * register.
+ * - No entry has a `key` field.
+ * - Every invocation and `ok` holds a pair whose first element is a valid key. Other histories almost always fail this
+ *   rule, because their `read` invocations have the value nil.
+ * - The second element of every `cas` is itself a pair. This excludes a single-register history that contains only
+ *   `cas [1 2]`, where the pair is the expected and new value.
+ *
+ * A history that only writes two-element vectors is misdetected, but it is `valid` either way.
  */
 export function hasIndependentKeys(entries: readonly LocatedEntry[]): boolean {
   return (

@@ -4,11 +4,11 @@ import { microOperationsOf, TRANSACTION } from "../transaction.ts";
 import type { Value } from "../value.ts";
 
 /**
- * Renames all operations to transactions if every invocation (every entry, in a completions-only history) is a list of
- * micro-operations. Other histories are returned unchanged.
+ * Sets `f` to `txn` on every entry if all invocations hold lists of micro-operations. In a history without invocations,
+ * the completions are tested instead. Other histories are returned unchanged.
  *
- * Some workloads name a transaction after what it does. For example, `jepsen.tests.long-fork` uses `:read` and
- * `:write`.
+ * This is needed because some workloads name a transaction after what it does. For example, `jepsen.tests.long-fork`
+ * uses `:read` and `:write`.
  */
 export function withNamedTransactions(entries: LocatedEntry[]): LocatedEntry[] {
   if (entries.every(({ f }) => f === TRANSACTION)) return entries;

@@ -32,7 +32,7 @@ export const STEP_LISTS = [
 /**
  * Normalizes a transaction's micro-operations to the form `["r", key, value]`. Accepts EDN keywords (`[:r :x nil]`),
  * long names (`read`, `write`) and objects (`{"op":"read","key":"x","value":1}`). A read without a value (`[:r :x]`)
- * gets null. Keys, elements and values that are not step lists are unchanged.
+ * gets null. The keys and values inside steps are not modified, and anything that is not a step is returned as is.
  */
 export function normalizeTransactionSteps(value: Value): Value {
   if (!isList(value) || value.every(isNormalized)) return value;

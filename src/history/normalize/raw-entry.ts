@@ -187,7 +187,10 @@ function readName(raw: RawEntry, locator: SourceLocator): string | InputError {
   return name === BROADCAST ? "add" : name;
 }
 
-/** The operation of Maelstrom's broadcast workload, in which reads return the set of all broadcast messages. */
+/**
+ * The operation name in Maelstrom's broadcast workload. It is treated as a set `add`, because reads return the set of
+ * all broadcast messages.
+ */
 const BROADCAST = "broadcast";
 
 /** Recognizes a transaction by its value. Elle's examples omit `f`, and also `process` when there is only one. */

@@ -12,12 +12,15 @@ export interface TimeOrder {
 }
 
 /**
- * Returns the entries in chronological order. This is the file order unless the timestamps decrease somewhere.
+ * Returns the entries in chronological order. This is the file order unless the timestamps decrease somewhere, in which
+ * case the entries are sorted by timestamp.
  *
- * In that case timestamps take precedence. Many recorders write both entries of an operation when it completes, so in
- * file order a read that overlapped a write would appear to start after it. For equal timestamps, an invocation
- * precedes the completions of other processes, because the operations may have overlapped. If timestamps decrease and
- * some entries lack one, the order is undefined and the file is rejected.
+ * Sorting is needed because many recorders write both entries of an operation when it completes. In file order, a read
+ * that overlapped a write would then appear to start after the write.
+ *
+ * - On equal timestamps, an invocation precedes the completions of other processes, because the operations may have
+ *   overlapped.
+ * - If sorting is needed but an entry has no timestamp, the file is rejected.
  */
 export function orderByTime(file: string, entries: LocatedEntry[]): TimeOrder {
   const back = findTimeRegression(entries);

@@ -64,7 +64,7 @@ class TransactionEntry implements LocatedEntry {
 
 /**
  * Moves a transaction entry's steps into the compact `StepColumns` storage if possible. Returns any other entry
- * unchanged. If the parser has already stored the steps, `known` is their handle.
+ * unchanged. Pass `storedHandle` if the parser has already stored the steps.
  */
 export function storeStepsInColumns(entry: LocatedEntry, steps: StepColumns, known?: number): LocatedEntry {
   const handle = known ?? (entry.f === TRANSACTION ? steps.add(entry.value) : undefined);

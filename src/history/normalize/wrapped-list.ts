@@ -1,4 +1,7 @@
-/** Matches the start of an object with scalar fields, up to the array that holds the history. */
+/**
+ * Matches the start of a JSON wrapper object, up to the array that holds the history. Only scalar fields may precede
+ * the array.
+ */
 const HEAD =
   /^\s*\{(?:\s*"[^"\\\n]*"\s*:\s*(?:"[^"\\\n]*"|[\w.+-]+)\s*,)*\s*"(?:ops|operations|history|events|entries|records)"\s*:\s*(?=\[\s*\{)/i;
 

@@ -2,7 +2,7 @@
 export interface Advice {
   /** An imperative sentence without a final period. */
   readonly text: string;
-  /** Whether a longer run of the same scenario can decide the question. Sweeps extend such runs. */
+  /** Whether a longer run of the same scenario can give a conclusive verdict. If so, sweeps extend the run. */
   readonly needsLongerRun: boolean;
 }
 
@@ -17,7 +17,7 @@ export const RUN_WITHOUT_FAULT = changeScenario(
   "Compare with a run without the fault to see whether the fault is the cause",
 );
 
-/** Returns advice for a question that a longer run does not decide. */
+/** Returns advice that requires editing the scenario, because a longer run would not help. */
 export function changeScenario(text: string): Advice {
   return { text, needsLongerRun: false };
 }

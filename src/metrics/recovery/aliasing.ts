@@ -2,8 +2,8 @@ import { mean } from "../../base/index.ts";
 import { differences } from "./trend.ts";
 
 /**
- * A gauge counts as aliased when this many off-grid samples (taken between the regular sampling times) are zero without
- * any regular sample being zero. Without aliasing, both kinds are equally likely to be zero.
+ * A gauge is aliased if this many off-grid samples (taken between the regular sampling times) are zero while no regular
+ * sample is. Without aliasing, both kinds of sample are equally likely to be zero.
  */
 const MIN_MISSED_ZEROS = 10;
 /**
@@ -16,12 +16,12 @@ const WINDOW = 20;
 const MIN_VARIATION_RATIO = 3;
 
 /**
- * Returns true if the regular samples of a gauge ever show a standing backlog that its off-grid samples contradict.
- * Off-grid samples are taken between the regular sampling times.
+ * Detects sampling aliasing in a gauge: its regular samples show a standing backlog, but its off-grid samples (taken
+ * between the regular sampling times) do not.
  *
- * Regular samples give the most accurate recovery time. But if the period of a workload divides the sampling interval,
- * they always hit the same phase, so short batches look constant. Off-grid samples are valid for any workload, but can
- * show a recovery one interval later.
+ * Regular samples give the most accurate recovery time. However, if the workload's period divides the sampling
+ * interval, they always hit the same phase, so short batches look like a constant backlog. Off-grid samples avoid this,
+ * but can show a recovery one interval late.
  */
 export function isAliased(regular: readonly number[], offGrid: readonly number[]): boolean {
   let [lastZeroRow, missedZeros] = [-1, 0];

@@ -62,8 +62,8 @@ import { checkSlowMessages } from "./slow-series.ts";
 import { BLOCKS, formatSpan, maximum, nextBinUs } from "./trend.ts";
 
 /**
- * The minimum observation time, µs, before a system is reported as not recovered, or as healthy under a fault that
- * never ends.
+ * The minimum time to observe the system after the fault, µs. It applies to the verdict "not recovered", and to the
+ * verdict "recovered" under a permanent fault.
  */
 const MIN_OBSERVATION_US = 5_000_000;
 /** The time for which all signals must stay normal, µs. */
@@ -78,9 +78,12 @@ export const MIN_LASTING_SUCCESSES = 20;
 const MIN_HEALTHY_US = 4_000_000;
 /** A healthy period of this length contradicts "no recovery" even if the system is degraded again later, µs. */
 const MIN_RESPITE_US = 10_000_000;
-/** The number of windows of an observation that are searched for a healthy period. */
+/** The number of time windows into which the run after the fault is divided when searching for a healthy period. */
 const MAX_WINDOWS = 64;
-/** The number of backlog samples after the fault that are required to detect a trend in their second half. */
+/**
+ * The minimum number of backlog samples after the fault. Trend detection uses the second half of them, and needs one
+ * sample per block.
+ */
 const MIN_SAMPLES = 2 * BLOCKS;
 /** A fault can affect requests that started up to this many microseconds before it. */
 const CAUGHT_US = 2 * REQUEST_BIN_US;
@@ -127,7 +130,10 @@ export function analyzeRecovery(evidence: RecoveryEvidence): Recovery {
   };
 }
 
-/** Whether a client group stopped after the fault, before the run showed a recovery. Removing load ends even a metastable failure. */
+/**
+ * Whether a client group stopped sending after the fault but before the system had recovered. The run then proves
+ * nothing, because removing load ends even a metastable failure.
+ */
 function stopsEarly({ stoppedUs }: ClientGroupEvidence, evidence: RecoveryEvidence): boolean {
   return (
     stoppedUs >= evidence.faultEndUs &&
@@ -146,8 +152,8 @@ function stoppedTooEarly(group: ClientGroupEvidence, evidence: RecoveryEvidence)
 }
 
 /**
- * Returns the time in microseconds since which all signals have been normal, given the evidence up to a later fault.
- * Returns undefined if the system is degraded at that fault, or if the fault follows too closely to decide.
+ * Returns the time since which all signals have been normal, µs. `before` is the evidence up to the start of the next
+ * fault. Returns undefined if the system is still degraded then, or if the gap between the faults is too short to tell.
  */
 export function normalSince(before: RecoveryEvidence): number | undefined {
   if (!isObservable(before)) return undefined;
@@ -157,8 +163,9 @@ export function normalSince(before: RecoveryEvidence): number | undefined {
 }
 
 /**
- * Describes when the client groups or systems that have not recovered became degraded, if that was before the last
- * fault. The text lists the faults since the system was last normal, which are not necessarily the cause.
+ * If the system was already degraded before the last fault, describes when that began. Only the client groups and
+ * systems that have not recovered are considered. The text lists the faults since the system was last normal, which are
+ * not necessarily the cause.
  */
 export function describeOnset(evidence: RecoveryEvidence): string | undefined {
   const degradedOwners = (stage: RecoveryEvidence): Finding["owner"][] =>
@@ -173,7 +180,8 @@ export function describeOnset(evidence: RecoveryEvidence): string | undefined {
     .slice(normal + 1)
     .find((stage) => degradedOwners(truncate(stage, stage.endUs - CAUGHT_US)).some((one) => owners.has(one)));
   if (first === undefined) return undefined;
-  // A change that replaces an earlier change also ends the earlier one. List that as one event, not two.
+  // When one reconfiguration replaces another, the end of the first and the start of the second are the same event.
+  // List it once.
   const isReplaced = ({ toUs, withoutUndo }: FaultInterval): boolean =>
     first.intervals.some((next) => next.toUs === toUs && next.endEvent === withoutUndo?.endEvent);
   const events = first.intervals
@@ -192,18 +200,19 @@ export function isObservable(evidence: RecoveryEvidence): boolean {
 }
 
 /**
- * Analyzes the signals after the fault and checks for a relapse.
+ * Analyzes the signals after the fault, and checks for a relapse (the system recovers and then degrades again).
  *
- * A system can be disturbed without a fault: by its own pauses, a burst of arrivals, or cache entries that expire
- * together. One run cannot distinguish that from a delayed effect of the fault, so a relapse is inconclusive unless the
- * system then stays down.
+ * A relapse may be a delayed effect of the fault, or it may be unrelated, such as the system's own pauses, a burst of
+ * arrivals, or cache entries that expire together. One run cannot distinguish these, so a relapse is inconclusive
+ * unless the system then stays degraded.
  */
 function analyzeAfterFault(evidence: RecoveryEvidence): Recovery {
   const { faultEndUs, startsUs, endUs } = evidence;
   const recovery = analyzeSignals(evidence);
   if (recovery.kind === "inconclusive") return recovery;
   const lastUs = recovery.kind === "recovered" ? faultEndUs + recovery.recoveryTimeUs : endUs;
-  // Faults can start during the observation only if the user chose its start with `from`.
+  // Another fault can start after `faultEndUs` only if the user set the start of the analysis with the metric's `from`
+  // option.
   const laterStartsUs = startsUs.filter((us) => us > faultEndUs && us < lastUs);
   const incident = findNewIncident(evidence, laterStartsUs);
   const symptoms = recovery.kind === "not-recovered" ? checkSignals(evidence) : [];
@@ -273,7 +282,7 @@ export function firstRecoveryTime(
   const minSpanUs = Math.max(
     MIN_OBSERVATION_US,
     retriesUs + Math.max(MIN_HEALTHY_US, retriesUs / 3),
-    // The time before delayed messages are due is not a healthy period either.
+    // Message delivery delays can postpone the fault's effect, so the prefix must extend well beyond them.
     2 * (evidence.delayUs ?? 0),
   );
   for (let spanUs = minSpanUs; faultEndUs + spanUs < toUs; spanUs *= 1.5) {
@@ -290,8 +299,8 @@ export function firstRecoveryTime(
 }
 
 /**
- * Whether a time span that passes the checks really shows a healthy system. A span can also pass because it has too few
- * requests to show the symptoms.
+ * Whether the system is really healthy in a time span in which all signals look normal. Signals can also look normal
+ * because the span has too few requests to show the symptoms.
  */
 function isRespite(
   evidence: RecoveryEvidence,
@@ -305,7 +314,9 @@ function isRespite(
   );
 }
 
-/** Whether the system is healthy for a while in the last quarter of the observation. */
+/**
+ * Whether the degradation is intermittent: a healthy window ends within the last quarter of the time after the fault.
+ */
 function isIntermittent(evidence: RecoveryEvidence, symptoms: readonly Finding[]): boolean {
   const stepUs = (evidence.endUs - evidence.faultEndUs) / MAX_WINDOWS;
   const spanUs = Math.max(MIN_OBSERVATION_US, Math.min(evidence.cycleUs ?? 0, (MAX_WINDOWS / 2) * stepUs));
@@ -316,11 +327,11 @@ function isIntermittent(evidence: RecoveryEvidence, symptoms: readonly Finding[]
 }
 
 /**
- * Describes a long healthy period that starts at or after `fromUs` in a system that has not recovered. Returns
- * undefined if there is none. Also returns undefined under a fault that never ends, because recurring outages then show
+ * For a system that has not recovered, describes a long healthy period that starts at or after `fromUs`. Returns
+ * undefined if there is none. Under a permanent fault, it always returns undefined, because recurring outages then show
  * that the system does not tolerate the fault.
  *
- * @param observedUs - The length of the observation. The minimum length of the healthy period grows with it.
+ * @param observedUs - The time observed after the fault. The longer it is, the longer the healthy period must be.
  * @param mayGrowAnyway - Whether the run without faults is degraded too, so that a growing signal may be unrelated to
  *   the fault.
  */
@@ -359,8 +370,8 @@ function findHealthyWindow(
   endsUs: readonly number[],
   spanUs: number,
 ): number | undefined {
-  // Similar client groups are analyzed together as a pool. A window has too few requests to single out a degraded
-  // member of a pool, so each such member is also checked separately.
+  // Similar client groups are analyzed together as a pool, where a degraded member can go unnoticed in a short window.
+  // So also check each degraded member on its own.
   const groups = evidence.groups.flatMap((group) => [group, ...findDegradedMembers(group, evidence)]);
   const separated = { ...evidence, groups };
   return endsUs.find((toUs) => {
@@ -414,11 +425,11 @@ function analyzeSignals(evidence: RecoveryEvidence): Recovery {
     states.flatMap((wanted) => [...findings, pendingEvents].filter(({ state }) => state === wanted));
   const degraded = inState("degraded", "growing");
   const [blamed] = withOutages(findings, evidence);
-  // If a required system is down, no trend or pending action can bring a recovery. The lookahead (a continuation of the
-  // run) verifies that this outage is the cause.
+  // If a required system is down, neither an improving trend nor a pending timer can bring a recovery. A later step
+  // continues the run (the "lookahead") to verify that this outage is the cause.
   const isBlocked = blamed?.outage.isRequired === true;
-  // If nothing has succeeded since a permanent fault, the outage is total. Ignore backlogs that might drain by chance,
-  // because they do not explain it.
+  // If no request has succeeded since a permanent fault, the outage is total. A backlog that might drain by chance
+  // (`wandering`) does not explain such an outage, so it does not count as an improvement.
   const isTotalOutage =
     evidence.hasLastingFault && countRequests(evidence, faultEndUs, Infinity, "succeeded") === 0;
   const [improvement] =
@@ -484,8 +495,8 @@ export function blockedByOutage(evidence: RecoveryEvidence): string[] {
 }
 
 /**
- * Returns the degraded signals of client groups and systems whose calls can reach a system that is down. Those that
- * require the down system come first.
+ * Pairs each degraded signal with the outage that may explain it: a down system that the signal's client group or
+ * system calls, directly or indirectly. Pairs in which the down system is a required dependency come first.
  */
 function withOutages(
   findings: readonly Finding[],
@@ -502,8 +513,8 @@ function withOutages(
 
 /**
  * Checks all signals. If another fault starts before the system is normal, the checks are repeated from the end of that
- * fault. Otherwise, they would mistake its effect for a random peak or unrelated work. This can extend the incident to
- * further faults.
+ * fault, and so on for further faults. Without this, the later fault's effect would be mistaken for a random peak or
+ * for unrelated work.
  */
 function checkSignals(evidence: RecoveryEvidence): Finding[] {
   const findings = checkSignalsAfterFault(evidence);
@@ -555,7 +566,10 @@ function checkSignalsAfterFault(evidence: RecoveryEvidence): Finding[] {
   return findings;
 }
 
-/** Names a signal that returns to normal exactly at `normalUs`, if there is one. A backlog takes precedence over the latency that it causes. */
+/**
+ * Returns the name of a signal that becomes normal exactly at `normalUs`, if there is one. If a backlog and a latency
+ * both do, returns the backlog, because it causes the latency.
+ */
 export function findSignalNormalAt(evidence: RecoveryEvidence, normalUs: number): string | undefined {
   return checkSignals(evidence).findLast(({ normalFromUs }) => normalFromUs === normalUs)?.signal;
 }
@@ -576,8 +590,8 @@ function isAbnormal({ state, isHint }: Finding): boolean {
 }
 
 /**
- * Returns the verdict when all signals end normal. A recovery requires that they were normal for long enough, and under
- * load.
+ * Returns the verdict for a run that ends with all signals normal. The verdict is "recovered" only if they have been
+ * normal for long enough while clients were sending requests.
  */
 function confirmRecovery(findings: readonly Finding[], evidence: RecoveryEvidence): Recovery {
   const { faultEndUs, endUs, isLasting, faults, systems, sampleTimesUs } = evidence;
@@ -652,7 +666,7 @@ function baselineRequestsPerUs(evidence: RecoveryEvidence): number {
   );
 }
 
-/** Returns the unusually long time without requests that begins at `sinceUs`, if there is one. */
+/** Returns the gap in traffic that begins at `sinceUs`, if no request starts for an unusually long time. */
 export function findSilence(evidence: RecoveryEvidence, sinceUs: number): Silence | undefined {
   const fromUs = Math.ceil(sinceUs / REQUEST_BIN_US) * REQUEST_BIN_US;
   const nextUs = evidence.groups
@@ -667,8 +681,11 @@ export function findSilence(evidence: RecoveryEvidence, sinceUs: number): Silenc
 }
 
 /**
- * Returns the time until which a silence that begins at `fromUs` is caused by closed-loop clients waiting for a
- * response. Without traffic, every signal looks normal. Idle clients are not evidence of harm.
+ * Returns when closed-loop clients stop being blocked, if they cause a gap in traffic that begins at `fromUs`.
+ * Otherwise returns `fromUs`.
+ *
+ * Without traffic, every signal looks normal, so the system does not count as recovered while its clients are waiting
+ * for responses. Clients that are merely idle do not delay the recovery.
  */
 function endOfBlocking(evidence: RecoveryEvidence, fromUs: number): number {
   const silence = findSilence(evidence, fromUs);
@@ -692,8 +709,8 @@ export function countRequests(
 }
 
 /**
- * Returns an inconclusive verdict that recommends a longer run. Sets `plateau` if the signal has no trend and no action
- * is pending, because a longer run may then look the same.
+ * Returns an inconclusive verdict that recommends a longer run. Sets `plateau` if a longer run may look the same,
+ * because the signal has no trend and no timer or scheduled fault is pending.
  */
 function undecided(evidence: RecoveryEvidence, { state, isAsync }: Finding, reason: string): Recovery {
   const isPlateau = (state === "wandering" || state === "unclear") && evidence.pendingAction === undefined;

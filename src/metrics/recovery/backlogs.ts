@@ -34,7 +34,10 @@ import {
   sustainedStep,
 } from "./trend.ts";
 
-/** A backlog is normal if it is at its baseline level in at least this fraction of the recent samples. An overloaded queue never is. */
+/**
+ * A backlog counts as normal if at least this fraction of its recent samples is at the baseline level. An overloaded
+ * queue never returns to that level.
+ */
 const MIN_NORMAL_FRACTION = 0.1;
 /**
  * Replaces `MIN_NORMAL_FRACTION` under a fault that never ends. Such a fault can leave a queue slightly overloaded but
@@ -43,27 +46,30 @@ const MIN_NORMAL_FRACTION = 0.1;
 const MIN_NORMAL_FRACTION_IF_LASTING = 0.6;
 
 /**
- * How far ahead a "not recovered" verdict should hold: 20 times the observation after the fault, which is `2 * BLOCKS`
- * blocks long.
+ * How far into the future a "not recovered" verdict should remain true, in time blocks. This is 20 times the time
+ * observed after the fault, which spans `2 * BLOCKS` blocks.
  */
 const HORIZON_BLOCKS = 20 * 2 * BLOCKS;
 /** A backlog counts as pinned at its size limit if it stays above this fraction of its peak. */
 const MIN_PINNED_FRACTION = 0.7;
 /** A queue whose size limit is below this value occasionally drains by chance, unless it is almost always full. */
 const SMALL_BOUND = 100;
-/** Without a baseline, a shorter backlog is not reported: a busy queue reaches this length by chance. */
+/**
+ * If there is no baseline, backlogs below this length are not reported, because a busy queue can reach it by chance.
+ */
 export const MIN_REPORTED_BACKLOG = 50;
 /** A shorter wait for a CPU, a disk or a link is not reported, µs. */
 export const MIN_REPORTED_WAIT_US = 100_000;
-/** At the end of a run, a backlog that amounts to less work than this is ordinary queueing, µs. */
+/** A backlog at the end of a run is ordinary queueing if the system can process it within this time, µs. */
 const MIN_REMAINING_US = 1_000_000;
 
-/** A single server with Poisson arrivals has requests waiting for this fraction of the time at a utilization of about 90%. */
+/**
+ * The fraction of time that a queue is nonempty at about 90% utilization, for a single server with Poisson arrivals.
+ */
 const MAX_WAITING_FRACTION = 0.75;
 
 /**
- * A single server has requests waiting for this fraction of the time at a utilization of 50%, and 50 servers do at
- * about 90%.
+ * The fraction of time that a queue is nonempty for a single server at 50% utilization, or for 50 servers at about 90%.
  */
 const MIN_BUSY_FRACTION = 0.25;
 
@@ -72,7 +78,7 @@ const MIN_BUSY_FRACTION = 0.25;
  * time, µs.
  */
 const LASTING_SLACK_US = 100_000;
-/** Work that is overdue for less than this does not delay the recovery, µs. */
+/** A lag (the age of the oldest pending work) below this value does not delay the recovery, µs. */
 export const MIN_LAG_US = 500_000;
 /** Two levels of a backlog that differ by no more than this count as the same. */
 export const MIN_EXCESS = 5;
@@ -90,14 +96,17 @@ type Timing = Pick<
 
 /** Summary statistics of a sampled gauge. */
 interface GaugeSummary {
-  /** The samples after the fault. `late` holds those from the second half of that time. */
+  /**
+   * `after` holds all samples from the end of the fault to the end of the run. `late` holds those from the second half
+   * of that span.
+   */
   readonly after: readonly number[];
   readonly late: readonly number[];
-  /** The means of `BLOCKS` blocks of `late`; empty if there are too few samples. */
+  /** The batch means of `late`, split into `BLOCKS` blocks. Empty if there are too few samples. */
   readonly blocks: readonly number[];
   /** Length of one block, µs. */
   readonly blockUs: number;
-  /** Start of `late`, and the times of the first and the last sample of the baseline, µs. */
+  /** The time at which `late` starts, µs. `baselineUs` holds the times of the first and last baseline samples. */
   readonly lateFromUs: number;
   readonly baselineUs: readonly [number, number];
   /** Time of the last sample, µs. */
@@ -133,7 +142,8 @@ export function checkSystem(
   const isDropping = [dropped.blocks.slice(0, 3), dropped.blocks.slice(-3)].every((rates) => mean(rates) > 0);
   const lag = summarizeBacklog(system.lag, 0, evidence, MIN_LAG_US);
   const waiting = summarizeBacklog(system.backlog, slack, evidence);
-  // By Little's law, a system that has become slower holds more work. If it keeps up, that level is the new baseline.
+  // By Little's law, a system that a permanent fault has slowed down holds more work. If it still keeps up with its
+  // load, the higher level is its new normal.
   const turnsOver = evidence.isLasting && isTurningOver(lag);
   const rebase = (level: GaugeSummary, isKnownBounded = false): GaugeSummary =>
     turnsOver && !hasTrend(level) && (isKnownBounded || isStationary(level) || isStationary(lag))
@@ -205,7 +215,10 @@ export function formatLag({ name }: Pick<SystemEvidence, "name">): string {
   return `the age of the pending work of ${formatSystem({ name })}`;
 }
 
-/** Describes a replication backlog that has settled above its normal level under a lasting fault. Clients that write do not notice it. */
+/**
+ * Describes a replication backlog that has settled above its normal level under a permanent fault. Writing clients do
+ * not notice such a backlog.
+ */
 export function findReplicationLag(evidence: RecoveryEvidence): string | undefined {
   for (const system of evidence.systems.filter(({ isReplicated }) => isReplicated)) {
     const level = summarizeGauge(system.backlog, 0, evidence);
@@ -234,8 +247,8 @@ export function checkTrend(label: string, values: readonly number[], evidence: R
 }
 
 /**
- * Checks the waits for the CPUs, disks and links of a system. Clients do not notice the waits of asynchronous
- * replication.
+ * Detects growing queues at a system's CPUs, disks and links. Clients may not notice these queues, for example if they
+ * only delay asynchronous replication.
  */
 export function checkWaits({ waits }: SystemEvidence, evidence: RecoveryEvidence): Finding[] {
   return waits.flatMap(({ label, waitsUs, mayGrow }) => {
@@ -270,8 +283,8 @@ export function checkDrains({ waits }: SystemEvidence, evidence: RecoveryEvidenc
 }
 
 /**
- * Describes a backlog that closed-loop clients sustain in the second half of the observation; undefined if there is none. Such clients
- * slow down with the system, so it is stable even at its capacity.
+ * Describes a standing backlog that closed-loop clients sustain in the second half of the time after the fault. Returns
+ * undefined if there is none. Such clients slow down with the system, so even a saturated system is stable.
  */
 export function findSaturation(evidence: RecoveryEvidence): string | undefined {
   const { groups, systems } = evidence;
@@ -374,9 +387,11 @@ export function findGrowingInFlight(
 }
 
 /**
- * Returns true if the earliest requests completed in the first half of the run, which rules out long service times as
- * the reason for the `inFlight` requests at the end. The sample is sized so that, if long service times were the
- * reason, 5 of its requests would be expected to fail this test.
+ * Returns whether the earliest requests all completed in the first half of the run. If so, long service times do not
+ * explain the `inFlight` requests that remain at the end.
+ *
+ * The test examines enough of the earliest requests that about 5 would still be incomplete if long service times were
+ * the cause.
  */
 function hasServedFirst(byStart: RequestBins, inFlight: number, endUs: number): boolean {
   const { requests, succeeded, failed, lastEndUs } = byStart;
@@ -392,8 +407,10 @@ export function formatInFlight(group: ClientGroupEvidence, operation: string): s
 }
 
 /**
- * Describes the largest backlog that remains at the end of a run, whatever its trend; undefined if there is none. A backlog counts if,
- * throughout the last `MIN_REMAINING_US`, it exceeds both `MIN_REPORTED_BACKLOG` and the work that its system completes in that time.
+ * Describes the largest backlog that remains at the end of a run, whatever its trend. Returns undefined if there is
+ * none. Throughout the last `MIN_REMAINING_US` of the run, the backlog must exceed both:
+ * - `MIN_REPORTED_BACKLOG`.
+ * - The number of items that its system completes in that time.
  */
 export function findLargeBacklog(
   systems: readonly SystemEvidence[],
@@ -413,8 +430,8 @@ export function findLargeBacklog(
 }
 
 /**
- * Checks a large backlog. It is normal only if it is bounded and was steady before the fault. Otherwise, it may be the
- * remainder of an earlier backlog.
+ * Checks a backlog that is still large at the end of the run. It is normal only if it is bounded and was steady before
+ * the fault. Otherwise, it may be left over from an earlier overload.
  */
 function checkLargeBacklog(system: SystemEvidence, level: GaugeSummary, evidence: RecoveryEvidence): Finding {
   const description = findLargeBacklog([system], evidence.sampleTimesUs);
@@ -442,7 +459,10 @@ export function findStandingBacklog(evidence: RecoveryEvidence): string | undefi
   );
 }
 
-/** Whether work often waits in a system in the last quarter of the observation. Its busy periods can then outlast the baseline. */
+/**
+ * Whether any queue is often nonempty in the last quarter of the time after the fault. Such a queue's random busy
+ * periods can be longer than the whole baseline.
+ */
 export function hasBusyQueue(evidence: RecoveryEvidence): boolean {
   const { systems, faultEndUs, endUs } = evidence;
   const row = indexAt(endUs - (endUs - faultEndUs) / 4, evidence);
@@ -490,8 +510,8 @@ function isFilling(level: GaugeSummary): boolean {
 }
 
 /**
- * Whether a system keeps completing its work: everything that it held halfway through the observation is done, and its
- * lag has no trend.
+ * Whether a system keeps up with its work. That requires that its lag (the age of the oldest pending work) has no
+ * trend, and that all work pending at the midpoint of the time after the fault has completed.
  */
 function isTurningOver(lag: GaugeSummary): boolean {
   return lag.blocks.length > 0 && lag.after.at(-1)! < lag.lastSampleUs - lag.lateFromUs && !hasTrend(lag);
@@ -518,8 +538,8 @@ function isUnqueued({ late }: GaugeSummary): boolean {
 }
 
 /**
- * Work affected by a fault has a normal lag if it is within this multiple of the longest lag of unaffected work, which
- * arrives long after the fault.
+ * The lag of work that a fault affected is normal up to this multiple of the longest lag of unaffected work. Work is
+ * unaffected if it arrives long after the fault.
  */
 const LATER_LAG_FACTOR = 1.5;
 
@@ -541,9 +561,11 @@ function checkLag(
       description: `${signal} rose steadily ${span}, from ${first!} to ${last!} on average`,
     };
   }
-  // A flush that the fault affected becomes overdue only after the fault, when its timeout expires.
+  // In a write-behind cache, a flush that the fault affected becomes overdue only when its timeout expires, which is
+  // after the fault.
   const affectedUs = faultEndUs + (system.defersWrites && !isLasting ? AFTERMATH_US : 0);
-  // A baseline can miss rare slow messages. Work that arrives long after all faults are over shows how long they take.
+  // A short baseline can miss messages that are slow even without a fault. So also measure the normal lag on work that
+  // arrives long after all faults have ended.
   const unaffectedUs = Math.max(lag.lateFromUs, Math.max(faultEndUs, endOfFaults(evidence)) + AFTERMATH_US);
   const laterUs = isLasting
     ? 0
@@ -554,8 +576,9 @@ function checkLag(
     LATER_LAG_FACTOR * laterUs,
     turnsOver ? 3 * Math.min(...lag.blocks) : 0,
   );
-  // A permanent fault also affects work that arrives after it, until the system has adapted. The lag of such work
-  // counts only if it is over three times the peak in the last quarter of the observation.
+  // A permanent fault also delays work that arrives shortly after it starts, until the system has adapted. Such work
+  // postpones the recovery only if its lag exceeds three times the peak lag at the end of the run (the last quarter of
+  // the time after the fault).
   const peakUs = isLasting ? 3 * maximum(lag.late.slice(Math.floor(lag.late.length / 2))) : Infinity;
   const last = lag.after.findLastIndex(
     (lagUs, index) =>
@@ -567,19 +590,22 @@ function checkLag(
     : { state: "normal", normalFromUs: timeOfIndex(last + 1, evidence), signal };
 }
 
-/** A lag rises if its last block exceeds its first by this factor. */
+/** A lag counts as rising if its mean in the last time block exceeds its mean in the first block by this factor. */
 const MIN_LAG_RISE = 1.1;
 
-/** A dip of up to this fraction of the total rise does not interrupt it. */
+/** A lag still counts as rising steadily if it dips by up to this fraction of its total rise. */
 const MAX_LAG_DIP = 0.05;
 
-/** Whether a lag rises steadily. Under a slight overload, it does so long before the backlog has grown by several messages. */
+/**
+ * Whether a lag (the age of the oldest pending work) rises steadily. This detects a slight overload long before the
+ * backlog has grown by several messages.
+ */
 function isLagRising(lag: GaugeSummary): boolean {
   const { blocks, baselineMax } = lag;
   const [first = 0, middle = 0, last = 0] = [blocks[0], blocks[BLOCKS / 2], blocks.at(-1)];
   if (first === 0 || last <= Math.max(baselineMax, MIN_LAG_RISE * first)) return false;
-  // Periodic arrivals are sampled at the same phase, which turns a slope into steps that `isGrowing` mistakes for
-  // noise.
+  // With periodic arrivals, sampling turns a steady rise into a staircase, which `isGrowing` mistakes for noise. So
+  // also accept a monotonic rise.
   const isMonotonic = differences(blocks).every((step) => step >= -MAX_LAG_DIP * (last - first));
   return isGrowing(lag) || (isMonotonic && first < middle && middle < last);
 }
@@ -604,15 +630,16 @@ function checkInFlight(label: string, values: readonly number[], evidence: Recov
   if (!isFarAboveBaseline(level)) return { state: "normal" };
   if (isGrowing(level)) return growingFinding(label, level);
   if (driftScore(level) < -3) return drainingFinding(label, level);
-  // Without a queue, the gauge follows the rate and the latency, and has nothing to drain.
+  // If nothing is queued, the number in flight is just the request rate times the latency, so there is no backlog to
+  // drain.
   return !isUnqueued(level) && mayDrain(level, false, evidence)
     ? { ...wanderingFinding(label, level), isHint: true }
     : { state: "normal" };
 }
 
 /**
- * Checks the number of messages that are delivered but not yet acknowledged. Like a latency, it may triple and still be
- * normal.
+ * Checks the number of messages that are delivered but not yet acknowledged. As with latency, up to about three times
+ * the baseline is normal.
  */
 function checkUnacknowledged(name: string, level: GaugeSummary, evidence: RecoveryEvidence): Finding {
   const normal = Math.max(level.normal + level.baselineMean, level.baselineMax);
@@ -671,7 +698,7 @@ function checkBacklog(
   const minFraction = evidence.isLasting ? MIN_NORMAL_FRACTION_IF_LASTING : MIN_NORMAL_FRACTION;
   const aftermath = countAftermath(evidence);
   const baselineMax = level.baselineState === "short" ? undefined : level.baselineMax;
-  // If the time span has neither a fault nor a baseline, treat the queue lengths in its second half as normal.
+  // If the analyzed span has neither a fault nor a baseline, treat the queue lengths in its second half as normal.
   const ordinary =
     evidence.faults === 0 && baselineMax === undefined ? Math.max(normal, maximum(late)) : normal;
   const settled = settlingIndex(after, { normal: ordinary, baselineMax, aftermath }, evidence.isLasting);
@@ -703,11 +730,13 @@ function checkBacklog(
   const canDrain = mayDrain(level, isDropping, evidence);
   const isFlowing = !isDropping && standardDeviation(differences(late)) > 0;
   if (isFlowing && level.baselineState !== "steady") {
-    // An overloaded queue does not empty. One that is flushed periodically does, and rises in between.
+    // A rise before the fault indicates an overload only if the queue stays long. A queue that is flushed periodically
+    // also rises, but then empties.
     const hasRisen = level.baselineState === "rising";
     const state = canDrain ? "wandering" : "unclear";
     const staysHigh = hasRisen && late.every((value) => value > normal);
-    // A queue below its capacity also rises by chance. The earlier rise matters only if it explains much of the backlog.
+    // Even a queue below its capacity rises by chance. So a rise before the fault matters only if it accounts for much
+    // of the current backlog.
     if (staysHigh && level.beforeFault < Math.max(MIN_REPORTED_BACKLOG, mean(late) / 4))
       return { ...wanderingFinding(label, level), state };
     return {
@@ -740,9 +769,9 @@ function isRoutine({ after, late, baselineMax }: GaugeSummary, samples: number):
 }
 
 /**
- * Returns the index of the sample at which a backlog raised by the fault has fully drained: it is within the strict
- * limit `surelyNormal`, or no longer than before the fault. The search starts at `settled`, where the backlog came
- * within its ordinary limit.
+ * Returns the index of the sample at which a backlog raised by the fault has fully drained. The backlog must be at or
+ * below either `strictNormal` or its length before the fault. The search starts at `settled`, the index at which it
+ * fell within the looser limit `normal`.
  */
 function endOfDrain(
   { after, surelyNormal, beforeFault, baselineMean }: GaugeSummary,
@@ -760,8 +789,8 @@ function endOfDrain(
 }
 
 /**
- * Returns the time in microseconds at which the backlogs raised by a temporary fault first drain. A prefix of the run
- * can be too short to show this.
+ * Returns the time at which the backlogs raised by a temporary fault first drain, µs. An analysis of only a prefix of
+ * the run must extend at least this far, or it can miss them.
  */
 export function endOfRaisedBacklogs(evidence: RecoveryEvidence): number {
   const levels = (evidence.isLasting ? [] : evidence.systems).map(({ backlog }) =>
@@ -772,8 +801,8 @@ export function endOfRaisedBacklogs(evidence: RecoveryEvidence): number {
 }
 
 /**
- * Returns the time in microseconds at which the work that stalled in the first seconds of a permanent fault completes.
- * A prefix of the run can end before this lag is detectable.
+ * Returns the time at which the work that stalled in the first seconds of a permanent fault completes, µs. An analysis
+ * of only a prefix of the run must extend at least this far, or it can miss the stall.
  */
 export function endOfStalledWork(evidence: RecoveryEvidence): number {
   return maximum(
@@ -794,7 +823,7 @@ function mayDrain(level: GaugeSummary, isDropping: boolean, { isLasting }: Recov
     .map((value) => Number(value > peak / 2));
   if (differences(extremes).filter((step) => step > 0).length >= 2) return false;
   if (driftScore(level) > 2) return false;
-  // A backlog that is huge compared with its fastest plausible decline will not drain within the horizon.
+  // Treat the backlog as stuck if even its fastest plausible decline would not halve it within `HORIZON_BLOCKS`.
   const steps = differences(blocks);
   const fastest = 2 * standardError(steps) - mean(steps);
   if (!isDropping && fastest * HORIZON_BLOCKS < blocks.at(-1)! / 2) return false;
@@ -806,8 +835,8 @@ function mayDrain(level: GaugeSummary, isDropping: boolean, { isLasting }: Recov
 }
 
 /**
- * Tests for mean reversion with a variance ratio. The means of m samples of a random walk change √(2m/3) times as much
- * as the samples do.
+ * Tests for mean reversion with a variance ratio test. In a random walk, the means of consecutive blocks of m samples
+ * change √(2m/3) times as much as consecutive samples do. A gauge whose block means change much less is mean reverting.
  */
 function isMeanReverting({ blocks, late }: GaugeSummary): boolean {
   const ofRandomWalk = standardDeviation(differences(late)) * Math.sqrt((2 * late.length) / (3 * BLOCKS));
@@ -855,7 +884,7 @@ function growingFinding(label: string, level: GaugeSummary): Finding {
   const steps = differences(level.blocks);
   const perSecond = (sustainedStep(steps) * 1e6) / level.blockUs;
   const description = `${label} grew by ${formatNumber(perSecond)} per second ${describeTrendEnd(level)}`;
-  // Growth that slows down can turn around, for example while a cache fills.
+  // Growth that is slowing may reverse, for example as a cache fills and takes load off the system.
   const drawdown = maximum(level.late) - level.late.at(-1)!;
   const noise = Math.max(standardDeviation(differences(level.late)), standardDeviation(steps.slice(0, -1)));
   const hasTurned = drawdown > mean(steps) / 4 + 3 * noise;
@@ -874,8 +903,8 @@ function describeTrendEnd({ after, lateFromUs, lastSampleUs }: GaugeSummary): st
 }
 
 /**
- * Returns a `draining` finding. It does not predict when the gauge reaches zero, because a sum can fall while one of
- * its parts, such as a partition, grows.
+ * Returns a `draining` finding. It does not predict when the gauge reaches zero, because a total can fall while one of
+ * its parts, such as one stream partition's backlog, grows.
  */
 function drainingFinding(label: string, level: GaugeSummary): Finding {
   const perUs = -mean(differences(level.blocks)) / level.blockUs;
@@ -916,8 +945,8 @@ function summarizeBacklog(
 }
 
 /**
- * Returns the time in microseconds at which a backlog from before the fault has drained, or 0 if there is none. A
- * prefix of the run can be too short to show this.
+ * Returns the time at which a backlog from before the fault has drained, µs, or 0 if there is none. An analysis of only
+ * a prefix of the run must extend at least this far, or it can miss that backlog.
  */
 export function endOfEarlierBacklog(evidence: RecoveryEvidence): number {
   const endsUs = evidence.systems.map(({ backlog }) => {
@@ -945,11 +974,13 @@ function summarizeGauge(values: readonly number[], slack: number, evidence: Timi
     faultStartUs,
   ].map((us) => indexAt(us, evidence));
   const half = values.slice(middle, end);
-  // An earlier backlog may still have been draining.
+  // If the end of the baseline is much lower than its second half as a whole, an earlier backlog was still draining.
+  // Use only the end in that case.
   const tail = half.slice(-Math.max(MIN_BASELINE_SAMPLES, Math.ceil(half.length / 4)));
   const recent = mean(half) > 4 * mean(tail) + MIN_EXCESS ? tail : half;
   const whole = values.slice(first, end);
-  // The baseline can begin during an overload, for example after a ramp. Its growth is then small compared with its level.
+  // The system may already be overloaded when the baseline begins, for example after a load ramp. The growth is then
+  // small relative to the gauge's level, so test for drift instead.
   const wasGrowing = whole[0]! >= MIN_REPORTED_BACKLOG && driftScore({ blocks: whole }) > 2;
   const isRising =
     wasGrowing || [recent, whole].some((some) => decline(some.toReversed(), 2) > mean(some) / 4 + 5);

@@ -1,9 +1,9 @@
 /**
- * Gives a range for a recovery time that may include a random busy period.
+ * Reports a recovery time as a range if part of it may be due to a random busy period rather than the fault.
  *
- * A queue near its capacity can exceed the normal range of a short baseline by chance. A control run (the same run
- * without the faults) has the same busy periods only if the fault leaves the later random numbers unchanged. A load
- * change alters them.
+ * A queue near its capacity can, by chance, exceed the normal range measured in a short baseline. A control run (the
+ * same run without the faults) cannot always rule this out. It has the same busy periods only if the fault leaves the
+ * later random numbers unchanged, which a load change does not.
  */
 import { mean, standardDeviation } from "../../base/index.ts";
 import { REQUEST_BIN_US, sumBins } from "../request-log.ts";
@@ -17,11 +17,17 @@ type Recovered = Extract<Recovery, { kind: "recovered" }>;
 
 /** A queue whose busy periods are all shorter than this cannot distort a recovery time, µs. */
 const MIN_BUSY_US = 2_000_000;
-/** The shortest part of a recovery time that is reported as uncertain, in microseconds. */
+/** A recovery time is reported as a range only if the uncertainty is at least this large, µs. */
 const MIN_UNCERTAIN_US = 1_000_000;
-/** The recovery time is uncertain if a backlog caused by the fault outlasts it by at least this fraction. */
+/**
+ * The recovery time is uncertain if a backlog caused by the fault persists beyond it by at least this fraction of the
+ * recovery time.
+ */
 const MIN_UNCERTAIN_FRACTION = 0.1;
-/** A peak is not random if it exceeds this multiple of the highest one outside the incident. */
+/**
+ * A peak is attributed to the fault if it exceeds this multiple of the highest peak before the fault or after the
+ * recovery.
+ */
 const MAX_PEAK_FACTOR = 3;
 /** Differences in the failure rate up to this value are treated as noise. */
 export const FAILURE_NOISE = 0.01;
@@ -89,8 +95,8 @@ function queuesOf(systems: readonly SystemEvidence[]): Queue[] {
 }
 
 /**
- * Returns true if, for any operation, more than the fraction `noise` of the requests in a time span fail. A busy period
- * only delays requests.
+ * Returns whether more than the fraction `noise` of any operation's requests fail in a time span. Such failures rule
+ * out a random busy period, which only delays requests.
  */
 export function hasFailures(
   { groups }: RecoveryEvidence,
@@ -160,7 +166,7 @@ function attributeBacklog(
   };
 }
 
-/** Whether a queue is empty at times, and nonempty for `MIN_BUSY_US` at others. */
+/** Whether a queue is sometimes empty, but also has a busy period that lasts at least `MIN_BUSY_US`. */
 function hasLongBusyPeriod(values: readonly number[]): boolean {
   let busy = 0;
   return (

@@ -1,4 +1,7 @@
-/** Late in a long run, backlogs are sampled less often than requests are counted. Their recovery time is then known only within a range. */
+/**
+ * Late in a long run, backlogs are sampled less often than the 100 ms resolution of request counts. A backlog's
+ * recovery time is then known only within a range.
+ */
 import { stepAt } from "../../runtime/index.ts";
 import { REQUEST_BIN_US } from "../request-log.ts";
 import { indexAt } from "./backlogs.ts";
@@ -39,13 +42,19 @@ export function withSamplingBound(evidence: RecoveryEvidence, recovery: Recovere
   };
 }
 
-/** Returns when the signals first show the aftermath of a fault. The requests that it delayed can add to a backlog until they complete. */
+/**
+ * Returns the earliest time at which the backlog samples can show a fault's full effect. Requests that the fault
+ * delayed can keep adding to a backlog until they complete.
+ */
 function settledAtUs(evidence: RecoveryEvidence, faultEndUs: number): number {
   if (stepAt(faultEndUs) === REQUEST_BIN_US) return faultEndUs;
   return observedAtUs(evidence, Math.max(faultEndUs + 1, lastCompletionUs(evidence.groups, faultEndUs)));
 }
 
-/** Returns the earliest time at which the signals show the state at or after `timeUs`, µs; Infinity if the evidence ends before that. */
+/**
+ * Returns the time at which the samples first reflect the system's state as of `timeUs` or later, µs. Returns Infinity
+ * if the samples end before that.
+ */
 export function observedAtUs(evidence: RecoveryEvidence, timeUs: number): number {
   if (stepAt(timeUs) === REQUEST_BIN_US) return timeUs;
   return evidence.sampleTimesUs[indexAt(timeUs, evidence) + samplesNeeded(evidence) - 1] ?? Infinity;

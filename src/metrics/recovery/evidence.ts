@@ -13,8 +13,8 @@ export interface RecoveryEvidence extends LastingEffects {
   /** The client groups and systems of the subgraph. */
   readonly names: ReadonlySet<string>;
   /**
-   * False if the run's faults affect only other subgraphs (`isBystander`), unless a time span with `from` selects this
-   * one. When false, the fault times in this object are those of the other subgraphs' faults.
+   * Whether this subgraph counts as disturbed. It is false for a subgraph that no fault affects (`isBystander`), unless
+   * a metric's time span (`from`) selects it. When false, the fault times in this object belong to other subgraphs.
    */
   readonly isDisturbed: boolean;
   /**
@@ -28,23 +28,26 @@ export interface RecoveryEvidence extends LastingEffects {
   /** End of the last fault, or its start if it never ends. */
   readonly faultEndUs: number;
   /**
-   * One "stage" for each fault, reconfiguration or load change after the first: the evidence for the run up to that
-   * event. In time order. Undefined if there are too many.
+   * Earlier prefixes of this evidence, called stages, in time order. Each fault, reconfiguration or load change after
+   * the first has a stage that covers the run up to that event. Undefined if there are too many events.
    */
   readonly earlierStages: readonly RecoveryEvidence[] | undefined;
-  /** The faults, reconfigurations and load changes, in the order of their start. Empty in a time span with `from`. */
+  /**
+   * The faults, reconfigurations and load changes, in order of start time. Empty if the metric selects a time span with
+   * `from`.
+   */
   readonly intervals: readonly FaultInterval[];
   /** The number of faults, reconfigurations and load changes in all subgraphs. */
   readonly faults: number;
   /** The start times of this subgraph's faults and changes, in time order, excluding the `rate` curves of clients. */
   readonly startsUs: readonly number[];
   /**
-   * The periods during which this subgraph's faults and changes are in force, including the `rate` curves. Unlike
-   * `intervals`, this is also set for a time span with `from`.
+   * The periods during which this subgraph's faults and changes are in force, including changes in the clients' `rate`
+   * curves. Unlike `intervals`, this is also set if the metric selects a time span with `from`.
    */
   readonly periods: readonly Pick<FaultInterval, "fromUs" | "toUs">[];
   /**
-   * True if no fault or change has had an effect. Otherwise, the faults without an effect are left out of this
+   * True if no fault or change had any effect. If at least one did, those that had no effect are omitted from this
    * evidence.
    */
   readonly isWithoutEffect: boolean;
@@ -80,8 +83,9 @@ export interface RecoveryEvidence extends LastingEffects {
    */
   readonly matchesControlUs?: readonly [fromUs: number, toUs: number] | undefined;
   /**
-   * The start of a span in which the signals match those of the run without the faults, but requests fail, µs. It is
-   * set instead of `matchesControlUs`, and the recovery time is then reported as a range that starts here.
+   * The start of a time span in which the signals match the control run (the same run without the faults) although
+   * requests fail, µs. In this case `matchesControlUs` is not set, and the recovery time is reported as a range that
+   * starts here.
    */
   readonly failsLikeControlFromUs?: number;
   /** When the signals first returned to normal, µs. Set only if they peak again later and the control run also has peaks. */
@@ -93,13 +97,16 @@ export interface RecoveryEvidence extends LastingEffects {
   readonly randomFailureRate?: (group: string, operation: string) => number;
   /** The systems in the run without the faults, if the recovery takes long enough to need that comparison. */
   readonly controlSystems?: readonly SystemEvidence[];
-  /** For each client group whose latency has a long tail: its requests in the run without the faults. */
+  /**
+   * The requests of the control run (the same run without the faults), for each client group whose latency has a long
+   * tail.
+   */
   readonly longTails?: ReadonlyMap<string, LongTail> | undefined;
   /** The latencies in the run without the faults (see `findNormalLatencies`), if a series of slow requests may follow a fault. */
   readonly normalLatencies?: ReadonlyMap<string, NormalLatency> | undefined;
   /**
-   * Describes something that can still hide the effect of a fault at the end of the run, such as cached data, a finite
-   * reserve or a delivery delay.
+   * Describes something that may still be hiding the fault's effect at the end of the run, such as a retry budget that
+   * has not run out yet, a cache in front of a system that is down, or a message delivery delay.
    */
   readonly mask:
     | { readonly description: string; readonly advice?: Advice; readonly isStoppedClient?: true }
@@ -114,7 +121,9 @@ export interface RecoveryEvidence extends LastingEffects {
 /** The time for which a fault, a reconfiguration or a load change is in force. */
 export interface FaultInterval {
   readonly fromUs: number;
-  /** When it ends, which may be after the run; if it never ends, when it has taken full effect. */
+  /**
+   * When the fault ends, which may be after the end of the run. For a permanent fault, when it has taken full effect.
+   */
   readonly toUs: number;
   /** Identifies the fault and its parameters, so repetitions share it; undefined for a `rate` curve. */
   readonly key: string | undefined;
@@ -125,8 +134,8 @@ export interface FaultInterval {
   /** Whether it pauses only clients, which then send no requests. */
   readonly isClientPause: boolean;
   /**
-   * Set for a reconfiguration or load reduction that is later reverted: the interval that it would have if it were
-   * never reverted.
+   * Set for a reconfiguration or load reduction that is later reverted. It is the interval that the change would have
+   * if it were permanent.
    */
   readonly withoutUndo?: FaultInterval | undefined;
 }
@@ -156,8 +165,8 @@ export interface Outage {
    */
   readonly isRequired: boolean;
   /**
-   * Whether every call path to the down system has a call with a `probability`, so that no operation will ever require
-   * it.
+   * Whether every call path to the down system includes an optional call (one with a `probability`). If so, no
+   * operation requires that system for all of its requests.
    */
   readonly isOptional: boolean;
 }
@@ -189,7 +198,10 @@ export function formatOwner({ name, pool }: ClientGroupEvidence): string {
   return ` of "${name}"${pool === undefined ? "" : ` and ${pluralize(pool.size - 1, "similar group")}`}`;
 }
 
-/** Names some operations of a client group, such as `read requests of "users"`. If it has no others, their names are left out. */
+/**
+ * Returns a label for some of a client group's operations, such as `read requests of "users"`. If they are all of its
+ * operations, the label is just `requests of "users"`.
+ */
 export function formatRequests(group: ClientGroupEvidence, operations: readonly string[]): string {
   const prefix = operations.length < group.operations.size ? `${operations.toSorted().join(" and ")} ` : "";
   return `${prefix}requests${formatOwner(group)}`;
@@ -240,8 +252,8 @@ export interface SystemEvidence {
   readonly completed: readonly number[];
   readonly dropped: readonly number[];
   /**
-   * For an asynchronous system: `dropped` broken down by cause (`Measure.fate`). Unlike the other series, `truncate`
-   * does not shorten these.
+   * For an asynchronous system: `dropped` broken down by what happened to the messages, such as `lost` or
+   * `dead-lettered`. Unlike the other series, `truncate` does not shorten these.
    */
   readonly droppedByFate?: ReadonlyMap<string, readonly number[]>;
   /**
@@ -288,8 +300,8 @@ export interface Finding {
   /** A clause that describes the signal; required unless the state is `normal`. */
   readonly description?: string;
   /**
-   * For a degraded signal: whether it is clearly better in a time span. A short span has too few requests to show a degradation, so
-   * it can pass the checks by chance.
+   * Set for a degraded signal. Returns whether the signal is significantly better in a given time span. This extra test
+   * is needed because a short span can look normal just by having too few requests.
    */
   readonly isBetterIn?: (fromUs: number, toUs: number) => boolean;
   /** Advice on how to make an inconclusive signal conclusive, if there is any. */
@@ -298,7 +310,10 @@ export interface Finding {
 
 type Operations = ClientGroupEvidence["operations"];
 
-/** An analysis checks many prefixes of a run. Truncating the merged series of the run is much faster than merging each prefix. */
+/**
+ * Caches the result of `allRequestsOf`. An analysis checks many prefixes of a run, and truncating the merged series of
+ * the whole run is much faster than merging each prefix.
+ */
 const mergedSeries = new WeakMap<Operations, RequestSeries | (() => RequestSeries)>();
 
 /** Returns the requests of all operations of a client group as one series. */

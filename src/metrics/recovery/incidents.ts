@@ -19,8 +19,9 @@ export interface Incident {
   /** The time since which all signals are normal, µs. */
   readonly normalUs: number;
   /**
-   * The incident's faults in order of their start: those that have ended, and permanent ones that began during it. A
-   * fault that ends only after the recovery is left out, because the system tolerates it.
+   * The incident's faults, in order of start time. These are the faults that ended during the incident and the
+   * permanent faults that began during it. A temporary fault that outlasts the recovery is omitted, because the system
+   * evidently tolerates it.
    */
   readonly faults: readonly FaultInterval[];
 }
@@ -31,7 +32,10 @@ export interface TimedRecovery {
   readonly recoveryTimeUs: number;
 }
 
-/** Returns the incidents of a run that has `earlierStages` and is normal from `lastNormalUs` on, in time order. */
+/**
+ * Splits a run into incidents, in time order. `evidence.earlierStages` must be set, and all signals must be normal from
+ * `lastNormalUs` on.
+ */
 export function findIncidents(evidence: RecoveryEvidence, lastNormalUs: number): Incident[] {
   const incidents: Incident[] = [];
   // Faults that end by `settledUs` belong to earlier incidents.
@@ -53,8 +57,8 @@ export function findIncidents(evidence: RecoveryEvidence, lastNormalUs: number):
     const normalUs = stage === evidence ? lastNormalUs : normalBeforeFault(stage);
     if (normalUs === undefined) continue;
     const earlierEndsUs = normalUs === stage.faultEndUs ? openEndsUs().filter((us) => us < normalUs) : [];
-    // A mild degradation is detected only if the observation starts where the degradation does, so check from the end
-    // of each earlier fault.
+    // The checks detect a mild degradation only if they start where it starts. So repeat them from the end of each
+    // earlier fault.
     const harmEndsUs = earlierEndsUs.flatMap((fromUs) => {
       const us = endOfHarm(stage, fromUs);
       return us > fromUs ? [us] : [];
@@ -65,8 +69,8 @@ export function findIncidents(evidence: RecoveryEvidence, lastNormalUs: number):
 }
 
 /**
- * Returns the recovery times of an incident, counting only the given `faults`. A recovery time starts when none of
- * these faults is in force. A later fault restarts the clock only if the system was normal in between.
+ * Returns the recovery times of an incident, counting only the given `faults`. The clock starts when none of these
+ * faults is in force any longer. A later fault starts a new measurement only if the system was normal in between.
  *
  * @param withoutFaultsFrom - Returns the evidence of a control run that omits the faults from a given time on, or
  *   undefined if that run does not finish.
@@ -152,7 +156,8 @@ function normalDuringFault(stage: RecoveryEvidence, fromUs: number): number | un
   if (fromUs >= stage.faultEndUs) return undefined;
   const during = { ...truncate(stage, Math.min(stage.faultEndUs, stage.endUs)), faultEndUs: fromUs };
   const normalUs = normalSince(during) === undefined ? undefined : testedNormalUs(during);
-  // A gap between two failures does not show that the fault is tolerated.
+  // Require enough successful requests, because a mere gap between two failures does not show that the fault is
+  // tolerated.
   return normalUs === undefined ||
     countRequests(during, normalUs, Infinity, "succeeded") < MIN_LASTING_SUCCESSES
     ? undefined
@@ -168,7 +173,10 @@ function testedNormalUs(before: RecoveryEvidence): number | undefined {
   return findSilence(before, normalUs + REQUEST_BIN_US)?.toUs === before.endUs ? undefined : normalUs;
 }
 
-/** Like `normalSince`, but without relapses, which may have another cause. */
+/**
+ * Like `normalSince`, but returns the first time that the system became normal. Later relapses are ignored, because
+ * they may have another cause.
+ */
 function firstNormalUs(before: RecoveryEvidence): number | undefined {
   const normalUs = normalSince(before);
   const firstUs = firstRecoveryTime(before, normalUs ?? before.endUs);
@@ -176,9 +184,10 @@ function firstNormalUs(before: RecoveryEvidence): number | undefined {
 }
 
 /**
- * Returns the time of the last sign of harm after `fromUs`, for a part of the run that looks normal ever since its last
- * fault or change. The harm can have ended before that change, or while the change was ramping up. Load changes are
- * ignored here, because they would excuse a higher latency.
+ * Returns the time of the last degradation after `fromUs`, for evidence that looks normal since its last fault or
+ * change. The degradation may have ended before that change, or while the change was ramping up.
+ *
+ * Load changes are ignored here, because the checks would otherwise accept a higher latency as normal.
  */
 function endOfHarm(stage: RecoveryEvidence, fromUs: number): number {
   const since = {

@@ -23,11 +23,17 @@ import { isClearlyFewer, maximum } from "./trend.ts";
  */
 const SLOW_FACTOR = 20;
 const MIN_SLOW_FACTOR = 5;
-/** Slow requests are a tail if they are at most this fraction of the requests around them. */
+/**
+ * Slow requests count as a latency tail if they make up at most this fraction of the requests that started around the
+ * same time.
+ */
 const MAX_TAIL_FRACTION = 0.2;
 /** The number of bins on each side of a slow request that form its neighborhood. */
 const NEIGHBOR_BINS = 10;
-/** Requests that complete within this many microseconds after a fault are not evidence of a tail. */
+/**
+ * A slow request that completes within this time after a fault is attributed to the fault, not to a normal latency
+ * tail, µs.
+ */
 const CAUGHT_US = 1_000_000;
 /**
  * A request is an outlier, not part of the normal tail, if it takes this multiple of the longest request in the run
@@ -39,7 +45,7 @@ const MIN_HANGING = 2;
 /** A baseline is censored if more than this fraction of its requests, and at least `MIN_CENSORED`, are in flight at its end. */
 export const MAX_CENSORED_FRACTION = 0.1;
 const MIN_CENSORED = 2;
-/** The rate increases of slow requests that the CUSUM test checks for. */
+/** The factors by which the rate of slow requests may have increased. A CUSUM test runs for each factor. */
 const RATE_RATIOS = [2, 4, 16, 64, 1024];
 /**
  * The log-likelihood ratio at which an excess of slow requests is significant. It allows for multiple comparisons,
@@ -47,7 +53,9 @@ const RATE_RATIOS = [2, 4, 16, 64, 1024];
  */
 const MIN_LOG_LIKELIHOOD = 10;
 
-/** Requests with a similar start and duration. For those in flight, the duration is their age. */
+/**
+ * A batch of requests with a similar start time and duration. For requests still in flight, the duration is their age.
+ */
 interface Sample {
   /** The index of their start time in `byStart`. */
   readonly row: number;
@@ -76,8 +84,9 @@ export interface LongTail {
 }
 
 /**
- * Whether a client group has slow requests that a fault does not obviously explain, because they were slow before the
- * first fault or are isolated among fast requests.
+ * Whether a client group has slow requests that the faults do not obviously explain. These are requests that were
+ * already slow before the first fault, or isolated slow requests among fast ones that did not complete during or just
+ * after a fault.
  */
 export function hasSlowOutliers({ operations }: ClientGroupEvidence, evidence: RecoveryEvidence): boolean {
   const { faultStartUs, faultEndUs, intervals } = evidence;
@@ -151,13 +160,13 @@ export function tailOf(
 }
 
 /**
- * The end of the period in which the slow requests of a client group exceed its normal tail. Times are virtual
+ * Marks when a client group stops having more slow requests than its normal latency tail explains. Times are virtual
  * microseconds.
  */
 export interface TailExcess {
   /** The requests that start from this time on are no slower than without the faults. */
   readonly endUs: number;
-  /** All slower requests that started before `endUs` have completed by this time. */
+  /** The time by which the excess slow requests that started before `endUs` have all completed. */
   readonly completedUs: number;
 }
 
@@ -178,8 +187,8 @@ export function findTailExcess(
 }
 
 /**
- * Considers the requests in flight at the end of the fault. Returns an upper bound, in microseconds, on how long more
- * of them stay in flight than the normal tail explains.
+ * Returns how long after the end of the fault an abnormal number of earlier requests stays in flight, µs. "Abnormal"
+ * means more than the normal latency tail explains. The result is an upper bound.
  */
 function excessInFlightUs(
   { operations }: ClientGroupEvidence,
@@ -193,8 +202,8 @@ function excessInFlightUs(
   const outliers = atLeast(remaining, OUTLIER_FACTOR * tail.longestUs);
   if (outliers.length > 0) return longestUs(outliers);
   const highestUs = levelsOf(remaining, MIN_OVERDUE_US).findLast((levelUs) => {
-    // By Little's law, `expected` requests are normally in flight with more than `levelUs` left. One extra request is
-    // added in case the control run missed one by chance.
+    // By Little's law, `expected` is the normal number of in-flight requests with more than `levelUs` still to go. The
+    // total includes one extra request, in case the control run missed one by chance.
     const long = atLeast(tail.all.samples, levelUs);
     const totalUs = long.reduce((sum, one) => sum + one.requests * (one.durationUs - levelUs), levelUs);
     const expected = totalUs / tail.spanUs;
@@ -219,8 +228,8 @@ function measureExcess(
     reference: tail.byOperation.get(operation)?.samples ?? [],
   }));
   if (pairs.length > 1) pairs.push({ series: allRequestsOf({ operations }), reference: tail.all.samples });
-  // Even a duration that the control run never reached gets a probability of 1/N, where N is that run's number of
-  // requests.
+  // Smoothing: give a duration that never occurred in the control run a probability of 1/N, where N is that run's
+  // number of requests.
   const unseen = 1 / countOf(tail.all.samples);
   let [endUs, completedUs] = [fromUs, fromUs];
   const extend = (startUs: number, durationUs: number): void => {
@@ -330,7 +339,10 @@ export function isBaselineCensored(
   return inFlight >= MIN_CENSORED && inFlight > MAX_CENSORED_FRACTION * started;
 }
 
-/** Returns the duration from which a request is slow, µs: 0 if the baseline is censored, and Infinity if it is empty. */
+/**
+ * Returns the latency threshold for a slow request, µs. It is 0 if the baseline is censored, and Infinity if no request
+ * succeeded in the baseline.
+ */
 function slowLimitUs(series: RequestSeries, evidence: RecoveryEvidence): number {
   if (isBaselineCensored(series, evidence)) return 0;
   const { byEnd } = series;

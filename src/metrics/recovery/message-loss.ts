@@ -16,8 +16,8 @@ const CHECK_LOSS_AT_STORE = changeScenario(
 const OWN_LOSS_OBJECTIVE = changeScenario("Compare this loss with your own objective");
 
 /**
- * Checks the message loss of a system. Any steady loss counts if the baseline has none. Otherwise, discarded messages
- * are evaluated like failed requests.
+ * Checks the message loss of a system. If the baseline has no loss, any steady loss is a degradation. Otherwise, the
+ * loss rate is checked in the same way as the failure rate of requests.
  */
 export function checkLoss(system: SystemEvidence, evidence: RecoveryEvidence): Finding {
   const finding = checkDiscards(system, evidence);
@@ -25,8 +25,8 @@ export function checkLoss(system: SystemEvidence, evidence: RecoveryEvidence): F
 }
 
 /**
- * Reports deliveries without a response that keep accumulating faster than in the baseline. The sender cannot know
- * whether they are lost.
+ * Reports if unconfirmed deliveries (those that never got a response) keep accumulating faster than in the baseline.
+ * The sender cannot know whether these messages are lost.
  */
 function findUnconfirmed(system: SystemEvidence, evidence: RecoveryEvidence): Finding | undefined {
   const { baselineStartUs, faultStartUs, faultEndUs, endUs } = evidence;
@@ -40,7 +40,8 @@ function findUnconfirmed(system: SystemEvidence, evidence: RecoveryEvidence): Fi
   const before = rise(baselineStartUs, faultStartUs - 1);
   if (before > 0 && !isClearlyFewer((before * (endUs - middleUs)) / (faultStartUs - baselineStartUs), count))
     return undefined;
-  // The visibility timeouts of the deliveries that a fault affected expire only once, possibly long after the fault.
+  // Deliveries that a fault affected can time out in a single wave long after the fault. To rule that out, require a
+  // rise in each of the last two quarters.
   const quarterUs = (endUs - faultEndUs) / 4;
   const isSteady = [1, 2].every((back) => rise(endUs - back * quarterUs, endUs - (back - 1) * quarterUs) > 0);
   return {

@@ -29,14 +29,20 @@ export type Recovery =
       readonly kind: "recovered";
       readonly faultEndUs: number;
       readonly recoveryTimeUs: number;
-      /** Names the event at `faultEndUs`, such as `the end of "pause s1"`. Omitted if the time is 0 or counts from a given `from`. */
+      /**
+       * Names the event at `faultEndUs`, such as `the end of "pause s1"`. Omitted if the recovery time is 0 or is
+       * measured from a user-specified `from` time.
+       */
       readonly origin?: string;
       /**
        * The number of faults or changes that start between `origin` and the recovery, if any. The recovery time
        * includes them.
        */
       readonly laterFaults?: number;
-      /** The signal that determines the recovery time, such as `the backlog of "api"`. Omitted if the time is 0 or no signal matches it. */
+      /**
+       * The last signal to return to normal, such as `the backlog of "api"`. Omitted if the recovery time is 0 or no
+       * signal became normal at exactly that time.
+       */
       readonly lastSignal?: string;
       /**
        * A clause with the numbers of requests that failed or were unusually slow between the start of the first fault
@@ -45,7 +51,10 @@ export type Recovery =
       readonly impact?: string;
       /** Set if no client request was in flight from the start of the first fault to the end of the last. */
       readonly idleSpan?: { readonly fromUs: number; readonly toUs: number };
-      /** The virtual time of the last recovery, in microseconds. Set if a later fault has a shorter recovery time. */
+      /**
+       * The virtual time of the run's last recovery, µs. Set only if that is not the recovery reported here, because a
+       * later fault had a shorter recovery time.
+       */
       readonly lastRecoveryUs?: number;
       /** Set if the run has too many faults to examine each. An earlier fault may then have a longer recovery time. */
       readonly coversLastFaultOnly?: true;
@@ -76,11 +85,14 @@ export type Recovery =
        * above the baseline under a permanent fault or load change.
        */
       readonly slowdown?: string;
-      /** Set if there are closed-loop clients and a standing backlog. The clause states the mean backlog. */
+      /**
+       * A clause that states the mean backlog of a saturated system. Set if there are closed-loop clients and a
+       * standing backlog.
+       */
       readonly saturation?: string;
       /**
-       * The asynchronous systems, set only under a lasting fault or reconfiguration. They keep up, but may deliver more
-       * slowly than before.
+       * The names of the asynchronous systems, such as queues. Set only under a permanent fault or reconfiguration,
+       * where these systems keep up but may deliver more slowly than before.
        */
       readonly asyncSystems?: readonly string[];
       /** One clause for each store in which the replication to some replicas is not measured, if any. */
@@ -113,13 +125,13 @@ export type Recovery =
   | {
       readonly kind: "inconclusive";
       readonly faultEndUs: number;
-      /** Why the run does not decide the question, and what to change, without a final period. */
+      /** Why the run is inconclusive and what to change, without a final period. */
       readonly reason: string;
-      /** Whether a longer run of the same scenario can decide the question. */
+      /** Whether a longer run of the same scenario can give a conclusive verdict. */
       readonly needsLongerRun: boolean;
       /**
-       * The symptom, set if it has no trend and the system has no pending reaction (such as a timer). A longer run may
-       * then look the same.
+       * Describes a symptom that has leveled off. Set if the signal has no trend and nothing is pending (such as a
+       * timer) that could change it, so a longer run may look the same.
        */
       readonly plateau?: string;
       /** True if the plateau is a backlog of work that clients do not wait for. */

@@ -72,8 +72,8 @@ const ELEVATED_FACTOR = 1.5;
 /** Fewer slow requests than this can be a coincidence, whatever their latency. */
 const MIN_SLOW_REQUESTS = 3;
 /**
- * Requests that are still in flight long after a recovery are reported as stragglers. The threshold is their typical
- * maximum duration plus this many microseconds.
+ * A request is reported as a straggler if it stays in flight after the recovery for longer than the typical maximum
+ * duration plus this margin, µs.
  */
 const MIN_STRAGGLER_US = 2_000_000;
 /** The minimum number of hanging requests that indicates a leak. */
@@ -84,14 +84,14 @@ const MIN_HANGING = 3;
  */
 const MIN_EXPECTED_FAILURES = 3;
 /**
- * To count as an outage, the excess failures must add up to this many microseconds' worth of requests. Failures that
- * directly follow the fault are exempt.
+ * An outage requires at least as many excess failures as there are requests in this much time, µs. Failures that
+ * directly follow the fault count even if there are fewer.
  */
 const MIN_OUTAGE_US = 500_000;
 /** An outage needs this many failures above the tolerated rate, which is a likelihood ratio of about 1000 to 1. */
 const MIN_EXCESS_FAILURES = 4;
 /**
- * Background failures add noise to the CUSUM test, so an outage needs this many extra failures times the background
+ * Background failures add noise to the CUSUM test, so its threshold is raised by this factor times the background
  * failure rate. The value is `MIN_LOG_LIKELIHOOD` / (2 × 0.05).
  */
 const NOISE_PER_BACKGROUND = 70;
@@ -115,8 +115,8 @@ interface Stream {
   readonly baselineFromUs: number;
   readonly baselineToUs: number;
   /**
-   * The requests of the run without the faults, set if the latency has a long tail. They then define the normal latency
-   * instead of `baseline`.
+   * The same requests in the control run (the run without the faults). Set if the latency has a long tail, in which
+   * case they replace `baseline` as the reference for normal latency.
    */
   readonly control?: ControlRequests | undefined;
   /** See `RecoveryEvidence.randomFailureRate`. */
@@ -267,8 +267,8 @@ export function checkPooledLatency(evidence: RecoveryEvidence): Finding {
     evidence,
   );
   if (pool.baseline.succeeded < MIN_REQUESTS) return { state: "normal" };
-  // The pooled mean also rises if the slower members send a larger fraction of the requests than they did in the
-  // baseline.
+  // The pooled mean also rises if the request mix shifts toward slower members. So compute the mean that is expected
+  // for the current mix.
   let [count, expectedUs] = [0, 0];
   for (const { group, operation, bins, completed, baseline } of members) {
     const recent =
@@ -313,7 +313,7 @@ function describeTogether(
   checkMerged: () => Finding,
 ): Finding[] {
   if (findings.filter(({ state }) => state !== "normal").length < 2) return findings;
-  // A small sample of one operation does not matter if another operation is conclusive.
+  // If any operation is clearly degraded, drop the caveat that another operation's sample is too small.
   const isDecided = findings.some(({ state }) => state === "degraded");
   const descriptions = findings.map(({ description }) =>
     isDecided ? description?.replace(/, but a sample of \d+ is too small to decide$/, "") : description,
@@ -431,8 +431,8 @@ function checkGoodput(
   const outages = findOutages(stream, tolerated, background, evidence);
   const late = outcomesIn(stream, (faultEndUs + endUs) / 2, Infinity);
   const last = outages[0];
-  // If many requests already failed before the fault, the system may just be between two outages. Its last outage must
-  // then end in the first half of the observation.
+  // If many requests failed even before the fault, a healthy end of the run may be just a gap between outages. In that
+  // case, require that the last outage ended in the first half of the time after the fault.
   const isProven = before <= MAX_BASELINE_FAILURES || (last?.toUs ?? 0) <= (faultEndUs + endUs) / 2;
   const isOver =
     last === undefined ? !exceeds(late, tolerated, 2) : hasEnded(stream, outages, tolerated, evidence);
@@ -458,7 +458,8 @@ function checkGoodput(
         description: `${describeFailures(stream, faultEndUs, endUs)}, and the baseline does not show how many failures are normal (${failedBefore})`,
         advice: changeScenario("Start the first fault after that outage has ended, or remove its cause"),
       };
-    // Near the tolerated rate, chance decides whether and when an outage seems to end.
+    // If the failure rate stays close to the tolerated rate under a permanent fault, the apparent end of an outage is a
+    // matter of chance. The finding is `unclear` in that case, and `normal` otherwise.
     if (
       !evidence.isLasting ||
       !exceeds(since, (background + tolerated) / 2, 0) ||
@@ -606,9 +607,9 @@ function failureRates(stream: Stream, fromUs: number, toUs: number): number[] {
 }
 
 /**
- * Returns true if the failure rates of the whole observation are well above a limit and not declining. Bursts make the
- * rates vary too much for a test of three standard errors, so a fixed margin is used instead. The lookahead (a
- * continuation of the run) must confirm that margin.
+ * Returns whether the per-block failure rates are well above `limit` and not declining. Bursts of failures make the
+ * rates vary too much for a test of three standard errors, so the mean must exceed the limit by a fixed factor instead.
+ * A later step continues the run (the "lookahead") to confirm the result.
  */
 function isSteadilyElevated(rates: readonly number[], limit: number): boolean {
   return (
@@ -638,9 +639,11 @@ function describeFailures(stream: Stream, fromUs: number, endUs: number): string
 }
 
 /**
- * Describes the fraction of the completed requests from `fromUs` on that failed. Among the latest requests, only the
- * fast outcomes are known. If that biases the fraction, the span ends before the oldest request in flight. If less than
- * half of the span would remain, the description states the number of requests in flight instead.
+ * Describes the failure rate among the completed requests that started at or after `fromUs`.
+ *
+ * The latest requests are censored: only their fast outcomes are known. If that biases the rate, the reported span ends
+ * before the oldest request in flight. If this would drop more than half of the requests, the whole span is reported
+ * instead, along with the number in flight.
  */
 function describeFailureRate({ label, bins }: Stream, fromUs: number, endUs: number): string {
   const rateUntil = (toUs: number): number => {
@@ -695,7 +698,10 @@ function isAnyClientSending({ groups, faultEndUs, endUs }: RecoveryEvidence): bo
   );
 }
 
-/** Whether the failures exceed a rate by more than `z` standard deviations of a Poisson count, and by more than `z` failures. */
+/**
+ * Whether the number of failures is significantly higher than `rate` predicts. The excess must be more than `z` Poisson
+ * standard deviations, and more than `z` failures.
+ */
 function exceeds({ failed, known }: Outcomes, rate: number, z: number): boolean {
   return failed > rate * known + z * Math.max(1, Math.sqrt(rate * known));
 }
@@ -707,8 +713,8 @@ interface Outage {
 }
 
 /**
- * Returns the outages after the fault, the latest first. This is a CUSUM test (Page 1954) that runs backward from the end of the
- * run, so the point where the sum last left zero estimates the end of an outage.
+ * Returns the outages after the fault, latest first. Runs a CUSUM test (Page 1954) backward from the end of the run.
+ * The bin in which the sum starts to rise from zero estimates the end of an outage.
  */
 function findOutages(
   stream: Stream,
@@ -767,11 +773,11 @@ function hasEnded(
 }
 
 /**
- * Returns the length of the longest lull, in microseconds. A lull is either:
+ * Returns the length of the longest quiet period between failures, in microseconds. A quiet period is either:
  * - A gap between two outages.
  * - A period during the outages whose failure rate is no higher than the rate since the last outage.
  *
- * A healthy period at the end of a run shows a recovery only if it is longer than every lull.
+ * A healthy period at the end of a run shows a recovery only if it is longer than every earlier quiet period.
  */
 function longestLullUs(stream: Stream, outages: readonly Outage[]): number {
   const { timesUs } = stream.bins;
@@ -781,7 +787,8 @@ function longestLullUs(stream: Stream, outages: readonly Outage[]): number {
     countLeading(timesUs.length, (row) => timesUs[row]! < us),
   ) as [number, number];
   let longestUs = maximum(outages.slice(1).map(({ toUs }, index) => outages[index]!.fromUs - toUs));
-  // A lull that ends at a row starts where the cumulative excess of failures first reached its current value.
+  // For each bin, find the longest quiet period that ends there. It starts where the cumulative excess of failures
+  // first reached its current value.
   const peaks: { sum: number; fromUs: number }[] = [];
   for (let [row, sum] = [first, 0]; row < end; row++) {
     if (sum > (peaks.at(-1)?.sum ?? -1)) peaks.push({ sum, fromUs: timesUs[row]! });
@@ -811,9 +818,12 @@ function checkLatency(
   const { faultEndUs, endUs, isLasting, hasLastingFault, isLoadRaised } = evidence;
   const settledUs = settledLimitUs(bins, evidence);
   const backloggedUs = settledUs + MIN_OVERDUE_US;
-  // Skip the comparison with the baseline if it has too few requests, or if the load was raised and no fault persists.
-  // A higher load has a higher normal latency, and the backlog checks show whether it is stable. In these cases, latency
-  // counts as normal from the time at which the slow requests of a draining backlog end.
+  // Skip the comparison with the baseline in two cases:
+  // - The baseline has too few requests.
+  // - The load was raised and no fault persists. A higher load has a higher normal latency, and the backlog checks show
+  //   whether it is stable.
+  //
+  // The latency then counts as normal once a draining backlog no longer slows requests down.
   if ((isLoadRaised && !hasLastingFault) || baseline.succeeded < (hasLastingFault ? 1 : MIN_REQUESTS)) {
     const drainedUs = (settledUs < Infinity ? settledUs : sparseLimitUs(stream, evidence)) + MIN_OVERDUE_US;
     return {
@@ -874,7 +884,8 @@ function checkLatency(
   const mayBeQueueing = isLasting ? isLoadHigher : hasBusyQueue(withoutReplicationBacklogs(evidence));
   const isPersistent =
     blocks.length >= 3 && blocks.every((us) => us > (mayBeQueueing ? MAX_LATENCY_FACTOR : 1) * limitUs);
-  // The sum of exponential latencies, in units of their mean, has the variance of a Poisson count.
+  // Model latencies as exponential. Their sum, divided by their mean, then has the variance of a Poisson count, so
+  // `isClearlyFewer` applies.
   const isBetterIn = (fromUs: number, toUs: number): boolean => {
     const { succeeded, latencyUs } = sumBins(bins, fromUs, toUs);
     return isClearlyFewer(latencyUs / mean(blocks), succeeded);
@@ -883,9 +894,9 @@ function checkLatency(
 }
 
 /**
- * Finds new requests that are slow while requests from before the end of the fault are still in flight, as with
- * head-of-line blocking on an ordered link. This overlap is sufficient evidence, so the check needs neither a baseline
- * for each operation nor many requests.
+ * Detects a stall such as head-of-line blocking on an ordered link: new requests are slow while requests from before
+ * the end of the fault are still in flight. This overlap is strong evidence, so the check works with few requests and
+ * without a baseline for each operation.
  */
 function checkStall(group: ClientGroupEvidence, evidence: RecoveryEvidence): Finding {
   const { baselineStartUs, faultStartUs, faultEndUs, endUs, isLasting } = evidence;
@@ -893,8 +904,8 @@ function checkStall(group: ClientGroupEvidence, evidence: RecoveryEvidence): Fin
   if (untilUs <= faultEndUs + MIN_OVERDUE_US) return { state: "normal" };
   const { byStart } = allRequestsOf(group);
   const { timesUs, lastEndUs, longestUs } = byStart;
-  // Measure the typical duration both in the baseline and after the stall. The baseline is not always earlier: it can
-  // lie between the stall and a later fault.
+  // Measure the typical duration both in the baseline and after the stall. The baseline does not always precede the
+  // stall, because it can lie between the stall and a later fault.
   const beforeUs = longestWithinUs(byStart, baselineStartUs, faultStartUs);
   const afterUs = maximum(longestUs.filter((_, row) => timesUs[row]! >= untilUs));
   // A lasting change can raise the typical duration.
@@ -909,8 +920,8 @@ function checkStall(group: ClientGroupEvidence, evidence: RecoveryEvidence): Fin
   const next = countLeading(timesUs.length, (row) => timesUs[row]! < slowUntilUs);
   const releasedUs = Math.min(untilUs, lastEndUs[next - 1]!);
   if (releasedUs > endUs) return ongoing;
-  // The stall lasts until the waiting request completes or the next request starts, whichever comes first. There is no
-  // other evidence between two requests.
+  // The stall ends when the last slow request completes or the next request starts, whichever comes first. Nothing else
+  // is known about the time between two requests.
   const normalFromUs = Math.max(slowUntilUs, Math.min(releasedUs, timesUs[next] ?? Infinity));
   return { state: "normal", normalFromUs, signal: `the latency of ${label}` };
 }
@@ -973,9 +984,9 @@ function settledLimitUs(bins: RequestBins, evidence: RecoveryEvidence): number {
 }
 
 /**
- * Returns the upper limit of normal latency, in microseconds, for requests that are too rare for `settledLimitUs`. It
- * is the higher of two limits, computed from the baseline and from the second half of the observation. Returns Infinity
- * if those periods have too few requests, or if too many requests in the second half did not succeed.
+ * A fallback for `settledLimitUs` at low request rates. Returns the upper limit of normal latency, µs, as the higher of
+ * two limits: one from the baseline, and one from the second half of the time after the fault. Returns Infinity if
+ * those periods have too few requests, or if too many requests in the second one did not succeed.
  */
 function sparseLimitUs(stream: Stream, evidence: RecoveryEvidence): number {
   const toUs = unchangedUntilUs(evidence);
@@ -1040,9 +1051,9 @@ export function findSlowdown(evidence: RecoveryEvidence, normalFromUs: number): 
 }
 
 /**
- * Describes a censored baseline (one in which mostly the fast requests completed) whose latency is below the latency
- * from `normalFromUs` on. Such a baseline makes ordinary requests look slow. Returns undefined if there is none, or if
- * the run without the faults is used instead of the baseline.
+ * Describes a baseline that understates the normal latency because it is censored (mostly the fast requests completed
+ * within it). This is detected by comparing it with the latency from `normalFromUs` on. Returns undefined if there is
+ * no such baseline, or if a control run is used instead of the baseline.
  */
 export function findLowBaseline(evidence: RecoveryEvidence, normalFromUs: number): string | undefined {
   // If requests normally take less than `minUs`, the baseline was censored by a backlog, not by long requests. The
@@ -1189,9 +1200,10 @@ function checkHanging(
 }
 
 /**
- * Returns the time in microseconds until which a small share of the traffic (a rare operation, or a minority of the
- * requests) keeps hanging or being slow. Returns 0 if that never happens, and Infinity if it is still happening. A
- * prefix of the run can be too short to show this.
+ * Returns the time until which a small fraction of the traffic keeps hanging or being slow, µs. That traffic can be a
+ * rare operation or a minority of all requests. Returns 0 if this never happens, and Infinity if it is still happening.
+ *
+ * An analysis of only a prefix of the run must extend at least this far, or it can miss the problem.
  */
 export function endOfSteadyHarm(evidence: RecoveryEvidence): number {
   const endsUs = evidence.groups.flatMap((group) =>
@@ -1252,7 +1264,7 @@ export function isIdleBetween(groups: readonly ClientGroupEvidence[], fromUs: nu
 /**
  * Describes the impact of an incident on the requests in flight between `startUs` and `normalUs`. The text gives:
  * - How many failed, and how long the slowest took if that was unusually long.
- * - The shortest range of start times that contains all of these requests.
+ * - The shortest range of start times that contains all of the failed and slow requests.
  * - The number of failures outside that range.
  *
  * Returns undefined if there is nothing to report.
@@ -1282,8 +1294,8 @@ export function describeImpact(
   const count = (column: keyof RequestTotals, sinceUs = fromUs, untilUs = toUs): number =>
     series.reduce((sum, bins) => sum + sumBins(bins, sinceUs, untilUs)[column], 0);
   const hasSpan = fromUs < Infinity;
-  // Count the later failures from the end of the span if some requests after it failed, which they can have done before
-  // the first fault.
+  // Later failures are normally counted from `normalUs`. Count them from `toUs` instead if requests that started
+  // between the two times failed. This is possible if those requests failed before the first fault.
   const laterUs = hasSpan && count("failed", toUs, normalUs) > 0 ? toUs : nextBinUs(normalUs);
   const [earlier, later] = [
     count("failed", 0, Math.min(fromUs, laterUs)),
@@ -1306,8 +1318,8 @@ export function describeImpact(
 }
 
 /**
- * Returns the requests in flight at `normalUs`, if some of them remain in flight for much longer. The signals cover
- * only later requests.
+ * Returns the stragglers, if any: requests that were in flight at the recovery time `normalUs` and remain so for much
+ * longer. The recovery signals miss them, because they cover only later requests.
  */
 export function findStragglers(evidence: RecoveryEvidence, normalUs: number): Stragglers | undefined {
   const atUs = nextBinUs(normalUs);
@@ -1329,8 +1341,9 @@ export function findStragglers(evidence: RecoveryEvidence, normalUs: number): St
 }
 
 /**
- * Returns the last time, up to about `toUs`, at which a request that started before the end of the fault succeeded long
- * afterward, as happens after a backoff, µs. Returns 0 if there were too few such requests to disturb the system.
+ * Estimates when the retries caused by the fault end, µs. A retry is inferred when a request starts before the end of
+ * the fault and succeeds long afterward. Returns the last such success up to about `toUs`, or 0 if there were too few
+ * to disturb the system.
  */
 export function endOfRetries(evidence: RecoveryEvidence, toUs: number): number {
   const { groups, faultEndUs } = evidence;
@@ -1409,8 +1422,9 @@ export function checkClientBacklog(group: ClientGroupEvidence, evidence: Recover
 }
 
 /**
- * Checks the client time lost to failed and slow requests, weighting each request by its duration. A closed-loop client
- * whose requests time out or are slow sends few of them, so it barely affects a rate or a mean over requests.
+ * Checks the fraction of time that closed-loop clients spend on failed and slow requests. A client whose requests time
+ * out or are slow sends few of them, so it barely affects the failure rate or the mean latency. Weighting each request
+ * by its duration exposes such a client.
  */
 function checkClientTime(
   { closedLoopClients, stoppedClients }: ClientGroupEvidence,
@@ -1496,23 +1510,23 @@ function checkClosedLoopRate(
   const bounds = blockBounds(lastUs - BLOCKS * blockUs, lastUs);
   const counts = bounds.slice(1).map((toUs, index) => successes(bounds[index]!, toUs));
   const limit = (MIN_CLOSED_LOOP_GOODPUT * before * blockUs) / 1e6;
-  // Clients in lockstep complete their requests together. That moves up to one request per client to the next block, which adds
-  // variance to the counts but cancels out in their mean.
+  // Clients in lockstep complete their requests together, which can shift up to one request per client into the next
+  // time block. That inflates the variance of the per-block counts without affecting their mean, so subtract it.
   const error = standardError(counts);
   const lockstepVariance = (clients * clients) / 4 / (BLOCKS - 1);
   const margin = Math.min(
     3 * error,
     3 * Math.sqrt(Math.max(0, error * error - lockstepVariance)) + clients / BLOCKS,
   );
-  // Clients that have finished or are blocked do not count as slow. A time block without completions does not prove
-  // either, because the block may be shorter than one request.
+  // Only active clients can be slow; finished or blocked clients are not. Clients may still be active if a time block
+  // has no completions, because the block can be shorter than one request.
   const isActive =
     counts.every((one) => one > 0) ||
     (isSending &&
       maximum(counts) <= clients &&
       Math.min(maximum(counts.slice(0, BLOCKS / 2)), maximum(counts.slice(BLOCKS / 2))) > 0);
   const isLow = isActive && mean(counts) + margin < limit;
-  // The count of a short baseline is uncertain by two standard deviations of a Poisson count.
+  // For a short baseline, lower the limit by two Poisson standard deviations of the baseline's count.
   const isShort = count < 5 * MIN_REQUESTS;
   if (!isLow || (isShort && mean(counts) >= limit * (1 - 2 / Math.sqrt(count)))) return { state: "normal" };
   const goodput = (fromUs: number, toUs: number): string =>
@@ -1524,7 +1538,8 @@ function checkClosedLoopRate(
       description: `${description}, which is a short baseline`,
       advice: LATER_FAULT,
     };
-  // Closed-loop clients lose throughput to a higher load, so only an SLO can decide whether the remainder is enough.
+  // Under a higher load, closed-loop clients always lose some goodput. Only the user's SLO can decide whether what
+  // remains is enough.
   if (!evidence.hasLastingFault)
     return {
       state: "unclear",
@@ -1539,9 +1554,9 @@ function checkClosedLoopRate(
 }
 
 /**
- * Compares each client group with the same group in the run without the faults, over a time span. Describes the first
- * mean latency, tail latency or closed-loop goodput that is worse by more than its tolerance. Returns undefined if
- * there is none.
+ * Compares each client group with the same group in the control run (the run without the faults), over a time span. It
+ * compares the mean latency, the tail latency and, for closed-loop clients, the goodput. Describes the first that is
+ * worse by more than its tolerance, or returns undefined.
  */
 export function findHarm(
   groups: readonly ClientGroupEvidence[],
@@ -1558,7 +1573,7 @@ export function findHarm(
     const harms = Array.from(group.operations).flatMap(
       ([operation, series]) => compare(`${operation} `, series, other?.operations.get(operation)) ?? [],
     );
-    // Naming an operation would suggest that the others are unharmed.
+    // If all operations are affected, describe them together. Naming one would suggest that the others are fine.
     if (harms.length > 1 && harms.length === other!.operations.size)
       return compare("", allRequestsOf(group), allRequestsOf(other!)) ?? harms[0];
     if (harms.length > 0) return harms[0];
@@ -1656,8 +1671,8 @@ function checkBlockedClients(
       typicalUs > 0
         ? Math.max(MIN_OVERDUE_US, typicalUs) + REQUEST_BIN_US
         : endUs - Math.min(...streams.map(({ overdueBeforeUs }) => overdueBeforeUs));
-    // The group has recovered when all but the tolerated number of its clients have completed the request that the
-    // fault affected.
+    // The group has recovered once its clients have completed the requests that the fault delayed. Up to `tolerated`
+    // clients may finish later.
     let unblocked = 0;
     const last = streams
       .flatMap((stream) => requestsAcross(stream, faultEndUs))

@@ -38,17 +38,20 @@ const SERIES_FRACTIONS = [0.75, 0.3, 0.1];
  * A value of `SERIES_FRACTIONS` is tested only if it is at least this multiple of the normal fraction of slow requests.
  */
 const MIN_INCREASE = 2;
-/** The log-likelihood ratios from which a series is significant (odds of about 400 to 1) and plausible (20 to 1). */
+/**
+ * Log-likelihood ratio thresholds for a series of slow requests. `SIGNIFICANT` corresponds to odds of about 400 to 1,
+ * and `PLAUSIBLE` to 20 to 1.
+ */
 const SIGNIFICANT = 6;
 const PLAUSIBLE = 3;
 /**
- * The candidate end points of a series whose log-likelihood is within this margin of the maximum form a confidence
- * interval of about 95%.
+ * Defines a confidence interval of about 95% for the end of a series. The interval contains every candidate end whose
+ * log-likelihood is within this margin of the maximum.
  */
 const END_MARGIN = 1.92;
 /**
- * A series of slow requests must outlast the other signals by more than this to justify an extra run without the
- * faults, µs.
+ * An extra control run (without the faults) is made only if a series of slow requests ends more than this long after
+ * the other signals are normal, µs.
  */
 const MIN_EXTENSION_US = 1_000_000;
 
@@ -95,8 +98,8 @@ export function findNormalLatencies(control: RecoveryEvidence): Map<string, Norm
 }
 
 /**
- * Whether a series of slow requests may outlast the other signals, as far as the baseline can tell. If so, the analysis
- * needs a run without the faults and `findNormalLatencies`.
+ * Uses the baseline to estimate whether a series of slow requests may continue after the other signals are normal. If
+ * so, the analysis needs a control run (without the faults) for `findNormalLatencies`.
  *
  * @param normalUs - Returns the time from which the other signals are normal, or undefined if they are not.
  */
@@ -173,8 +176,8 @@ export function checkSlowMessages(system: SystemEvidence, evidence: RecoveryEvid
 }
 
 /**
- * Returns the series of outliers among the messages that arrive after the fault, if it is plausible. `checkLag` covers
- * the earlier messages.
+ * Looks for a series of unusually slow messages among those that arrive after the fault. Returns it if its
+ * log-likelihood ratio reaches `PLAUSIBLE`. `checkLag` covers the earlier messages.
  */
 function findMessageSeries(
   system: SystemEvidence,
@@ -192,8 +195,9 @@ function findMessageSeries(
 }
 
 /**
- * Returns the normal latency to compare the observations with. A permanent fault may slow down many requests and still
- * be tolerated. In that case, only outliers count, measured against the last quarter of the observation too.
+ * Returns the reference latency for the observations. A system can tolerate a permanent fault even if many requests
+ * become slower. Under such a fault, only outliers count, and they must also stand out from the last quarter of the
+ * time after the fault.
  */
 function referenceFor(
   observed: readonly Observation[],
@@ -206,7 +210,10 @@ function referenceFor(
   return { ...normal, slowFraction: 1, longestUs };
 }
 
-/** Returns a finding for each series of a client group; none if the evidence has no `normalLatencies`. */
+/**
+ * Returns a finding for each series of slow requests in a client group. Returns none if the evidence has no
+ * `normalLatencies`.
+ */
 export function checkSlowSeries(group: ClientGroupEvidence, evidence: RecoveryEvidence): Finding[] {
   const { normalLatencies, isLasting, faultEndUs, endUs } = evidence;
   const normal = normalLatencies?.get(group.name);
@@ -300,9 +307,9 @@ function locateSeries(
 }
 
 /**
- * Tests whether `events` starts with a stretch in which `true` has the frequency `fraction` instead of
- * `normalFraction`, and estimates the index of the change point (Hinkley and Hinkley 1970). The scan stops once a
- * significant stretch has had the normal frequency. The returned `length` is the number of values scanned.
+ * Tests whether `events` starts with a stretch in which `true` occurs with frequency `fraction` instead of
+ * `normalFraction`, and estimates the change point (Hinkley and Hinkley 1970). The scan stops when the log-likelihood
+ * has fallen `SIGNIFICANT` below its maximum. The returned `length` is the number of values scanned.
  */
 function scan(events: readonly boolean[], normalFraction: number, fraction: number) {
   const sums: number[] = [];
@@ -394,8 +401,8 @@ function observeMessages(
 }
 
 /**
- * Summarizes the lag of a system. Samples do not show the mean latency of short-lived messages, so only outliers above
- * `MIN_LAG_US` count.
+ * Summarizes the normal lag of a system. Periodic samples miss short-lived messages, so they give no usable mean. Only
+ * outliers above `MIN_LAG_US` can therefore count as slow.
  */
 function summarizeLag(
   system: SystemEvidence,

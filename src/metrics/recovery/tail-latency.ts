@@ -21,11 +21,14 @@ const MAX_TAIL_FACTOR = 3;
 /** The minimum number of requests for a reference to have a usable tail. */
 const MIN_REFERENCE_REQUESTS = 20;
 /**
- * Slow requests count as over if, at their earlier frequency, this many more would have been expected since the last
- * one. That corresponds to odds of about 1000 to 1.
+ * An excess of slow requests has ended if none has occurred for so long that this many were expected at the earlier
+ * frequency. That corresponds to odds of about 1000 to 1.
  */
 const MIN_MISSING_SLOW = 7;
-/** Slow requests come in busy periods. They count as over after a quiet time of this multiple of the longest gap between busy periods. */
+/**
+ * Slow requests come in bursts. An excess has ended once the time since the last slow request exceeds this multiple of
+ * the longest gap between bursts.
+ */
 const LULL_FACTOR = 2;
 /** Fewer slow requests than this can be a coincidence. */
 const MIN_SLOW_REQUESTS = 10;
@@ -72,8 +75,8 @@ export function checkTail(
  * Finds the end of an excess of slow requests that is present from the start of the observation.
  *
  * @param compare - See `checkTail`.
- * @param isLasting - Whether the cause persists. If so, a short quiet time after the excess may be only a lull, and the
- *   whole observation is checked instead.
+ * @param isLasting - Whether the cause persists. If so, a short quiet time after the excess may be only a gap between
+ *   bursts, and the whole observation is checked instead.
  */
 export function checkEndOfTail(
   label: string,
@@ -97,8 +100,8 @@ export function checkEndOfTail(
 }
 
 /**
- * Finds an excess of slow requests that is present from the start of the observation. Returns when its last request
- * started and its longest lull, µs.
+ * Finds an excess of slow requests that is present from the start of the observation. Returns the start time of its
+ * last slow request and the longest gap within it, µs.
  *
  * It uses the cumulative sum of slow requests beyond the normal fraction. That sum peaks where the fraction returns to
  * normal, so healthy time afterward does not move the end. If there are several peaks, the last one that ends a
@@ -137,8 +140,9 @@ function findInitialExcess(
 }
 
 /**
- * Returns true if the per-block excess is steady or decays, unlike that of separate busy periods. Its standard error is
- * estimated only from the increases between blocks, because a decline is not noise.
+ * Returns whether an excess of slow requests is steady or decaying across the time blocks, rather than coming in
+ * separate bursts. The standard error is estimated only from the increases between blocks, because a decline is not
+ * noise.
  */
 function isSustained(excesses: readonly number[]): boolean {
   const variance = mean(differences(excesses).map((step) => (step > 0 ? step * step : 0)));
@@ -148,7 +152,10 @@ function isSustained(excesses: readonly number[]): boolean {
   );
 }
 
-/** Whether there are too many slow requests for a coincidence, and the reference is large enough to have shown them. */
+/**
+ * Whether the slow requests are statistically significant. There must be too many to be a coincidence, and the
+ * reference must be large enough that it would have contained some if they were normal.
+ */
 function isSignificant(slow: number, count: number, referenceCount: number): boolean {
   return slow >= MIN_SLOW_REQUESTS && (slow / count) * referenceCount >= MIN_EXPECTED_SLOW;
 }

@@ -39,7 +39,7 @@ export function maximum(values: readonly number[]): number {
 /** A step this many median absolute deviations above the median is a jump, not noise. */
 const JUMP_DEVIATIONS = 5;
 
-/** Returns the mean of a non-empty list of steps without one-time upward jumps, such as that of a pause. */
+/** Returns the mean of a non-empty list of steps, excluding one-time upward jumps such as those caused by a pause. */
 export function sustainedStep(steps: readonly number[]): number {
   const typical = percentile(
     steps.toSorted((a, b) => a - b),
@@ -63,7 +63,7 @@ export function decline(values: readonly number[], z: number): number {
   return mean(early) - mean(late) - z * Math.sqrt(earlyError * earlyError + lateError * lateError);
 }
 
-/** A signal has settled after this many consecutive values without an excursion. */
+/** A signal has settled after this many consecutive values without a spike (an "excursion", see `settlingIndex`). */
 const SETTLED_VALUES = 10;
 
 /** A peak within this time after a fault is attributed to the fault, µs. */
@@ -82,13 +82,17 @@ interface Reference {
 /**
  * Returns the index at which a signal settles at or below `normal`, or `values.length` if it does not.
  *
- * An "excursion" is a value over three times the signal's random peaks.
- * - After a fault that has ended, the baseline gives the height of random peaks, so the result does not depend on the
- *   length of the run. The signal settles at its first return to normal that no excursion closely follows.
- * - A later peak of twice the excursion threshold postpones this. If it comes more than `AFTERMATH_US` after the fault,
- *   it must also stand out from the last quarter of the values.
- * - A permanent fault changes the random peaks and can take effect late. The last quarter then gives the height of
- *   random peaks, and the signal settles after its last excursion.
+ * An excursion is a value over three times the height of the signal's ordinary random peaks.
+ *
+ * After a temporary fault:
+ * - The baseline gives the height of random peaks, so the result does not depend on the length of the run.
+ * - The signal settles at its first return to normal that is not closely followed by an excursion.
+ * - A later value over twice the excursion threshold restarts the search. If it comes more than `AFTERMATH_US` after
+ *   the fault, it must also stand out from the last quarter of the values.
+ *
+ * Under a permanent fault, which changes the random peaks and can take effect late:
+ * - The last quarter of the values gives the height of random peaks.
+ * - The signal settles after its last excursion.
  */
 export function settlingIndex(
   values: readonly number[],

@@ -144,8 +144,8 @@ function createState(options: AbdOptions): AbdState {
 }
 
 /**
- * Range of the random call number that a node restarts from. It is large enough to avoid the numbers used before the
- * crash.
+ * After a crash, a node resumes its call numbers at a random value in this range. The range is large enough that a
+ * collision with the numbers used before the crash is unlikely.
  */
 const CALL_NUMBER_RANGE = 0x4000_0000;
 

@@ -85,8 +85,8 @@ function onQueried(state: AbdState, number: number, call: Call, ctx: Context): v
 }
 
 /**
- * Continues a call once the coordinator's own copy is durable. A write is only then sent to the other nodes, so the
- * coordinator still has it after a crash.
+ * Continues a call once the coordinator's own copy is durable. A write is sent to the other nodes only now, which
+ * guarantees that the coordinator still has it after a crash.
  */
 export function onLocalCopyDurable(state: AbdState, number: number, ctx: Context): void {
   const call = state.calls.get(number);

@@ -7,8 +7,8 @@ import { isNewer, type Version } from "./version.ts";
 type Seen = PersistentMap<string, Version>[];
 
 /**
- * Returns the copies that may have changed on a node. An event changes at most one, so this is the most recently set
- * copy, or all copies on the first check and after a restart.
+ * Returns the keys and versions that may have changed on a node since the last check. An event changes at most one key,
+ * so this is normally just the most recently set key. On the first check and after a restart, it is every key.
  */
 function changedCopies({ copies }: AbdState, seen: Seen[number]): Iterable<readonly [string, Version]> {
   if (seen.size === 0) return copies;

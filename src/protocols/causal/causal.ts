@@ -47,7 +47,8 @@ export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
       const noWrites = !hasWrites && "no client writes";
       return {
         dependencies: isAlone || noWrites,
-        // Sessions with tokens timestamp their own writes, so writes can be concurrent even on a single node.
+        // A session with a token assigns its own timestamps, so its writes can conflict with others even on a single
+        // node.
         conflicts: (!hasSessionTokens && isAlone) || noWrites,
         antiEntropyInterval: isAlone,
         maxBatch: isAlone || noWrites,

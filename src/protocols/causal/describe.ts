@@ -34,7 +34,8 @@ export function describe(state: CausalState, names: NodeNames): NodeDescription 
 }
 
 /**
- * Returns, for each origin, the first received write that is not yet visible and the writes that arrived out of order.
+ * Returns the writes that have arrived but are being held back. For each origin replica, these are the next log entry
+ * that is not yet visible and any writes that arrived out of order.
  */
 function heldWrites(state: CausalState): Write[] {
   return state.logs.flatMap((log, origin) => {

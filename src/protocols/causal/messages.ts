@@ -27,7 +27,10 @@ export interface Write extends WrittenValue {
   readonly id: number;
 }
 
-/** A batch of writes: either new writes from their origin, or the writes missing from a digest. */
+/**
+ * A batch of writes. It holds either new writes broadcast by the replica that accepted them, or the writes that the
+ * receiver's digest showed to be missing.
+ */
 export interface Writes extends Message {
   readonly kind: "Writes";
   readonly writes: readonly Write[];

@@ -17,8 +17,8 @@ export function onRequest(state: CausalState, from: NodeId, request: ClientReque
   if (refusal !== undefined) {
     ctx.respond(from, { session, id, outcome: "fail", error: refusal });
   } else if (request.token === null && request.f === "write") {
-    // Give a new session a token first, so that its write is identical on any replica that it is retried on (see
-    // `Token`).
+    // Redirect a new session to this same replica in order to give it a token before its first write. The write's
+    // timestamp comes from the token, so a retry on another replica creates an identical write (see `Token`).
     ctx.respond(from, { session, id, outcome: "redirect", leader: ctx.self, token: tokenForVisible(state) });
   } else if (firstMissing(state, seenBy(request)) === undefined) {
     execute(state, from, request, ctx);

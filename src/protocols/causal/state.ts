@@ -7,7 +7,7 @@ import type { Write } from "./messages.ts";
 /** The state of a replica, as plain data. Per-replica arrays and write origins use the replica's index in the group. */
 export interface CausalState {
   readonly options: CausalOptions;
-  /** Observations used only by `untriggeredOptions`. */
+  /** Flags that record what happened during the run. They are used only to report options that had no effect. */
   readonly observed: {
     /**
      * Whether a write arrived before one of its dependencies, or a read arrived while a received write was not yet
@@ -43,7 +43,7 @@ export interface CausalState {
   unanswered: PendingWrite[];
   /** Requests whose sessions have seen writes that are not yet visible here. */
   waiting: WaitingRequest[];
-  /** The total number of requests that have waited, which is also the key of the latest timer. */
+  /** The number of requests that have had to wait so far. It also serves as a unique key for each one's timer. */
   waits: number;
 }
 

@@ -39,8 +39,8 @@ export function tokenForVisible({ visible, clock }: CausalState): Value {
 }
 
 /**
- * Returns the token for a session that has made write `number` on this replica. A write reveals no other writes to the
- * session.
+ * Returns the session's token after its write `number` on this replica. Only this replica's entry in the vector clock
+ * advances, because writing does not show the session any other writes.
  */
 export function tokenAfterWrite(
   { index, clock }: CausalState,

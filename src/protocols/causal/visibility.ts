@@ -60,8 +60,9 @@ export function apply(state: CausalState, write: Write, ctx?: Context): void {
 }
 
 /**
- * Returns whether a write is a duplicate, and records it if not. The writes of a session with a token are applied in
- * order everywhere, so an older ID must be a copy from another replica.
+ * Returns whether a write is a duplicate, and records its ID if not. Every replica applies the writes of a session with
+ * a token in order. An ID that is not newer than the last one must therefore be a retry that another replica also
+ * accepted.
  */
 function isDuplicate({ applied, logs }: CausalState, { session, id, stamp }: Write): boolean {
   if (stamp.node < logs.length) return false;
@@ -70,7 +71,10 @@ function isDuplicate({ applied, logs }: CausalState, { session, id, stamp }: Wri
   return false;
 }
 
-/** Returns the first entry of `wanted` that is not visible here, or undefined if all are visible. */
+/**
+ * Returns a write that the vector clock `wanted` includes but that is not yet visible here, or undefined if all are
+ * visible.
+ */
 export function firstMissing({ visible }: CausalState, wanted: VectorClock): Missing | undefined {
   for (let origin = 0; origin < wanted.length; origin++) {
     if (wanted[origin]! > visible[origin]!) return { origin, number: wanted[origin]! };

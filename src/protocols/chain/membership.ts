@@ -44,8 +44,8 @@ export function onChainIs(state: ServerState, message: ChainIs, ctx: Context): v
 }
 
 /**
- * Upper bound on the number of heartbeats in flight. The starting numbers of different incarnations are much further
- * apart.
+ * An upper bound on the number of heartbeats in flight. Heartbeat numbers start at a random value after each restart,
+ * so numbers from before a restart almost certainly differ by more than this.
  */
 const MAX_HEARTBEATS_IN_FLIGHT = 1_000;
 
@@ -57,14 +57,19 @@ function isFromThisIncarnation({ beat }: ServerState, round: number): boolean {
   return round <= beat && round > beat - MAX_HEARTBEATS_IN_FLIGHT;
 }
 
-/** Extends the lease until the timer of this heartbeat fires, and cancels the timers of earlier heartbeats. */
+/**
+ * Extends the lease so that it ends when this heartbeat's lease timer fires, and cancels the lease timers of earlier
+ * heartbeats.
+ */
 function renewLease(state: ServerState, beat: number, ctx: Context): void {
   if (state.leaseBeat > 0)
     for (let earlier = state.leaseBeat; earlier < beat; earlier++) ctx.cancelTimer("lease", earlier);
   state.leaseBeat = beat;
 }
 
-/** Handles a heartbeat's lease timer. The lease expires unless a later heartbeat has been acknowledged. */
+/**
+ * Handles the expiry of a heartbeat's lease timer. The lease ends unless the master has acknowledged a later heartbeat.
+ */
 export function onLeaseEnd(state: ServerState, beat: number): void {
   state.endedBeat = beat;
   if (state.leaseBeat <= beat) state.leaseBeat = 0;

@@ -27,7 +27,8 @@ export interface ChainIs {
   readonly configuration: Configuration;
   /**
    * `round` is the heartbeat being acknowledged, or 0 for none. `leaseSince` is the number of the configuration in
-   * which the server joined. The lease is valid only for that membership.
+   * which the server joined. The granted lease is invalid if the server has since left the chain, even if it has
+   * rejoined.
    */
   readonly round: number;
   readonly leaseSince: number;

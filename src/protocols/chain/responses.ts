@@ -8,7 +8,7 @@ import type { ServerState } from "./state.ts";
 
 /**
  * Responds to clients for the updates that the tail has processed (§2). A server that has just become the tail responds
- * for its whole Sent list. Clients ignore the duplicates.
+ * for every update not yet known to be acknowledged (the paper's `Sent` list). Clients ignore any duplicate responses.
  */
 export function respondToClients(state: ServerState, ctx: Context): void {
   if (!canServeAsTail(state) && !respondsEarly(state)) return;

@@ -8,8 +8,10 @@ import type { ServerState } from "./state.ts";
  * Sends the successor the durable entries that it has not yet been sent.
  *
  * Only durable entries are forwarded, so a server that restarts in the same position still has everything that its
- * successors have. A server that has just joined forwards nothing until it has caught up, because entries that it has
- * yet to truncate must not appear to match downstream.
+ * successors have.
+ *
+ * A server that has just joined forwards nothing until it has caught up. Its log may still hold stale entries that will
+ * be truncated, and its successor must not treat those as matching.
  */
 export function ship(state: ServerState, ctx: Context): void {
   const successor = successorOf(state.configuration, state.self);

@@ -27,7 +27,7 @@ export interface ServerState {
   readonly options: ChainOptions;
   readonly self: NodeId;
   readonly master: NodeId;
-  /** Observations used only by `untriggeredOptions`. */
+  /** Flags that record what happened during the run. They are used only to report options that had no effect. */
   readonly observed: BugEvidence & { hasNonTailRead?: true };
   configuration: Configuration;
   /** Whether the server has every update acknowledged before it joined. Persisted with the configuration. */
@@ -35,8 +35,8 @@ export interface ServerState {
   /** The index that the server must reach to catch up, as reported by its predecessor, or −1 if unknown. */
   goal: number;
   /**
-   * The number of the fsync that persists the server's caught-up flag, or 0 until the server reaches `goal`. The server
-   * counts as caught up once that fsync completes.
+   * The number of the fsync that persists the server's caught-up flag, or 0 until the server reaches `catchUpIndex`.
+   * The server counts as caught up once that fsync completes.
    */
   currentSync: number;
 
@@ -53,10 +53,13 @@ export interface ServerState {
   progress: ReplicationProgress;
   round: number;
 
-  /** The number of the latest heartbeat to the master. Each incarnation of the node starts from a different number. */
+  /** The number of the latest heartbeat sent to the master. It starts at a random value after each restart. */
   beat: number;
-  /** The heartbeat whose timer ends the current lease, or 0 if there is no lease. */
+  /**
+   * The number of the heartbeat that granted the current lease, or 0 if there is no lease. The lease ends when that
+   * heartbeat's timer fires.
+   */
   leaseBeat: number;
-  /** The latest heartbeat whose timer has fired. A reply to it no longer grants a lease. */
+  /** The number of the latest heartbeat whose lease timer has fired. A late reply to it no longer grants a lease. */
   endedBeat: number;
 }

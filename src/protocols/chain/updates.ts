@@ -45,8 +45,9 @@ export function onUpdate(state: ServerState, from: NodeId, message: Update, ctx:
 /**
  * Advances the catch-up of a server that has joined the chain (§3, extending a chain).
  *
- * The server needs every update that its predecessor had on learning of the join, because until then the predecessor
- * may have responded as the tail. Entries beyond the predecessor's log were never forwarded and are truncated.
+ * The new server needs every update that its predecessor had when the predecessor learned of the join. Until then, the
+ * predecessor was the tail and may have acknowledged those updates to clients. Local entries beyond the end of the
+ * predecessor's log are stale and are truncated.
  */
 function catchUp(state: ServerState, message: Update, ctx: Context): void {
   if (state.isCurrent) return;
@@ -83,7 +84,7 @@ export function onDurable(state: ServerState, sync: number, ctx: Context): void 
 }
 
 /**
- * Marks the server as caught up once it has reached its goal, and returns whether this just happened. The flag is
+ * Marks the server as caught up once it has reached `catchUpIndex`, and returns whether this just happened. The flag is
  * persisted first so that it survives a crash.
  */
 function becomeCurrent(state: ServerState, sync: number, ctx: Context): boolean {
@@ -96,12 +97,18 @@ function becomeCurrent(state: ServerState, sync: number, ctx: Context): boolean 
   return state.isCurrent;
 }
 
-/** Returns whether all entries up to the goal are durable and no unmatched entries from before a crash remain. */
+/**
+ * Returns whether all entries up to `catchUpIndex` are durable, and the log has no leftover entries from before a crash
+ * that the predecessor has not confirmed.
+ */
 function hasReachedGoal({ goal, matched, log }: ServerState): boolean {
   return goal >= 0 && Math.min(matched, log.durable) >= goal && lastIndex(log) <= matched;
 }
 
-/** Handles the successor's reply (§3). Updates that the tail has processed leave the Sent list. */
+/**
+ * Handles the successor's reply (§3). Advances `acknowledged` past the updates that the tail has processed, and passes
+ * that acknowledgment up the chain.
+ */
 export function onUpdateReply(state: ServerState, from: NodeId, message: UpdateReply, ctx: Context): void {
   const { configuration, progress } = state;
   if (message.configuration !== configuration.number || from !== successorOf(configuration, state.self))

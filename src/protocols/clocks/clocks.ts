@@ -152,8 +152,8 @@ function recordEvent(
 }
 
 /**
- * Compares a send with this node's last event. If they are concurrent, records whether their timestamps order them
- * anyway.
+ * Compares the send event of a received message with this node's last event. If the two are concurrent, records whether
+ * their timestamps order them anyway.
  */
 function compareWithLast(state: ClocksState, clock: Clock, from: NodeId, sent: Tell, ctx: Context): void {
   if (compareVector(state.past, sent.past) !== "concurrent") return;

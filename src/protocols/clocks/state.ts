@@ -22,7 +22,10 @@ export interface ClocksState {
   /** The message's timestamp if the last event was a receipt, otherwise null. */
   received: Stamp | null;
   from: NodeId;
-  /** The true causal past of the last event, for the observer. It never affects a timestamp. */
+  /**
+   * A vector clock of the last event's true causal past. It is used only for statistics and display, and never affects
+   * a timestamp.
+   */
   past: VectorClock;
   /** The physical clock's reading at the last event and its highest reading so far, in microseconds. */
   physicalUs: number;

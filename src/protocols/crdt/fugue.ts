@@ -79,7 +79,8 @@ function insert(text: FugueText, effect: Extract<TextEffect, { do: "insert" }>):
     return { id, parent: `${insertion}.${index - 1}`, side: "right", character };
   });
   if (run.length === 0 || text.some(({ id }) => id === run[0]!.id)) return text;
-  // An only child is adjacent to its parent. Siblings require a full traversal.
+  // Fast path: a node without siblings goes directly next to its parent. With siblings, the whole tree must be
+  // re-sorted.
   if (hasChildren(text, parent, side)) return inOrder([...text, ...run]);
   const index = text.findIndex(({ id }) => id === parent);
   return text.toSpliced(side === "left" ? index : index + 1, 0, ...run);

@@ -21,8 +21,8 @@ export interface Member {
   readonly element: Value;
   readonly text: string;
   /**
-   * For each replica, the counter of its addition of this element that has not been removed, or 0 for none. Never empty
-   * and never ends in 0.
+   * The element's live tags. For each replica, this is the counter of its addition of the element, or 0 if there is
+   * none or it was removed. The array is never empty and never ends in 0.
    */
   readonly tags: VectorClock;
 }

@@ -112,7 +112,10 @@ function grant(lock: Lock, claim: LockRequest): void {
   else held.mode = claim.mode;
 }
 
-/** Queues a request by age. A waiting owner makes no other requests, so a second one is a duplicate and is ignored. */
+/**
+ * Queues a request, ordered by the age of its owner. An owner makes no other requests while it waits, so a second
+ * request from the same owner is a duplicate and is ignored.
+ */
 function enqueue(queue: LockRequest[], claim: LockRequest): void {
   if (queue.some(({ owner }) => owner === claim.owner)) return;
   const behind = queue.findIndex(({ owner }) => owner > claim.owner);

@@ -15,7 +15,7 @@ export type Bug = (typeof BUGS)[number];
 
 /**
  * The replication mode that each bug needs in order to have an effect. `remove-by-value` needs operation-based
- * replication, because a correct local removal also removes every addition that is present.
+ * replication, because it differs from correct behavior only when a removal is applied on another replica.
  */
 export const REQUIRED_REPLICATION: Readonly<Partial<Record<Bug, "state" | "operation">>> = {
   "merge-by-sum": "state",

@@ -8,7 +8,10 @@ export const CLOCKS = ["physical", "lamport", "hybrid"] as const;
 
 export type ClockKind = (typeof CLOCKS)[number];
 
-/** Advances the clock for a write. A physical clock that has not moved since the previous write increments `c`. */
+/**
+ * Advances the clock for a write. If a physical clock shows the same time as at the previous write, the logical
+ * component `c` is incremented to break the tie.
+ */
 export function tick(kind: ClockKind, clock: HybridStamp, ctx: Context): HybridStamp {
   switch (kind) {
     case "lamport":

@@ -9,9 +9,13 @@ import type { MultiLeaderState } from "./state.ts";
  * of most of its peers therefore redirects writes to one of them. For comparison, CockroachDB nodes shut down
  * (`--max-offset`), and Cassandra rejects individual writes by timestamp (`maximum_timestamp_fail_threshold`).
  *
- * A report contains the sender's clock reading, and how far the receiver's clock was ahead when the receiver's previous
- * report arrived. Message delay can only make that lead look smaller, so there are no false positives. A partitioned
- * replica uses the last reports that it received.
+ * A report contains:
+ *
+ * - The sender's clock reading.
+ * - How far ahead the receiver's clock was, as measured from the receiver's previous report. Message delay can only
+ *   make this look smaller, so there are no false positives.
+ *
+ * A partitioned replica uses the last reports that it received.
  */
 export function clockReport({ leads }: MultiLeaderState, to: NodeId, ctx: Context): Pick<Summary, "clock"> {
   if (leads === undefined) return {};

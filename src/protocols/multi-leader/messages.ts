@@ -12,7 +12,10 @@ export interface Update {
   readonly origin: number;
   /** Sequence number among the origin's updates, starting at 1. */
   readonly count: number;
-  /** The number of updates from each replica, including itself, that the origin had delivered before this one. */
+  /**
+   * The update's causal dependencies: how many updates from each replica, including the origin, the origin had
+   * delivered before this one.
+   */
   readonly after: VectorClock;
   readonly key: string;
   readonly effect: unknown;

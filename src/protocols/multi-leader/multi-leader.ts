@@ -54,7 +54,8 @@ export const multiLeader: Program<MultiLeaderState, AnyMessage, MultiLeaderOptio
   config: {
     sharedOptions: ["crdt", "replication"],
     untriggeredOptions: ({ observed }, _neverFired, _nowUs, hasClockSteppedBack) => ({
-      // Every clock orders the writes of one replica in the same way, unless its wall clock goes backward.
+      // All kinds of clock order a single replica's writes in the same way, unless that replica's wall clock goes
+      // backward.
       clock:
         observed.hasSeveralWriters !== true &&
         !hasClockSteppedBack &&

@@ -45,7 +45,10 @@ export const multiLeaderOptions = z
 
 export type MultiLeaderOptions = z.output<typeof multiLeaderOptions>;
 
-/** Reports a `bug` that does not apply to the chosen data type, and a `maxSkew` when physical time is not used. */
+/**
+ * Reports two invalid combinations: a `bug` that does not apply to the chosen data type, and a `maxSkew` without a
+ * clock that uses physical time.
+ */
 export function multiLeaderProblems(options: MultiLeaderOptions): readonly OptionProblem[] {
   return [...bugProblems(options), ...skewProblems(options)];
 }

@@ -9,7 +9,7 @@ import type { MultiLeaderOptions } from "./options.ts";
 export interface MultiLeaderState {
   readonly options: MultiLeaderOptions;
   readonly self: NodeId;
-  /** Observations used only by `untriggeredOptions`. */
+  /** Flags that record what happened during the run. They are used only to report options that had no effect. */
   readonly observed: BugEvidence & { hasSeveralWriters?: true; hasRedirected?: true };
   /** The CRDT state of each key. Values are replaced, never mutated. */
   readonly contents: PersistentMap<string, unknown>;

@@ -39,7 +39,7 @@ const promiseDurability: Invariant<PaxosState, { readonly spoken: Ballot[] }> = 
   source: "Lamport, Paxos Made Simple, §2.2, P1a",
   ghost: (nodes) => ({ spoken: new Array<Ballot>(nodes).fill(NO_BALLOT) }),
   check({ spoken }, state, node, names) {
-    // The promise has been sent once no message is waiting for the disk.
+    // A promise counts as sent once the outbox is empty, which means that no message is still waiting for an fsync.
     if (isLower(state.promised, spoken[node]!))
       return `${names(node)} has promised ballot ${spoken[node]!.round}, but remembers only ballot ${state.promised.round}`;
     if (state.outbox.length === 0) spoken[node] = state.promised;

@@ -29,7 +29,10 @@ export function learn(state: PaxosState, slot: number, commands: readonly Comman
   }
 }
 
-/** Executes a command. The node that received the request responds to the client, whichever node proposed it. */
+/**
+ * Executes a command. If this node received the original request, it responds to the client, even if another node
+ * proposed the command.
+ */
 function execute(state: PaxosState, command: Exclude<Command, null>, ctx: Context): void {
   const result = executeOnce(state.machine, command);
   const waiting = state.clients.get(command.session);

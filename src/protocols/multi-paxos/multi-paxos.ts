@@ -251,8 +251,8 @@ function onAccept(state: PaxosState, from: NodeId, message: Accept, ctx: Context
 }
 
 /**
- * Records a promise, which a vote also implies. A distinguished proposer steps down as soon as it sees a higher ballot.
- * With `proposers: any`, a node learns that its ballot has lost only from a `Nack`.
+ * Records a promise for the ballot. Voting for a ballot also implies this promise. A distinguished proposer steps down
+ * as soon as it sees a higher ballot. With `proposers: any`, a node steps down only when it receives a `Nack`.
  */
 function promise(state: PaxosState, from: NodeId, ballot: Ballot, ctx: Context): void {
   state.round = Math.max(state.round, ballot.round);

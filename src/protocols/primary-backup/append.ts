@@ -12,8 +12,8 @@ import { armFailover } from "./timers.ts";
 export function onAppend(state: PrimaryBackupState, from: NodeId, message: Append, ctx: Context): void {
   if (message.epoch < state.epoch && !acceptsEarlierEpoch(state)) {
     ctx.annotate("fenced", `rejects ${ctx.nameOf(from)} of epoch ${message.epoch}`, message.epoch);
-    // Reply with round 0, which confirms no reads. The sender may since have become primary of the current epoch, and
-    // would otherwise mistake the old round number for a current one.
+    // Reply with round 0, so that this reply cannot confirm any read. The sender may have become primary of the current
+    // epoch in the meantime, and would then mistake its old round number for a current one.
     reply(state, from, { ...message, round: 0 }, { epoch: state.epoch, success: false, index: 0 }, ctx);
     return;
   }
@@ -39,8 +39,8 @@ function acceptsEarlierEpoch(state: PrimaryBackupState): boolean {
 }
 
 function followPrimary(state: PrimaryBackupState, from: NodeId, { epoch }: Append, ctx: Context): void {
-  // A candidate that an operator promoted keeps copying the log but does not withdraw. Other nodes may already have
-  // deposed the sending primary in favor of this candidate.
+  // A candidate that an operator promoted keeps copying the old primary's log, but does not abandon its takeover. Other
+  // nodes may already have promised to follow the candidate instead.
   if (state.promotion !== undefined && epoch === state.epoch) return;
   if (epoch > state.epoch) adoptEpoch(state, epoch, ctx);
   if (state.role === "backup" && state.primary === from) armFailover(state, ctx);

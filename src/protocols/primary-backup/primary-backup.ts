@@ -83,7 +83,7 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
           !hasLongSilence(state, nowUs) &&
           "no backup went `failoverTimeout` without a primary",
         unreachable: unreachable === "skip" && hasSkipped !== true && "no backup skipped",
-        // Only automatic failover sets the timer.
+        // The `failover` timer is set only with automatic failover.
         failoverTimeout: failover === "automatic" && hasSkipped !== true && neverFired("failover"),
       };
     },

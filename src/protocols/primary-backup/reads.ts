@@ -7,9 +7,11 @@ import { majorityOf, type PrimaryBackupState } from "./state.ts";
 /**
  * Handles a read on the primary.
  *
- * With fencing, except in `async` mode, the read waits until a majority has accepted a message sent after the read
- * arrived. This proves that no later epoch has acknowledged a write. Otherwise the read is served without confirmation,
- * even if another node has become primary.
+ * With fencing enabled and a mode other than `async`, the primary first confirms its leadership. The read waits until a
+ * majority has accepted a message sent after the read arrived, which proves that no later epoch has acknowledged a
+ * write.
+ *
+ * In any other configuration, the read is served without confirmation, even if another node has become primary.
  */
 export function onReadAtPrimary(
   state: PrimaryBackupState,

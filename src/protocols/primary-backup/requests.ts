@@ -8,7 +8,7 @@ import { ship } from "./replication.ts";
 import { adoptEpoch, becomeBackup } from "./roles.ts";
 import { ownerOf, type PrimaryBackupState } from "./state.ts";
 
-/** Handles a client request. Only requests that can never be executed fail. */
+/** Handles a client request. It responds with a failure only if the request is invalid. */
 export function onRequest(
   state: PrimaryBackupState,
   from: NodeId,
@@ -33,8 +33,8 @@ export function onRequest(
 }
 
 /**
- * Returns the log position in a session token, which is the latest position that the session has seen. A token from a
- * later epoch fences the node that receives it.
+ * Returns the epoch and log index in a session token, which are the latest that the session has seen. With fencing, a
+ * node that receives a token from a later epoch adopts that epoch and becomes a backup.
  */
 function positionOf(token: Value | undefined): readonly [epoch: number, index: number] {
   return Array.isArray(token) ? (token as [number, number]) : [0, 0];

@@ -41,7 +41,10 @@ export function becomePrimary(state: PrimaryBackupState, ctx: Context): void {
   ctx.annotate("elected", `takes over in epoch ${state.epoch}`, state.epoch);
 }
 
-/** Takes on the primary role. The primary of the first epoch calls this directly, because it has no earlier entries. */
+/**
+ * Takes on the primary role. The initial primary calls this instead of `becomePrimary`, because it has no earlier
+ * entries and so needs no no-op.
+ */
 export function lead(state: PrimaryBackupState, ctx: Context): void {
   state.role = "primary";
   state.primary = state.self;

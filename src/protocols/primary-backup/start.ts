@@ -7,8 +7,8 @@ import { NO_NODE, ownerOf, type PrimaryBackupState } from "./state.ts";
 import { armTakeover } from "./timers.ts";
 
 /**
- * Creates the initial state. Every node knows the initial primary, whose position among the replicas is the first epoch
- * number.
+ * Creates the initial state. Every node knows the initial primary. The first epoch number is that primary's one-based
+ * position among the replicas.
  */
 export function start(options: PrimaryBackupOptions, ctx: Context): PrimaryBackupState {
   const state = createState(options, createLog(), firstEpoch(options, ctx), ctx);
@@ -21,8 +21,8 @@ export function start(options: PrimaryBackupOptions, ctx: Context): PrimaryBacku
 }
 
 /**
- * Restores a node as a backup after a crash. A former primary waits longer than any other node and then takes over in a
- * new epoch, because its backups may have entries that it lost.
+ * Restores a node as a backup after a crash. A former primary cannot resume its old epoch, because its backups may have
+ * entries that it lost. It waits longer than any other node and then takes over in a new epoch.
  */
 export function restart(durable: Durable, ctx: Context, options: PrimaryBackupOptions): PrimaryBackupState {
   const log = createLog(durable);

@@ -12,7 +12,7 @@ export const NO_NODE = -1;
 export interface PrimaryBackupState {
   readonly options: PrimaryBackupOptions;
   readonly self: NodeId;
-  /** Observations used only by `untriggeredOptions`. */
+  /** What happened during the run, recorded only so that `untriggeredOptions` can report options that had no effect. */
   readonly observed: BugEvidence & {
     hasLogEntry?: boolean;
     hasPrimaryRead?: boolean;
@@ -38,16 +38,16 @@ export interface PrimaryBackupState {
   acknowledged: number;
   machine: SessionStore;
 
-  /** The epoch that this candidate is requesting. `promises` lists the nodes that have granted it. */
+  /** The epoch that this candidate is requesting. `promises` lists the nodes that have granted that epoch. */
   asking: number;
   /**
-   * Set if an operator promoted this candidate: whether this is its first attempt or a retry. It retries until it
-   * becomes primary or learns of a later epoch.
+   * Set only if an operator promoted this candidate. The value says whether this is the first takeover attempt or a
+   * retry. The candidate retries until it becomes primary or learns of a later epoch.
    */
   promotion?: "first" | "retry";
   /**
-   * Whether this node is a primary that stepped down for a candidate. It takes over again unless it hears from a
-   * successor.
+   * Whether this node is a former primary that stepped down for a candidate. If no new primary contacts this node
+   * before the failover timeout, it starts a takeover.
    */
   awaitsSuccessor?: true;
   promises: NodeId[];

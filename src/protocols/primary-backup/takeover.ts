@@ -100,8 +100,8 @@ export function onEpochDurable(state: PrimaryBackupState, sync: number, ctx: Con
 }
 
 /**
- * Handles a silent primary, or a takeover without enough promises. With manual failover, only a promoted backup or a restarted
- * primary tries again.
+ * Handles the failover timer, which fires when the primary is silent or a takeover has not collected enough promises.
+ * With manual failover, a candidate retries only if an operator promoted it or it was the last primary.
  */
 export function onFailoverTimeout(state: PrimaryBackupState, ctx: Context): void {
   if (state.promotion !== undefined) state.promotion = "retry";

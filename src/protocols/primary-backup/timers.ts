@@ -4,8 +4,8 @@ import { ownerOf, type PrimaryBackupState } from "./state.ts";
 export const TIMERS = ["heartbeat", "failover"] as const;
 
 /**
- * Restarts a backup's failover timer. The replica after the last primary times out first, and each subsequent one half
- * a timeout later.
+ * Restarts a backup's failover timer. The timers are staggered: the replica after the last primary in the replica list
+ * times out first, and each subsequent replica waits half a timeout longer.
  */
 export function armFailover(state: PrimaryBackupState, ctx: Context): void {
   const nowUs = ctx.monotonicTime();

@@ -48,7 +48,7 @@ export function isDeleted({ versions }: Copy): boolean {
   return versions.every(({ value }) => value === null);
 }
 
-/** Returns whether `a` subsumes `b`. */
+/** Returns whether `a` is at least as new as `b`, so that merging `b` into `a` would change nothing. */
 export function subsumes(a: Copy, b: Copy): boolean {
   if (a.seen.length > 0) return includes(a.seen, b.seen);
   return compareVersions(newestOf(a), newestOf(b)) >= 0;

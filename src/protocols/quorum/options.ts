@@ -6,7 +6,10 @@ const PLACEMENTS = ["ring", "first"] as const;
 const VERSIONS = ["physical", "lamport", "vector"] as const;
 const CONFLICTS = ["lww", "siblings"] as const;
 
-/** Injectable bugs for testing the checkers. Each is a single line next to the rule that it breaks. */
+/**
+ * Injectable bugs for testing the checkers. Each is implemented as a one-line `triggersBug` check next to the rule that
+ * it breaks.
+ */
 const BUGS = ["none", "ack-before-write", "newest-by-arrival"] as const;
 
 /** Maximum total number of ring points, summed over every node's copy of the ring. */

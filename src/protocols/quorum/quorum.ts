@@ -50,7 +50,10 @@ interface Held {
   readonly byNode: PersistentMap<string, Copy>[];
 }
 
-/** Holds only between restarts, because a restart loses versions that were not yet durable. */
+/**
+ * Checks that a replica's copy of a key never moves back to an older version. The check resets on a restart, which
+ * loses versions that were not yet durable.
+ */
 const monotonicVersions: Invariant<QuorumState, Held> = {
   name: "monotonic-versions",
   description:

@@ -57,8 +57,8 @@ export function onReadReply(
 }
 
 /**
- * Handles a read timeout. A sloppy quorum tries fallback replicas once. Otherwise a read without a quorum fails, which
- * is definite because it has no side effects.
+ * Handles a read timeout. A sloppy quorum tries fallback replicas once. Otherwise a read without a quorum fails. The
+ * failure is definite rather than indeterminate, because a read has no side effects.
  */
 export function onReadTimeout(
   state: QuorumState,

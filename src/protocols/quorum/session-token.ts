@@ -3,8 +3,9 @@ import { includes, merge as join, type VectorClock } from "../timestamps/vector.
 import { isDeleted, newestOf, type Copy } from "./copies.ts";
 
 /**
- * The newest version of a key that a session has seen (Dynamo's context, §4.4). The client passes it from each response
- * to the next request. A write supersedes it, and a read waits for a result that is at least as new.
+ * The newest version of a key that a session has seen (Dynamo's context, §4.4). The client passes this context from
+ * each response to the next request. A write supersedes that version, and a read waits for a result that is at least as
+ * new.
  */
 export interface KeyContext {
   readonly time: number;

@@ -61,12 +61,15 @@ interface Slots {
   readonly homes: readonly NodeId[];
   /** The fallback node for each entry of `homes`, or -1 for none. Empty until the first fallback is chosen. */
   standIns: NodeId[];
-  /** `answered` is a bitmask of the entries of `homes` that have a reply, and `answers` is their count. */
+  /** `repliedMask` has one bit for each entry of `homes` that has a reply. `replyCount` is the number of bits set. */
   answered: number;
   answers: number;
   /** Whether the client has been sent its response, or will never get one. */
   isDone: boolean;
-  /** Whether the first timeout has expired. No further nodes are tried after the second. */
+  /**
+   * Whether the first timeout has expired and the timer was restarted for the fallbacks. The second timeout ends the
+   * operation.
+   */
   isLate: boolean;
 }
 
@@ -90,7 +93,7 @@ export interface Storage extends SyncQueue {
 
 export const NO_NODE = -1;
 
-/** Upper bound on the operations that a node coordinates between restarts. It also fits in a timer key. */
+/** Upper bound on the operations that a node coordinates between restarts. Any count below it fits in a timer key. */
 const OPERATIONS_PER_INCARNATION = 0x40000000;
 
 /**

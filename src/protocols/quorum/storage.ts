@@ -54,8 +54,9 @@ export function dropCopy(state: QuorumState, key: string, ctx: Context): void {
 }
 
 /**
- * Records a version that was discarded because of its timestamp. An ordinary overwrite is not recorded, but an
- * overwrite by a repair is, because it may replace the only copy of a later write.
+ * Records a version that last-write-wins discarded. An incoming version that loses is always recorded. A stored version
+ * is recorded only if a repair overwrote it, because it may have been the only copy of a write that really happened
+ * later.
  */
 function noteLoser(
   held: Copy,

@@ -6,8 +6,8 @@ import type { QuorumState } from "./state.ts";
 export const OPERATION_TIMER = "operation";
 
 /**
- * A shared timer. Key 0 triggers the next handoff and is set while there are hints. Every other key purges one
- * tombstone.
+ * A timer name with two uses, distinguished by the timer key. Key 0 triggers the next hinted handoff and is set while
+ * there are hints. Every other key purges one tombstone.
  */
 export const UPKEEP_TIMER = "upkeep";
 
@@ -24,8 +24,8 @@ export function armHandoff({ options, hints }: QuorumState, ctx: Context): void 
 }
 
 /**
- * Schedules a tombstone's purge. The TTL counts from the deletion rather than from its arrival here, because replicas
- * could otherwise keep passing it to each other forever.
+ * Schedules a tombstone's purge. The TTL counts from the deletion, not from when this replica received the tombstone.
+ * Otherwise, replicas could keep passing the tombstone to each other forever.
  */
 export function armTombstone(
   { options, tombstones }: QuorumState,

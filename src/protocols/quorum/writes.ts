@@ -20,7 +20,7 @@ import { dottedCopy, newestOf, stampedCopy, type Copy } from "./copies.ts";
 
 /**
  * Maximum number of siblings, bounded because every message about a key carries all of them. A write that would exceed
- * it is redirected rather than failed, because another copy of the request may have succeeded.
+ * the limit gets a redirect rather than a definite failure, because a duplicate of the request may have succeeded.
  */
 const MAX_SIBLINGS = 100;
 
@@ -162,8 +162,9 @@ function redirect(
 }
 
 /**
- * If the clock reads up to this many microseconds before the last version's timestamp, the new version gets that
- * timestamp plus one. A larger gap means that the clock was stepped back, and the reading is used as is.
+ * Keeps a node's timestamps increasing. If the clock is less than this many microseconds behind the node's last
+ * timestamp, the next version gets that timestamp plus one. A larger gap means that the clock was stepped back, and the
+ * clock reading is used as is.
  */
 const CLOCK_TOLERANCE_US = 1_000;
 

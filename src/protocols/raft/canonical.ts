@@ -2,8 +2,9 @@ import { isSticky, NEVER_US } from "./leader-contact.ts";
 import type { RaftState } from "./state.ts";
 
 /**
- * Normalizes the parts of the state that cannot affect later events, so that equivalent states compare equal: completed
- * fsync counters, the order of votes, and fields that only disabled options read.
+ * Normalizes the parts of the state that cannot affect later events, so that the model checker sees equivalent states
+ * as equal. These parts are the counters of completed fsyncs, the order of votes, and fields used only by disabled
+ * options.
  */
 export function canonical(state: RaftState): void {
   const { storage, options, progress, reading } = state;

@@ -10,7 +10,10 @@ import { NO_NODE, type RaftState } from "./state.ts";
 import { sendAfter, syncWrites, writeVote } from "./storage.ts";
 import { resetElectionTimer } from "./timers.ts";
 
-/** Starts a new term and votes for this node (§5.2). Votes are requested once both changes are durable. */
+/**
+ * Starts a new term and votes for this node (§5.2). Other nodes are asked for their votes once the new term and this
+ * vote are durable.
+ */
 export function startElection(state: RaftState, isTransfer: boolean, ctx: Context): void {
   state.currentTerm++;
   state.votedFor = ctx.self;
@@ -22,7 +25,9 @@ export function startElection(state: RaftState, isTransfer: boolean, ctx: Contex
   syncWrites(state, ctx, state.options.candidateSync);
 }
 
-/** Counts the candidate's own vote and requests the others, if a completed fsync has made that vote durable. */
+/**
+ * Counts the candidate's own vote and sends RequestVote to the other voters. Does nothing until that vote is durable.
+ */
 export function requestVotes(state: RaftState, ctx: Context): void {
   const { role, votes, storage } = state;
   if (role !== "candidate" || votes.length > 0 || storage.voteSync > storage.completed) return;

@@ -9,8 +9,8 @@ import { setTimer } from "./timers.ts";
 export const NEVER_US = -1e15;
 
 /**
- * Returns whether the node withholds its vote while it is in contact with a leader. This prevents disruption and
- * protects leases.
+ * Returns whether leader stickiness applies: a node withholds its vote while it is in contact with a leader. This
+ * prevents disruptive elections and protects leases.
  */
 export function isSticky(state: RaftState): boolean {
   return state.options.checkQuorum || state.options.reads === "lease";

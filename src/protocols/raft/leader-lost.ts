@@ -4,8 +4,8 @@ import type { RaftState } from "./state.ts";
 import { setTimer } from "./timers.ts";
 
 /**
- * Handles a closed or refused connection to the leader. With `disconnectTimeout`, a follower does not wait out its
- * election timeout, as in ZooKeeper, and can vote immediately.
+ * Handles a closed or refused connection to the leader. With `disconnectTimeout`, a follower replaces its election
+ * timeout with that one and may vote immediately. ZooKeeper also reacts to a lost connection in this way.
  *
  * With leases, the follower waits as usual. It has promised not to vote for any node, including itself, and a leader
  * that closed the connection may still be serving reads (thesis §6.4.1).

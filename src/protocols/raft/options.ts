@@ -13,7 +13,7 @@ import {
 /** Ways to serve a read. */
 const READS = ["read-index", "lease", "log", "local"] as const;
 
-/** Injectable bugs for testing the checkers. Each is a single line next to the rule that it breaks. */
+/** Injectable bugs for testing the checkers. Each is implemented as a short check next to the rule that it breaks. */
 const BUGS = [
   "none",
   "forget-vote-on-restart",
@@ -30,7 +30,8 @@ export interface RaftOptions {
   readonly electionTimeoutUs: readonly [shortest: number, longest: number];
   readonly heartbeatIntervalUs: number;
   /**
-   * Election timeout after the connection to the leader is closed or refused. Default: the regular timer keeps running.
+   * Range of the election timeout that applies after the connection to the leader is closed or refused. Default: the
+   * regular timer keeps running.
    */
   readonly disconnectTimeoutUs?: readonly [shortest: number, longest: number];
   /**
@@ -46,7 +47,8 @@ export interface RaftOptions {
   /** The factor by which a lease is shorter than the minimum election timeout (thesis §6.4.1). */
   readonly clockDriftBound: number;
   /**
-   * Fsync latency when voting for another node, and when voting for itself. Default: the disk's regular fsync latency.
+   * Fsync latency for persisting a vote for another node (`voteSync`) or a candidate's vote for itself
+   * (`candidateSync`). Default: the disk's regular fsync latency.
    */
   readonly voteSync?: Distribution | undefined;
   readonly candidateSync?: Distribution | undefined;

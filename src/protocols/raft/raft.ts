@@ -72,7 +72,7 @@ export const raft: Program<RaftState, AnyMessage, RaftOptions> = {
     ineffectiveOptions: ({ reads, bug }, { hasConnections, hasReads, replicas, restarts }) => {
       const isAlone = replicas === 1 && "the system has only one node";
       return {
-        // Leases also affect elections.
+        // `reads: lease` affects elections, so it has an effect even if no client reads.
         reads: reads !== "lease" && !hasReads && "no client reads",
         heartbeatInterval: isAlone,
         preVote: isAlone,

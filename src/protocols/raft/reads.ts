@@ -34,8 +34,8 @@ export function beginReadRound(state: RaftState, ctx: Context): void {
 /**
  * Returns whether the leader holds a valid lease (thesis §6.4.1).
  *
- * A leadership transfer voids the lease, because the successor does not wait for it to expire (thesis §3.10). This
- * holds even after an aborted transfer, because the TimeoutNow may still be in flight.
+ * A leadership transfer voids the lease, because the successor does not wait for the lease to expire (thesis §3.10).
+ * The lease stays void even after an aborted transfer, because the TimeoutNow may still be in flight.
  */
 function holdsLease(state: RaftState, ctx: Context): boolean {
   return (

@@ -53,8 +53,9 @@ function isConfirmed(state: RaftState, round: number, ctx: Context): boolean {
 }
 
 /**
- * Extends the lease. A node that has replied withholds its vote for the minimum election timeout (thesis §6.4.1). With
- * ticks, the first tick may come immediately, so the lease is one tick shorter.
+ * Extends the lease to one minimum election timeout after the confirmed round began, scaled down by `clockDriftBound`.
+ * A follower that has replied withholds its vote for that timeout (thesis §6.4.1). With tick-based timers, the
+ * follower's first tick may come immediately, so the lease is one tick shorter.
  */
 function extendLease({ reading, options }: RaftState): void {
   const { electionTimeoutUs, tickUs = 0, clockDriftBound } = options;

@@ -70,7 +70,7 @@ export interface Progress {
   isProbing: boolean;
   /** Whether a probe is in flight. */
   isWaiting: boolean;
-  /** The latest heartbeat round that the follower has replied to. Never exceeds `reading.round`. */
+  /** The latest heartbeat round that the follower has replied to. Never exceeds `readState.round`. */
   ackedRound: number;
   /** Whether the follower has replied since the last quorum check (thesis §6.2). */
   isActive: boolean;

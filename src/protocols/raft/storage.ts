@@ -106,9 +106,9 @@ function send(state: RaftState, to: NodeId, message: RaftMessage, ctx: Context):
 }
 
 /**
- * Records a vote as it is sent and restarts the voter's election timer (§5.2), so that time spent waiting for the disk
- * does not count. With slow disks and a narrow timeout range, this determines how many consecutive elections fail
- * (Figure 16).
+ * Records a vote as it is sent, and restarts the voter's election timer (§5.2) so that the wait for the fsync does not
+ * count toward the timeout. With slow disks and a narrow timeout range, this restart determines how many consecutive
+ * elections fail (Figure 16).
  */
 function onVoteSent(state: RaftState, term: number, candidate: NodeId, ctx: Context): void {
   state.sentVote = { term, candidate };

@@ -33,7 +33,10 @@ export function elapsedInTicksUs(state: RaftState, fromUs: number, toUs: number)
   return (ticksAt(state, tickUs, toUs) - ticksAt(state, tickUs, fromUs)) * tickUs;
 }
 
-/** Returns the time until this process has counted `delayUs`, which is rounded down to whole ticks. */
+/**
+ * Returns the actual delay of a timer set for `delayUs`. With the `tick` option, `delayUs` is rounded down to k whole
+ * ticks, and the timer fires on the k-th tick from now.
+ */
 export function tickAlignedDelayUs(state: RaftState, delayUs: number, ctx: Context): number {
   const { tickUs } = state.options;
   if (tickUs === undefined) return delayUs;

@@ -6,11 +6,14 @@ import {
   type NodeId,
 } from "../../runtime/index.ts";
 
-/** A replica's replication offset, sent once per second and whenever it detects a gap (`PSYNC`, `REPLCONF ACK`). */
+/**
+ * A replica's replication ID (`history`) and offset, sent once per second and whenever the replica detects a gap
+ * (`PSYNC`, `REPLCONF ACK`).
+ */
 export interface Sync {
   readonly kind: "Sync";
   readonly history: number;
-  /** The number of commands of that history that the replica has executed. */
+  /** The number of commands that the replica has executed under that replication ID. */
   readonly offset: number;
 }
 

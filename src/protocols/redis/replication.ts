@@ -26,9 +26,11 @@ export function sendSync({ primary, history, log }: RedisState, ctx: Context): v
 }
 
 /**
- * Handles a replica's offset report with a partial resynchronization if their histories match, and a full one
- * otherwise. Replication can be chained: a demoted primary keeps serving its replicas once it has synchronized with the
- * new primary.
+ * Handles a replica's offset report. The replica gets a partial resynchronization if its replication ID matches this
+ * node's current or previous one, and a full resynchronization otherwise.
+ *
+ * Replication can be chained: a demoted primary serves replicas of its own once it has synchronized with the new
+ * primary.
  */
 export function onSync(state: RedisState, from: NodeId, { history, offset }: Sync, ctx: Context): void {
   if (!isPrimary(state) && !state.isLinked) return;

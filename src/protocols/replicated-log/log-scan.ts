@@ -24,7 +24,8 @@ export function isScanned(scan: LogScan, { cuts }: TruncatableLog, length: numbe
 }
 
 /**
- * Returns the first unchecked index and marks the whole log as checked. Assumes that a handler truncates at most once.
+ * Returns the first unchecked index and marks the whole log as checked. Assumes that the log was truncated at most once
+ * since the previous scan, that is, once per event handler.
  */
 export function beginScan(scan: LogScan, log: TruncatableLog, length: number, node: number): number {
   const checked =

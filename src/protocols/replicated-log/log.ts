@@ -151,7 +151,10 @@ export function onFlushed(log: DurableLog, sync: number, ctx: Context): void {
   flush(log, ctx);
 }
 
-/** Returns the first `length` entries for `Program.store.appliedLogs`. Logs with the same epoch at an index are equal up to it. */
+/**
+ * Describes the first `length` entries for `Program.store.appliedLogs`. The epoch serves as each entry's version,
+ * because two logs with the same epoch at an index are equal up to that index.
+ */
 export function appliedLog(log: DurableLog, length: number): AppliedLog {
   return { length, versionAt: (index) => epochAt(log, index + 1) };
 }

@@ -30,7 +30,7 @@ export interface ReplicationProgress {
   match: number;
   /** The next index to send. */
   next: number;
-  /** The round in which the sender last rewound. Rejections of earlier rounds are stale. */
+  /** The round in which the sender last moved `next` back after a rejection. Rejections of earlier rounds are stale. */
   backRound: number;
 }
 
@@ -82,8 +82,8 @@ export function resendIndexOf(log: DurableLog, { prevIndex }: Batch): number {
 }
 
 /**
- * Stores a batch. A conflicting entry is truncated together with all that follow it, and `onCut` is called just before
- * that.
+ * Stores a batch. An existing entry with a different epoch is removed together with all entries after it. `onTruncate`
+ * is called just before that truncation.
  */
 export function store(
   log: DurableLog,

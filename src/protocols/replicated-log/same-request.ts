@@ -1,6 +1,9 @@
 import { toCanonicalJson, type ClientRequest } from "../../runtime/index.ts";
 
-/** Returns whether two requests are equal. Copies are usually the same object, but a checkpoint may separate them. */
+/**
+ * Returns whether two requests are equal. Equal requests are usually the same object, but restoring a checkpoint can
+ * turn them into separate copies.
+ */
 export function isSameRequest(one: ClientRequest | null, other: ClientRequest | null): boolean {
   if (one === other) return true;
   if (one === null || other === null) return false;

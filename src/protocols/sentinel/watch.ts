@@ -86,7 +86,8 @@ export function onReport(state: SentinelState, from: NodeId, report: InfoReply, 
     if (state.configuration === 0) adopt(state, report.primary, 0, ctx);
     return;
   }
-  // `+convert-to-slave` and `+fix-slave-config` in sentinel.c.
+  // Reconfigure a node that claims to be the primary or replicates the wrong one (`+convert-to-slave` and
+  // `+fix-slave-config` in sentinel.c).
   const isPrimary = report.primary === from;
   if (!isPrimary) state.observed.hasMisconfiguredReplica = true;
   const waitUs = isPrimary ? DEMOTION_DELAY_US : state.options.failoverTimeoutUs;

@@ -62,7 +62,7 @@ export interface SingleNodeState {
    */
   applied: number;
   readonly machine: SessionStore;
-  /** This field and the following ones are present only if the options enable them. */
+  /** `publisher` is present only with the `cdc` option, and `window` only with `idempotency`. */
   readonly publisher?: Publisher;
   readonly window?: DeduplicationWindow;
   /** The highest request ID of each session that this process has logged. Present only with `window`. */
@@ -226,7 +226,7 @@ function start(log: DurableLog, options: SingleNodeOptions, ctx: Context, disk?:
   return state;
 }
 
-/** Returns the time needed to replay the commands since the latest snapshot. */
+/** Plans the log replay after a restart. It takes `replayTime` for each command since the latest snapshot. */
 function planReplay(
   log: DurableLog,
   { replayTime: eachUs = 0, snapshotEvery = Infinity }: SingleNodeOptions,
@@ -260,7 +260,7 @@ function onRequest(state: SingleNodeState, from: NodeId, request: ClientRequest,
     ctx.respond(from, { session, id, outcome: "ok", value: readKey(state.machine.store, key) });
   } else if (isDuplicate(state, request, ctx)) {
     state.hasDeduplicated = true;
-    // The response to a duplicate waits for the disk, like that to the original.
+    // Like the original write, a duplicate is acknowledged only once the log is durable.
     sendDurably<ClientReply>(
       state.log,
       from,
@@ -276,8 +276,9 @@ function onRequest(state: SingleNodeState, from: NodeId, request: ClientRequest,
 /**
  * Returns whether a different request has already carried the same write within the idempotency window.
  *
- * If not, records the write's idempotency key. The key is not recorded for a retried or stale request, which the
- * session table will skip anyway. A compare-and-set is never a duplicate, because its result is not stored.
+ * If not, records the write's idempotency key. The key is not recorded for a retried or stale request, because the
+ * session table skips such a request anyway. A compare-and-set is never a duplicate, because the window does not store
+ * its result.
  */
 function isDuplicate(
   { window, loggedIds, machine }: SingleNodeState,

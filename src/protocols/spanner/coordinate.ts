@@ -115,8 +115,8 @@ function requestLock(
 }
 
 /**
- * Handles a granted lock. If the transaction has already ended, the shard granted the lock for a delayed `Lock`
- * message, so it is told to release it.
+ * Handles a granted lock. If the transaction has already ended, the `Lock` message must have been delayed, so the shard
+ * is sent an `Abort` to release the lock.
  */
 export function onLockReply(
   state: SpannerState,
@@ -134,8 +134,8 @@ export function onLockReply(
 }
 
 /**
- * Aborts a transaction that was wounded by an older one or whose locks a shard has lost. A transaction that is already
- * decided continues.
+ * Aborts a transaction that an older transaction has wounded (preempted, as in wound-wait) or whose locks a shard has
+ * lost. A transaction that is already decided continues.
  */
 export function onWounded(state: SpannerState, { id, why }: Wounded, ctx: Context): void {
   const transaction = state.coordinated.get(id);

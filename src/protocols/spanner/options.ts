@@ -4,7 +4,7 @@ import { duration, positiveDuration } from "../../runtime/index.ts";
 /** Ways to assign keys to shards. */
 const PLACEMENT = ["letter", "hash"] as const;
 
-/** Injectable bugs. Each is a single line next to the rule that it breaks. */
+/** Injectable bugs. Each is implemented as a one-line `triggersBug` check next to the rule that it breaks. */
 const BUGS = ["none", "read-past-prepared", "forget-prepared"] as const;
 
 export interface SpannerOptions {

@@ -10,11 +10,11 @@ import { sendMessage } from "./send.ts";
 const RETENTION_US = 10_000_000;
 
 /**
- * Handles phase 2 on a shard.
+ * Handles phase 2 (commit) on a shard.
  *
- * If the shard no longer knows the transaction, it has already applied it, and acknowledges again only once the apply
- * record is durable. An earlier acknowledgment would let the coordinator forget the transaction. After a crash, the
- * shard would then query the outcome and be told to abort.
+ * If the shard no longer knows the transaction, the commit has already been applied. The shard then acknowledges only
+ * once the apply record is durable, because the acknowledgment lets the coordinator forget the transaction. If a crash
+ * lost the record after that, the shard would query the outcome and be told to abort.
  */
 export function onCommit(state: SpannerState, from: NodeId, { id, timestamp }: Commit, ctx: Context): void {
   const { shard, log } = state;

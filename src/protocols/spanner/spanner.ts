@@ -136,9 +136,9 @@ export const spanner: Program<SpannerState, AnyMessage, SpannerOptions> = {
       const isAlone = replicas === 1 && "the system has only one node";
       const noWrites = !hasWrites && "no client writes";
       return {
-        // Without commit wait, the uncertainty normally shifts all timestamps equally. There are two exceptions: a
-        // restarted shard derives its `promised` timestamp from it, and a new shard starts at timestamp 0, which is not
-        // shifted.
+        // Without commit wait, `clockUncertainty` normally has no effect, because it shifts all timestamps equally.
+        // There are two exceptions. A restarted shard derives its `promised` timestamp from the uncertainty, and a new
+        // shard starts at timestamp 0, which is not shifted.
         clockUncertainty:
           noWrites ||
           (!(commitWait || restarts || hasNodeOptions || hasClockBehind) &&

@@ -21,7 +21,10 @@ export interface SpannerState {
   /** Read-only transactions, by number. */
   readonly readers: Map<number, ReadOnlyTransaction>;
   readonly ended: FinishedRequests;
-  /** The clock component of the last transaction ID, and the counter used for timer keys. */
+  /**
+   * `lastIdTime` is the clock component of the last transaction ID. `lastNumber` is the counter that numbers
+   * transactions on this node, for use as timer keys.
+   */
   lastBase: number;
   numbers: number;
   readonly log: LogState;

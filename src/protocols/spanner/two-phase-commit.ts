@@ -122,8 +122,8 @@ export function onCommitted(state: SpannerState, from: NodeId, { id }: Committed
 }
 
 /**
- * Aborts an undecided transaction. The client is notified only once the abort is durable, because a later copy of the
- * request must find it.
+ * Aborts an undecided transaction. The client is notified only once the abort is durable, so that a duplicate of the
+ * request cannot commit after a crash.
  */
 export function abort(
   state: SpannerState,

@@ -23,8 +23,7 @@ export function increment(clock: VectorClock, node: number): VectorClock {
 }
 
 /**
- * Returns the entrywise maximum of two clocks. On receipt of a message, the receiver increments its own entry
- * afterward.
+ * Returns the entrywise maximum of two clocks. To apply the receive rule, the caller must then increment its own entry.
  */
 export function merge(a: VectorClock, b: VectorClock): VectorClock {
   const [longer, shorter] = a.length < b.length ? [b, a] : [a, b];

@@ -13,8 +13,8 @@ import { addVersion } from "../multi-version/versions.ts";
  * A commit takes effect once its record is durable: its versions become visible, its locks are released and the client
  * is notified. Several records can share an fsync (group commit).
  *
- * Aborts are logged too. An abort applies to the operation rather than to one copy of the request, so a duplicate that
- * arrives after a crash must find it.
+ * Aborts are logged too. Once the client has been notified of an abort, a duplicate of its request must not commit,
+ * even after a crash.
  */
 export const LOG_FILE = "endings";
 

@@ -65,8 +65,8 @@ function uncommittedValue({ active }: TransactionalState, key: string): Value | 
 }
 
 /**
- * Returns whether a commit that writes `key` is waiting for the disk. It counts as the first committer, because only a
- * crash can undo it, and a crash also ends every other transaction.
+ * Returns whether a commit that writes `key` is waiting for its fsync. That transaction already counts as the first
+ * committer, because only a crash can undo its commit, and a crash also ends every other transaction.
  */
 function isBeingCommitted({ active }: TransactionalState, key: string): boolean {
   for (const { status, writes } of active.values())

@@ -4,7 +4,7 @@ import { distribution, type Distribution } from "../../runtime/index.ts";
 /** Isolation levels, weakest first. */
 const ISOLATION = ["read-uncommitted", "read-committed", "snapshot-isolation", "serializable"] as const;
 
-/** Injectable bugs. Each is a single line next to the rule that it breaks. */
+/** Injectable bugs. Each is implemented as a short check next to the rule that it breaks. */
 const BUGS = [
   "none",
   "no-write-conflict-check",

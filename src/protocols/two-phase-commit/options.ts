@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { distribution, duration } from "../../runtime/index.ts";
 
-/** Injectable bugs. Each is a single line next to the rule that it breaks. */
+/** Injectable bugs. Each is implemented as a one-line check next to the rule that it breaks. */
 const BUGS = ["none", "unilateral-abort", "send-before-sync"] as const;
 
 /** Schema of the `two-phase-commit` options in a scenario. */

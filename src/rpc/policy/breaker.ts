@@ -31,7 +31,7 @@ export interface BreakerPolicy extends RollingWindow {
   readonly evaluateOnSuccess: boolean;
   /** Whether calls that the breaker rejects count toward the calls in the window. */
   readonly countShortCircuited: boolean;
-  /** Whether rejections by an inner rate limit, bulkhead or throttle count as failures. */
+  /** Whether rejections by a rate limit, bulkhead or throttle layered inside the breaker count as failures. */
   readonly countLocalRejections: boolean;
   /**
    * The open duration for each successive opening without a success in between, in microseconds. The last value
@@ -51,15 +51,17 @@ export interface BreakerPolicy extends RollingWindow {
   /** The results that stay in the window when the breaker closes. */
   readonly retainOnClose: "nothing" | "try" | "all";
   /**
-   * The handling of a result whose call started before the last state change. `decides` treats it like any other
-   * result, `counts` only adds it to the window, and `good-counts` adds it only if it is a success.
+   * How to handle a late result, meaning one whose call started before the breaker's last state change:
+   * - `decides`: treat it like any other result.
+   * - `counts`: add it to the window, but not as a half-open trial.
+   * - `good-counts`: like `counts` for a success, but ignore a failure.
    */
   readonly lateResults: "decides" | "counts" | "good-counts";
   /** Whether a late success closes an open breaker. */
   readonly closeOnLateSuccess: boolean;
   /**
-   * The values that these settings would have if the scenario did not set them, taken from the presets or the defaults.
-   * They are used only to report settings that had no effect.
+   * The values that `minCalls` and `halfOpenCalls` would have from the presets or defaults if the scenario did not set
+   * them. Used only to report settings that had no effect.
    */
   readonly inherited: { readonly minCalls: number; readonly halfOpenCalls: number };
 }
@@ -89,8 +91,8 @@ export interface Breaker {
   lastBad: number;
   readonly slots: RollingCounts;
   /**
-   * Whether the failures have ever reached the threshold while the window had too few calls: fewer than `minCalls` or
-   * `inherited.minCalls`.
+   * Whether the failure threshold was ever reached while the window held fewer calls than `minCalls` or
+   * `inherited.minCalls`. If not, setting `minCalls` had no effect.
    */
   hadFewCalls: boolean;
 }
@@ -187,8 +189,10 @@ export function breakerFailureRate({ last, lastBad, slots }: Breaker, policy: Br
 const MIN_FAILURE_RUN = 10;
 
 /**
- * Returns how many more failures would open a closed breaker. If it has enough failures but fewer calls than its minimum, returns
- * the number of missing calls. Returns 0 if the breaker is not closed or is not approaching either threshold.
+ * Returns how far a closed breaker is from opening:
+ * - Normally, the number of additional failures that would open it.
+ * - If it has enough failures but fewer than `minCalls` calls, the number of missing calls.
+ * - 0 if it is not closed, or is not approaching either threshold.
  */
 export function remainingUntilOpen(
   { state, row, last, lastBad, slots }: Breaker,

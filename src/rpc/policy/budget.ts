@@ -23,7 +23,7 @@ export function recordFailure(budget: Budget, { failureCost }: BudgetPolicy): vo
   budget.tokens = Math.max(0, budget.tokens - failureCost);
 }
 
-/** Credits a success. `lastPrice` is the cost of the call's last retry, or 0 if it had none. */
+/** Credits a success. `lastRetryCost` is the cost of the call's last retry, or 0 if it had none. */
 export function recordSuccess(budget: Budget, policy: BudgetPolicy, lastPrice: number): void {
   const credit = policy.refund && lastPrice > 0 ? lastPrice : policy.successCredit;
   budget.tokens = Math.min(policy.maxTokens, budget.tokens + credit);

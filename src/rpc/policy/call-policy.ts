@@ -25,9 +25,9 @@ export interface CallPolicy {
   readonly circuitBreaker: BreakerPolicy | undefined;
   readonly rateLimit: RateLimitPolicy | undefined;
   readonly bulkhead: BulkheadPolicy | undefined;
-  /** The layers outside the retry loop, outermost first. A call passes them once. */
+  /** The layers outside the retry loop, outermost first. A call passes through them once. */
   readonly outside: readonly Gate[];
-  /** The layers inside the retry loop. Every attempt passes them. */
+  /** The layers inside the retry loop. Every attempt passes through them. */
   readonly inside: readonly Gate[];
   /** Whether an attempt's timeout includes the time queued for the bulkhead. */
   readonly timesQueue: boolean;

@@ -32,8 +32,8 @@ export interface GuardedCall extends Call {
   /** Whether the call is waiting for its `backoff` timer. */
   isBackingOff: boolean;
   /**
-   * The error with which the call ends when its timer fires. The end is deferred because a handler returns at most one
-   * result, and `beginCall` returns none.
+   * The error with which the call will end when its timer fires. Ending is deferred to the timer when the result cannot
+   * be returned immediately: a handler returns at most one result, and `beginCall` returns none.
    */
   ending: string | undefined;
 }
@@ -76,8 +76,8 @@ export function unlink(call: GuardedCall, attempt: Attempt): void {
 /**
  * Returns the attempt that a response belongs to, or undefined if that attempt was abandoned.
  *
- * Stores do not echo the attempt number, so their responses are matched by node. A store executes a call at most once,
- * so its `ok` completes the call regardless of which attempt it answers.
+ * Data stores do not echo the attempt number, so their responses are matched by node. A store executes a call at most
+ * once, so an `ok` from a store completes the call even if it matches no unfinished attempt.
  */
 export function findAttemptForResponse(
   { open }: GuardedCall,

@@ -22,9 +22,9 @@ import { attemptTimeoutUs, cancel, sendAttempt } from "./send-attempt.ts";
 import { recordThrottleResult } from "./throttle.ts";
 
 /**
- * Starts a call for a caller with a policy. Each attempt passes the layers, is sent, and then gets a response, times
- * out or loses its connection. The call then ends or makes another attempt. Each step takes constant time, regardless
- * of the number of calls in flight.
+ * Starts a call for a caller with a resilience policy. Each attempt passes through the policy's layers, is sent, and
+ * then gets a response, times out or loses its connection. The call then ends or makes another attempt. Each step takes
+ * constant time, regardless of the number of calls in flight.
  */
 export function beginGuarded(
   caller: RpcClient,
@@ -161,8 +161,8 @@ function failCall(
 }
 
 /**
- * Starts a round: one attempt and any hedges that follow it. Like the functions below, returns an error if the call
- * must end.
+ * Starts a round: one attempt and any hedges that follow it. Returns an error if the call must end, and otherwise
+ * undefined. The functions below follow the same convention.
  */
 function beginRound(caller: RpcClient, slot: number, call: GuardedCall, route: Route): string | undefined {
   const policy = caller.options.policy!;
@@ -285,7 +285,7 @@ function sendHedge(caller: RpcClient, slot: number, call: GuardedCall, route: Ro
   const { delayUs, maxAttempts } = policy.hedging!;
   call.copies++;
   layers.counts.hedges++;
-  // Reaching `hedging.maxAttempts` means that the setting had an effect, because a higher limit might have allowed
+  // Reaching `hedging.maxAttempts` also counts as an effect of that setting, because a higher limit might have allowed
   // another hedge.
   layers.triggered["hedging.maxAttempts"] ||= call.copies > 2 || call.copies === maxAttempts;
   call.hedgeUs = call.copies < maxAttempts ? route.ctx.monotonicTime() + delayUs : Infinity;
@@ -406,7 +406,8 @@ function succeed(
   call.timing = response;
   call.isStateless = isStateless === true;
   // A failed `cas` is ambiguous if the server does not deduplicate attempts, because an earlier attempt of the same
-  // call may have changed the value. Most stores deduplicate, but services do not.
+  // call may have changed the value. Most data stores deduplicate. Services, recognizable by their latency breakdown,
+  // do not.
   const isAmbiguous =
     outcome === "fail" && (spent !== undefined || executesRetries === true) && !call.isReadOnly;
   if (isAmbiguous && (call.isUncertain || openAttempts(call).some(({ number }) => number > 0)))
@@ -425,9 +426,10 @@ function succeed(
 }
 
 /**
- * Copies the timing of the attempt that a response belongs to into the call. A store does not echo the attempt number,
- * so `matched` may have been sent while the response was already queued at the caller. In that case, uses an attempt
- * sent before the response arrived.
+ * Copies the timing of the attempt that a response belongs to into the call.
+ *
+ * A data store does not echo the attempt number, so `matched` can be wrong: it may have been sent while the response
+ * was already queued at the caller. In that case, the latest attempt sent before the response arrived is used.
  */
 function attributeResponse(call: GuardedCall, matched: Attempt, arrivedUs: number): void {
   const attempt =

@@ -62,7 +62,10 @@ interface Waiter {
   readonly queuedUs: number;
 }
 
-/** The resources that a call or attempt holds in the layers that it has passed. */
+/**
+ * What a call or attempt holds in the layers that it has passed through: a circuit breaker permit, and a bulkhead slot
+ * or queue position.
+ */
 export interface Permit {
   /** The circuit breaker's permit, or 0 if none is held. */
   ticket: number;
@@ -202,8 +205,8 @@ function reportResult(
   const keepsFailure = !succeeded && (policy.openTimerStart === "failure" || policy.retainOnClose === "all");
   if (ticket !== era && (state !== "open" || mayLeaveOpen || keepsFailure))
     triggered["circuitBreaker.compat.lateResults"] = true;
-  // Check whether the window has started to slide. No result leaves a time window before its full length has elapsed,
-  // regardless of the number of buckets.
+  // The window settings have an effect only once results start to leave the window. For a time window, that happens
+  // only after its full length has elapsed, regardless of the number of buckets.
   const slides =
     policy.windowKind === "calls"
       ? breaker.last.length === policy.size
@@ -212,7 +215,8 @@ function reportResult(
   // `window` also determines whether a failure count must be consecutive, and whether `countShortCircuited` applies.
   if (slides || !policy.isRate || policy.countShortCircuited) triggered["circuitBreaker.window"] = true;
   observeOpenDuration(layers, policy, nowUs);
-  // If every call fails, all failure rate thresholds open the breaker on the same call.
+  // While every call fails, all failure rate thresholds open the breaker on the same call, so the threshold's value
+  // matters only after a success.
   triggered["circuitBreaker.failureRateThreshold"] ||=
     succeeded || !policy.isRate || policy.countShortCircuited;
   recordResult(breaker, policy, ticket, succeeded, nowUs);
@@ -247,8 +251,8 @@ function observeTrials(
   { breaker, triggered }: PolicyState,
   { halfOpenCalls, halfOpenFailureThreshold, inherited }: BreakerPolicy,
 ): void {
-  // Until generation 3, the breaker has never left the open state: it is closed in generation 1 and open in generation
-  // 2.
+  // The half-open settings have no effect until the breaker first leaves the open state. That starts generation 3: the
+  // breaker is closed in generation 1 and open in generation 2.
   if (breaker!.era <= 2) return;
   triggered["circuitBreaker.halfOpenFailureThreshold"] = true;
   // Without `halfOpenFailureThreshold`, the first result decides, so further trial calls matter only if they overlap

@@ -29,8 +29,8 @@ export interface RateLimitPolicy {
 
 export interface RateLimitState {
   /**
-   * The bucket's tokens, scaled by `perUs`. Integer arithmetic makes each token available at the exact microsecond that
-   * it is due.
+   * The bucket's tokens multiplied by `perUs`, as of `refilledUs`. The scaling allows integer arithmetic, so each token
+   * becomes available at the exact microsecond that it is due.
    */
   parts: number;
   filledUs: number;
@@ -110,8 +110,8 @@ function algorithmAllows(
 }
 
 /**
- * Returns the number of requests admitted in excess of the sustained rate. The limit starts to reject when this
- * exhausts its allowance.
+ * Returns the number of requests admitted in excess of the sustained rate, that is, the part of the burst allowance in
+ * use. The limit starts to reject once that allowance is used up.
  */
 export function borrowedRequests(
   limit: RateLimitState,
@@ -128,7 +128,10 @@ export function borrowedRequests(
   return Math.max(0, count - ((nowUs - sinceUs) * calls) / perUs);
 }
 
-/** Whether the current or the previous window has used up its allowance. A token bucket has no window. */
+/**
+ * Whether the current and previous windows together have used up the allowance. Always false for a token bucket, which
+ * has no window.
+ */
 export function isWindowFull(
   { log, seen, before }: RateLimitState,
   { algorithm, calls }: RateLimitPolicy,

@@ -65,8 +65,8 @@ export function resolvePolicy(config: PolicyConfig, preset: PolicyConfig = {}): 
 }
 
 /**
- * Returns all layers, outermost first. Starts from the default order, and moves each layer in `named` directly in front
- * of the next named layer if it does not already precede it.
+ * Returns all layers, outermost first. Starts from the default order. If a layer in `named` does not already precede
+ * the next layer in `named`, it is moved directly in front of that layer.
  */
 function orderOf(named: readonly Layer[]): readonly Layer[] {
   const order: Layer[] = [...LAYERS];
@@ -180,8 +180,9 @@ export interface PolicyError {
 }
 
 /**
- * Finds settings that can never take effect. Some checks apply only to the scenario's own keys, because presets may
- * contain values that others override.
+ * Finds settings that can never take effect. `own` holds the keys that the scenario sets, and `all` adds those of its
+ * presets. Some checks apply only to `own`, because it is not an error for the scenario's settings to make a preset's
+ * value ineffective.
  */
 export function validatePolicy(own: PolicyConfig, all: PolicyConfig): PolicyError[] {
   const { retry, retryBudget, circuitBreaker, hedging, rateLimit, bulkhead, deadlineUs, timeoutUs } =

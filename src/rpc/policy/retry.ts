@@ -67,7 +67,7 @@ export type Failure = (typeof FAILURES)[number];
 
 /**
  * Returns the unrounded backoff before retry number `retry` (starting at 1), in microseconds. `previousUs` is the
- * previous backoff. `spread` and `extra` are random numbers in [0, 1).
+ * previous backoff. `jitterRandom` and `additiveRandom` are random numbers in [0, 1).
  */
 export function retryBackoffUs(
   policy: RetryPolicy,

@@ -15,8 +15,8 @@ export interface RollingCounts {
   sumAll: number;
   sumMarked: number;
   /**
-   * When the window last advanced, relative to `bornUs`. With `windowAdvance: clock`, this is a number of buckets. With
-   * `calls`, it is the start of the current bucket in microseconds.
+   * When the window last advanced, relative to `createdUs`. With `windowAdvance: clock`, this is a number of buckets.
+   * With `calls`, it is the start of the current bucket in microseconds.
    */
   turnedAt: number;
   readonly bornUs: number;

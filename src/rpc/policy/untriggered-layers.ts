@@ -56,8 +56,10 @@ const EVIDENCE = {
 } as const;
 
 /**
- * A key of `PolicyState.triggered`: a setting whose effect cannot be inferred from `LayerCounts`. Two keys are events
- * instead: `retry` is a retry after a conflict, and `bulkhead` is a call queued for the bulkhead.
+ * A key of `PolicyState.triggered`: a setting whose effect cannot be inferred from `LayerCounts`. Two keys record
+ * events rather than settings:
+ * - `retry`: an operation was retried after a conflict.
+ * - `bulkhead`: a call was queued for the bulkhead.
  */
 export type Trigger = keyof typeof EVIDENCE | "retry" | "bulkhead";
 

@@ -15,7 +15,10 @@ import { resolveEnds, resolveGroups, resolveNodes } from "./select-nodes.ts";
 import { stallDisk } from "../node/syncs.ts";
 import { UNUSED_REASONS } from "./unused-faults.ts";
 
-/** An action that reverts a fault, with its nodes already resolved. The event that ends the fault carries these. */
+/**
+ * An action that reverts a fault, with its node selectors already resolved. The event that ends a fault carries a list
+ * of these actions.
+ */
 export type Effect =
   | { readonly do: "release"; readonly node: number; readonly outage: number }
   | { readonly do: "lift"; readonly condition: number };
@@ -46,7 +49,10 @@ export function applyFault(cluster: Cluster, payload: FaultPayload): void {
 /** The effect of a fault at the time it starts. */
 interface Impact extends Omit<FaultNote, "fault"> {
   readonly undoing?: readonly Effect[];
-  /** The affected nodes or messages, if the fault schedule does not name them explicitly. */
+  /**
+   * Names of the affected nodes or messages, for the timeline label. Undefined if the fault already names them
+   * explicitly.
+   */
   readonly words?: string | undefined;
 }
 
@@ -153,8 +159,8 @@ const NOTHING_PENDING = "no matching event is pending";
 const NOT_APPLIED = "the node was down or paused, and did not restart or resume with these settings";
 
 /**
- * Sends an admin command once for each node in `target`. The fault is skipped only if the command has no effect for any
- * of them.
+ * Sends an admin command once for each node in `target`. The fault is reported as skipped only if none of these
+ * commands has an effect.
  */
 function sendCommand(
   cluster: Cluster,
@@ -261,8 +267,8 @@ function partitionLinks(
 }
 
 /**
- * Returns the links to block so that, with the replicas arranged in a ring, each reaches only the nearest neighbors
- * that form a majority with it.
+ * Returns the links to block for Jepsen's majority ring partition. With the replicas arranged in a ring, each can reach
+ * only enough of its nearest neighbors to form a majority.
  */
 function majorityRing(replicas: readonly number[], count: number): LinkSet {
   const reach = Math.ceil(Math.floor(replicas.length / 2) / 2);
@@ -326,8 +332,8 @@ function startOutage(cluster: Cluster, selector: readonly string[], outage: Outa
     isRedundant &&= node.status === "down";
     return addOutage(cluster, node, outage);
   });
-  // Mark a crash of nodes that are already down as unused for now. It still takes effect if it outlasts the first
-  // crash.
+  // A crash of nodes that are already down is provisionally marked as having no effect. It does take effect if it
+  // outlasts the earlier crash.
   if (isRedundant) cluster.recorder.unusedFaults.set(outage.id, "the node was already down");
   const undoing = impact.nodes.map((node): Effect => ({ do: "release", node, outage: outage.id }));
   return { ...impact, undoing };

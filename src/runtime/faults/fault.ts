@@ -93,8 +93,9 @@ export interface Operation {
   readonly key: string;
   readonly value: Value;
   /**
-   * The number of operations that all clients invoked before this one. It stays the same across retries and in every system that the operation
-   * reaches, so it also serves as the idempotency key. Undefined before a client starts the operation, and for health checks.
+   * A unique ID for the operation: the number of operations that all clients invoked before it. It stays the same
+   * across retries and in every system that the operation reaches, so it also serves as the idempotency key. Undefined
+   * before a client starts the operation, and for health checks.
    */
   readonly operationId?: number | undefined;
 }

@@ -7,11 +7,11 @@ import { resolveNodes } from "./select-nodes.ts";
 
 /**
  * Drops or delays messages in flight. A dropped message is lost at the time it would have arrived. A delayed message
- * arrives later by the given duration, even on a FIFO link. No random numbers are consumed, and a message keeps its
- * order among simultaneous events, so all other random samples are unchanged.
+ * arrives later by the given duration, even on a FIFO link. The fault consumes no random numbers and preserves a
+ * message's order among simultaneous events, so it does not change any other random sample.
  *
- * On a connection, a dropped message is retransmitted, and a delayed message blocks all others that have not yet
- * arrived.
+ * On a connection, a dropped message is retransmitted, and a delayed message holds up all others that have not yet
+ * arrived (head-of-line blocking).
  *
  * @returns The kinds of the affected messages. Empty if no matching message is in flight.
  */

@@ -9,16 +9,18 @@ import { updateWorkClock } from "../node/timers.ts";
 import { markUsed } from "./unused-faults.ts";
 
 /**
- * The effect of a fault on a node, identified by the fault's ID, as plain data. Faults may overlap: a node stays down,
- * paused or slow, its clock drifts, or its disk loses writes until the last fault of that kind ends.
+ * The effect of a fault on a node, identified by the fault's ID, as plain data. The kind `lie` is a disk that
+ * acknowledges writes without persisting them, and `cost` is a slow CPU.
+ *
+ * Faults may overlap. Each kind of effect lasts until the last fault of that kind ends.
  */
 export type Outage =
   | {
       readonly id: number;
       readonly kind: "down" | "paused" | "lie";
       /**
-       * Set if this outage had no effect until an earlier outage of the same kind ended. `timeUs` is when that
-       * happened, and `reason` explains why it had no effect before.
+       * Set if this outage was redundant until an earlier outage of the same kind ended, as with two overlapping
+       * crashes. `timeUs` is when the earlier one ended, and `reason` explains why this one had no effect until then.
        */
       readonly takeover?: { readonly timeUs: number; readonly reason: string };
     }
@@ -34,8 +36,8 @@ export type Outage =
   | { readonly id: number; readonly kind: "slow-disk"; readonly addUs: number; readonly factor: number };
 
 /**
- * Starts an outage of a node. Returns false if it does not apply: a node that is down cannot be paused, and only a
- * running or paused load generator has a load to change.
+ * Starts an outage of a node. Returns false if the outage does not apply: a node that is down cannot be paused, and a
+ * `load` fault requires a load-generating client that is not down.
  */
 export function addOutage(cluster: Cluster, node: Node, outage: Outage): boolean {
   if (outage.kind === "paused" && node.status === "down") return false;
@@ -44,8 +46,9 @@ export function addOutage(cluster: Cluster, node: Node, outage: Outage): boolean
   if (outage.kind === "drift" && outage.ppm !== node.clock.driftPpm) node.unreadClockFaults.push(outage.id);
   const wasNormal = hasNormalSpeed(node, outage.kind);
   node.outages.push(outage);
-  // A fault that cancels out another slowdown has an effect, like a `heal`, even though it slows nothing down. Such a
-  // fault, or a `load`, counts as used only once the node is running.
+  // Two kinds of fault have an effect without slowing anything down: a `load` fault, and one that restores normal speed
+  // by canceling out another slowdown. They count as used immediately if the node is running, and otherwise when it
+  // resumes or restarts.
   if (outage.kind === "load" || (!wasNormal && hasNormalSpeed(node, outage.kind))) {
     if (node.status === "up") cluster.recorder.unusedFaults.delete(outage.id);
     else node.unapplied = [...node.unapplied, { id: outage.id }];
@@ -72,11 +75,11 @@ function hasNormalSpeed(node: Node, kind: Outage["kind"]): boolean {
   );
 }
 
-/** Removes the outages that match `isOver`, and updates the node to reflect the remaining ones. */
+/** Removes the outages that match `shouldEnd`, and updates the node to reflect the remaining ones. */
 export function endOutages(cluster: Cluster, node: Node, isOver: (outage: Outage) => boolean): void {
   const kinds = new Set(node.outages.filter(isOver).map((outage) => outage.kind));
-  // A later `disk-lose-writes` fault keeps the writes of an earlier one at risk, so the earlier one may still have an
-  // effect.
+  // While another `disk-lose-writes` fault remains active, the writes that the ending fault left unpersisted can still
+  // be lost. So do not report the ending fault as unused.
   if (
     kinds.has("lie") &&
     node.status !== "down" &&
@@ -85,7 +88,8 @@ export function endOutages(cluster: Cluster, node: Node, isOver: (outage: Outage
     for (const outage of node.outages)
       if (outage.kind === "lie" && isOver(outage)) cluster.recorder.unusedFaults.delete(outage.id);
   }
-  // An outage has no effect if it ends at the same time as the earlier outage that was hiding it.
+  // An outage that took over from an earlier one at this same instant never had an effect of its own, so mark it as
+  // unused again.
   for (const outage of node.outages)
     if ("takeover" in outage && outage.takeover.timeUs === cluster.nowUs && isOver(outage))
       cluster.recorder.unusedFaults.set(outage.id, outage.takeover.reason);
@@ -121,7 +125,7 @@ function apply(cluster: Cluster, node: Node, kind: Outage["kind"]): void {
     }
     case "load": {
       const load = node.outages.findLast((outage) => outage.kind === "load");
-      // A pause postpones the new rate.
+      // If the node is paused, the pause delays the new rate, which counts as an effect of the pause.
       markUsed(cluster, node, "paused");
       execute(node, { kind: "load", load });
       return;

@@ -24,7 +24,7 @@ export function resolveGroups(cluster: Cluster, groups: readonly Selector[]): nu
 
 /**
  * Resolves the senders and receivers of a link fault to node IDs. If one end is a single node, `random` at the other
- * end avoids it.
+ * end picks a different node.
  */
 export function resolveEnds(cluster: Cluster, from: Selector, to: Selector): number[][] {
   const ends = [from, to];

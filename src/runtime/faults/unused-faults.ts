@@ -45,8 +45,8 @@ export function explainSkippedFault(
 }
 
 /**
- * Records that a node's current outages of one kind have had an effect. If several pauses or crashes overlap, only the
- * oldest counts.
+ * Records that a node's current outages of one kind have had an effect, so that they are not reported as unused. If
+ * several pauses or crashes overlap, only the oldest counts.
  */
 export function markUsed({ recorder }: Cluster, { outages }: Node, kind: Outage["kind"]): void {
   for (const outage of outages) {

@@ -18,8 +18,8 @@ export interface ConnectionEnd {
   /** Whether the peer's operating system has sent this end a notification that the connection is closed. */
   isTold: boolean;
   /**
-   * The number of sent messages that the peer process has not yet received. While it is nonzero, `silentSinceUs` is the
-   * start of the current period in which the peer has received nothing.
+   * `unacknowledged` is the number of sent messages that the peer process has not yet received. While it is nonzero,
+   * `silentSinceUs` is the start of the current period in which the peer has received nothing.
    */
   unanswered: number;
   silentSinceUs: number;
@@ -40,7 +40,7 @@ export interface ConnectionEnd {
   resendUs: number;
   /** Consecutive failed transmissions since the last packet got through. */
   resends: number;
-  /** The sum of the timeouts that followed those failures, µs. */
+  /** The sum of the retransmission timeouts that followed those failed transmissions, in microseconds. */
   backoffUs: number;
 }
 

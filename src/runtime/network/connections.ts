@@ -20,15 +20,18 @@ import type { Message, NodeId } from "../program/program.ts";
  * Delivers messages over TCP-like connections: in order and without duplicates, with packet loss appearing as delay.
  *
  * The model omits the handshake round trip, flow and congestion control, and acknowledgments as separate packets. If
- * one direction is cut, nothing passes in either direction, because acknowledgments cannot.
+ * one direction is cut, nothing passes in either direction, because acknowledgments cannot get back.
  *
- * Each direction has one retransmission timer (RFC 6298). A retransmission carries all waiting packets. The state of
- * the link at that time determines whether it succeeds, and its delay.
+ * Each direction has one retransmission timer (RFC 6298). A retransmission carries all waiting packets. Its success and
+ * its delay depend on the state of the link at the time of the retransmission.
  */
 
 export { closeAll, hearOfDisconnect } from "./disconnects.ts";
 
-/** Doublings of the retransmission timeout: from 200 ms to 102 s. Linux stops at 120 s (`TCP_RTO_MAX`). */
+/**
+ * The maximum number of times that the retransmission timeout doubles, which takes it from 200 ms to 102 s. Linux caps
+ * it at 120 s (`TCP_RTO_MAX`).
+ */
 const MAX_DOUBLINGS = 9;
 
 /** Returns the model assumptions that the web app lists for a run with connections. */
@@ -148,14 +151,18 @@ function isCut({ network }: Cluster, one: NodeId, other: NodeId): boolean {
   return network.dropsEverything(one, other) || network.dropsEverything(other, one);
 }
 
-/** Requeues a packet that did not get through, or that follows one that did not. Returns true if it was requeued. */
+/**
+ * Requeues a packet that was lost or blocked, or that must wait behind an earlier packet that was (head-of-line
+ * blocking). Returns true if the packet was requeued.
+ */
 function deferPacket(cluster: Cluster, connection: Connection, packet: ConnectionEvent): boolean {
   const { node: to, peer: from, extra } = packet;
   const { nowUs, network } = cluster;
   const end = endOf(connection, from);
   const sinceUs = cluster.kernel.queue.since[packet.slot]!;
-  // A dropped packet needs no retransmission of its own if a successful retransmission already carried it. That is not
-  // the case if the retransmission left before this packet was sent, which can happen on a slow link.
+  // A retransmission carries all packets sent before it, so a dropped packet needs no retransmission of its own if a
+  // successful one included it. On a slow link, that retransmission may have left before this packet was sent, and then
+  // does not count.
   const isCarried =
     dropReasonOf(extra) !== DropReason.none &&
     end.resends === 0 &&

@@ -7,7 +7,10 @@ export function markCopy(message: Message, copy: 1 | 2): Message | ClientRequest
   return message.kind === "Request" ? { ...(message as ClientRequest), copy } : message;
 }
 
-/** Returns the outcome to report for a request that failed, if another copy of it could have succeeded. */
+/**
+ * Returns the history outcome for a request that failed: `info` (indeterminate) for a duplicated request other than a
+ * read, because the other copy may succeed, and otherwise `fail`.
+ */
 export function failureOutcome({ f, copy }: ClientRequest): "fail" | "info" {
   return copy !== undefined && f !== "read" ? "info" : "fail";
 }

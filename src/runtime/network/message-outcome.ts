@@ -23,7 +23,10 @@ function isSuccess(payload: unknown): payload is ClientReply {
   return (payload as ClientReply).kind === "Response" && (payload as ClientReply).outcome === "ok";
 }
 
-/** Implements `Context.callsInDoubt`. */
+/**
+ * Returns the IDs of calls from `caller` to `callee` that may have taken effect, or still may, without the caller
+ * knowing. Implements `Context.callsInDoubt`.
+ */
 export function callsInDoubt(
   cluster: Cluster,
   caller: NodeId,

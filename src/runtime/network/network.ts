@@ -79,8 +79,8 @@ interface Link {
   /** The default latency. `spec.latencyByMessage` can override it. */
   readonly latency: Distribution;
   /**
-   * Whether routing only needs to sample a delay: the link has no loss, duplication, bandwidth limit, ordering,
-   * condition or per-message latency.
+   * Whether routing only needs to sample a delay. This requires a link without loss, duplication, reordering, FIFO
+   * ordering, a bandwidth limit, an active fault or per-message latencies.
    */
   plain: boolean;
   /** Whether all receivers of a sender share this link. */
@@ -212,7 +212,7 @@ export class Network {
 
   /**
    * Like `route`, but for a packet on a connection. The packet is never duplicated and never overflows the send buffer.
-   * Faults do not delay a packet that is dropped.
+   * A dropped packet gets the link's base latency, without delays added by faults.
    */
   routePacket(from: NodeId, to: NodeId, nowUs: number, kind: string, sizeBytes: number): void {
     const link = this.#linkOf(from, to);
@@ -276,7 +276,6 @@ export class Network {
     this.#version++;
   }
 
-  /** Removes the conditions that match `isOver`. */
   removeConditions(isOver: (condition: Condition) => boolean): void {
     this.conditions = this.conditions.filter((condition) => !isOver(condition));
     this.#version++;

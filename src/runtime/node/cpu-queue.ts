@@ -1,5 +1,6 @@
-// A node's CPU handles one event at a time, in order of arrival. An event that waits for it is in the kernel's queue, marked
-// `PROCESSED` and due when its CPU time ends. These due times hold only while the CPU keeps its speed.
+// A node's CPU handles one event at a time, in order of arrival. An event that is waiting for the CPU stays in the
+// kernel's queue, marked `PROCESSED` and due at the time when its own processing ends. These due times must be
+// recomputed if the CPU's speed changes.
 import type { Cluster } from "../cluster.ts";
 import { EventKind, kindOf, PROCESSED } from "../event-kind.ts";
 import type { Node, WaitingEvent } from "./node.ts";
@@ -82,8 +83,8 @@ export function requeue(cluster: Cluster, node: Node, events: readonly WaitingEv
 /** Records in a message how long it waits for its receiver, and the CPU time that it still needs. */
 function addWait(message: Message, kind: number, waitUs: number, cpuUs: number): Message | ClientRequest {
   const timed = addReceiverTime(message, waitUs, cpuUs);
-  // Record the pause time only for requests that `holdRequest` counted. It does not count a request that was already
-  // queued for the CPU when the pause began.
+  // Record the pause time only for requests that arrived during the pause, which `holdRequest` counted. Requests that
+  // were already queued for the CPU when the pause began were not counted.
   if (timed.kind !== "Request" || (kind & PROCESSED) !== 0) return timed;
   const request = timed as ClientRequest;
   return { ...request, pausedUs: (request.pausedUs ?? 0) + waitUs };

@@ -19,8 +19,8 @@ export interface DiskSpec {
 }
 
 /**
- * A node's disk, as plain data. It holds cells, which are overwritten, and files, which are appended to. A write is
- * durable only once a sync issued after it has completed.
+ * A node's disk, as plain data. It holds cells (named values that each write replaces) and append-only files. A write
+ * is durable only once a sync issued after it has completed.
  *
  * The model omits bandwidth, seeks, page cache reads, and writes that reach the disk without a sync.
  */
@@ -45,12 +45,12 @@ export interface DiskState {
   /** The ID of the fault that set `stalledUntilUs`. */
   stalledBy?: number;
   /**
-   * Whether the disk acknowledges syncs without persisting their writes. These writes collect in `lied`, and a crash
-   * loses them.
+   * Whether the disk acknowledges syncs without persisting their writes (a `disk-lose-writes` fault). These writes
+   * collect in `falselyAcknowledged`, and a crash loses them.
    */
   lying: boolean;
   lied: DiskWrite[];
-  /** Acknowledged writes that wait for the next periodic flush. They are newer than `lied`. */
+  /** Acknowledged writes that wait for the next periodic flush. They are newer than those in `falselyAcknowledged`. */
   unflushed: DiskWrite[];
   /**
    * For a disk with periodic flushes: the index of the flush interval in which the writes in `unflushed` were
@@ -109,7 +109,7 @@ export function issueSync(
  * Completes the oldest sync, which makes its writes durable.
  *
  * For a disk with periodic flushes, `interval` is the index of the current flush interval, and the writes become
- * durable only when the next interval starts. The exception is a sync with `isReal` (one issued with an explicit
+ * durable only when the next interval starts. The exception is a sync with `isForced` (one issued with an explicit
  * latency), which persists its cell writes immediately.
  */
 export function completeSync(disk: DiskState, interval?: number): void {
@@ -123,7 +123,8 @@ export function completeSync(disk: DiskState, interval?: number): void {
     if (interval === undefined) persist(disk, write);
     else if (sync.isReal === true && write.do === "write") {
       persist(disk, write);
-      // Discard older unflushed writes of this cell. Otherwise, the next flush would overwrite it with an older value.
+      // Discard older unflushed writes of this cell. Otherwise, the next flush would overwrite the cell with an older
+      // value.
       disk.unflushed = disk.unflushed.filter((older) => older.do !== "write" || older.cell !== write.cell);
     } else disk.unflushed.push(write);
   }

@@ -12,23 +12,23 @@ import type { Program } from "../program/program.ts";
 import type { UnappliedFault } from "../faults/unused-faults.ts";
 import { INITIAL_WORK_CLOCK, type WorkClock } from "./work-clock.ts";
 
-/** An event that waits for a paused node. */
+/** An event that is deferred until its paused node resumes. */
 export interface WaitingEvent extends EventFields {
-  /** When it became due, or left the CPU's queue, µs. */
+  /** The time at which the event became due or was removed from the CPU queue, in microseconds. */
   readonly dueUs: number;
   /** When it reached the node, µs. */
   readonly arrivalUs: number;
   /**
-   * For an event that was queued for the CPU: the CPU time left until it is handled, in multiples of the CPU time of
-   * one event.
+   * For an event that was queued for the CPU: the CPU time left until it has been handled, as a multiple of the CPU
+   * time per event. Unlike a duration, this stays valid if the CPU's speed changes.
    */
   readonly cpuTurns?: number;
 }
 
-/** The requests among the events that wait for a paused node. */
+/** Statistics of the requests in a paused node's `backlog`. */
 interface HeldRequests {
   readonly count: number;
-  /** Their total wait until `sinceUs`, µs. */
+  /** The total time that these requests had waited as of `sinceUs`, in microseconds. */
   readonly waitedUs: number;
   readonly sinceUs: number;
 }
@@ -96,11 +96,12 @@ export interface NodeState {
   offeredRetries: number;
   /** Commands that a paused node executes when it resumes, in order. */
   deferred: readonly Command[];
-  /** Faults that found the node down or paused, and that it has not applied since. */
+  /** Faults that started while the node was down or paused, and that it has not applied since. */
   unapplied: readonly UnappliedFault[];
   /**
-   * Totals to add to the current process's counters, in the order of `Program.metrics.measures`: the values that earlier
-   * processes had when they crashed, plus the time that requests waited during past pauses. Gauges are 0.
+   * Offsets to add to the current process's counters, in the order of `Program.metrics.measures`. They consist of the
+   * values that earlier processes had reached when they crashed, plus the time that requests waited during past pauses.
+   * The entries for gauges are 0.
    */
   pastTotals: readonly number[] | undefined;
   /** The result of `Program.metrics.saveAccounting` at the last crash; immutable. */

@@ -26,7 +26,10 @@ export function readWorkClock({ sinceUs, workUs, slowdown }: WorkClock, nowUs: n
   return workUs + (nowUs - sinceUs) / slowdown;
 }
 
-/** Returns the whole microseconds of virtual time needed for `workUs` of work, ignoring floating-point error. */
+/**
+ * Returns the virtual time needed for `workUs` of work, rounded up to whole microseconds. A small tolerance keeps
+ * floating-point error from adding a microsecond.
+ */
 export function workDurationUs({ slowdown }: WorkClock, workUs: number): number {
   return workUs <= 0 ? 0 : Math.max(1, Math.ceil(workUs * slowdown - 1e-3));
 }

@@ -20,7 +20,9 @@ export interface DiskCapability<S, O> {
   formatDisk?(options: O, ctx: Context): Durable;
   /** Called when everything written before `disk.sync(token)` is durable. */
   onDisk?(state: S, token: number, ctx: Context): void;
-  /** False if it never syncs its disk with these options. Default: true if it has `onDisk`. */
+  /**
+   * Returns false if the program never syncs its disk with these options. Default: true if the program has `onDisk`.
+   */
   usesDisk?(options: O): boolean;
 }
 
@@ -35,7 +37,7 @@ export interface NetworkCapability<S, M> {
   sizeBytes?(message: M): number;
 }
 
-/** Declares how it uses clocks, timers and random numbers. */
+/** Declares how the program uses clocks, timers and random numbers. */
 export interface TimingCapability<S, O> {
   /**
    * The timers that represent service time. Each must be among the first 31 of `timers`. They run on
@@ -44,11 +46,20 @@ export interface TimingCapability<S, O> {
   readonly workTimers?: readonly string[];
   /** The name prefix of the node's random stream, as in `timer:n3`. Default: `timer`. */
   readonly stream?: string;
-  /** True if it never calls `localTime` and its timers run on the monotonic clock: clock offset, drift and steps do not affect it. */
+  /**
+   * True if clock offset, drift and steps do not affect the program: it never calls `localTime`, and its timers run on
+   * the monotonic clock.
+   */
   readonly ignoresWallClock?: true;
-  /** False if it never calls `localTime` with these options, so that clock steps do not affect it. Default: true. */
+  /**
+   * Returns false if the program never calls `localTime` with these options, so that clock steps do not affect it.
+   * Default: true.
+   */
   readsWallClock?(options: O): boolean;
-  /** True if its behavior depends on the reading of its wall clock, not only on intervals. Default: false. */
+  /**
+   * Returns true if the program's behavior depends on the absolute reading of its wall clock, not only on intervals.
+   * Default: false.
+   */
   usesTimeOfDay?(options: O): boolean;
   /**
    * Called when the node resumes from a pause during which the named timers expired. They fire next unless they are
@@ -87,11 +98,11 @@ export interface AdminCapability<S> {
 
 /** Supports `reconfigure` faults, and reports options that have no effect. */
 export interface ConfigCapability<S, O> {
-  /** The names of the settings that can be reconfigured while it runs (see `Program.config.onReconfigure`). */
+  /** The names of the settings that can be changed while the program runs (see `Program.config.onReconfigure`). */
   readonly reconfigurable?: readonly string[];
   /**
-   * Applies new settings from a `reconfigure` fault. They are among those that `reconfigurable` lists, and are validated like
-   * options.
+   * Applies new settings from a `reconfigure` fault. Only settings listed in `reconfigurable` are passed, and they have
+   * been validated like options.
    */
   onReconfigure?(state: S, to: Readonly<Record<string, unknown>>, ctx: Context): void;
   /**
@@ -205,11 +216,11 @@ export interface ReplicationCapability<S, O> {
   readonly minReplicas?: number;
 }
 
-/** Declares which requests it serves, and how. */
+/** Declares which requests the program serves, and how. */
 export interface ServerCapability<S, O> {
   /** Returns the workload kinds that it supports. Default: those that read and write keys. */
   workloads?(options: O): readonly string[];
-  /** Client operations to which it always responds with `unsupported`. Default: none. */
+  /** Client operations to which the program always responds with `unsupported`. Default: none. */
   readonly unsupportedOperations?: readonly string[];
   /**
    * Whether the program handles `Cancel` by stopping work that the caller has abandoned. If not, callers never send it
@@ -238,13 +249,16 @@ export interface ServerCapability<S, O> {
    * imply spare capacity.
    */
   hasOtherBottleneck?(options: O): boolean;
-  /** Returns the operations that it rejects because of an option, and that option as a scenario writes it. */
+  /**
+   * Returns the operations that the program rejects because of an option. `setting` is that option as it would be
+   * written in a scenario.
+   */
   disabledOperations?(
     options: O,
   ): { readonly operations: readonly string[]; readonly setting: string } | undefined;
   /** Returns the work that precedes every response, which gives a lower bound on its latency. Default: none. */
   requestPath?(options: O): RequestPath;
-  /** True if it answers the heartbeats with which a stream tracks its consumers. */
+  /** True if the program responds to the heartbeats that a stream sends to detect failed consumers. */
   readonly answersHeartbeats?: true;
 }
 
@@ -273,15 +287,15 @@ export interface ForwardingCapability<S, O> {
    */
   consumerGroups?(options: O): number;
   /**
-   * Returns the requests that this node holds and has yet to forward to another system: queued messages, unflushed writes, requests
-   * in service. Delivery checks treat them as pending, not lost. Default: none.
+   * Returns the requests that this node holds and has yet to forward to another system, such as queued messages,
+   * unflushed writes and requests in service. Delivery checks treat them as pending, not lost. Default: none.
    */
   pendingWrites?(state: S, nowUs: number): readonly PendingUpdate[];
   /**
    * Counts the acknowledged messages or writes that the node has yet to deliver. `sinceUs` is the time at which the
    * oldest became due, or Infinity if none is due. Called at the end of a run.
    *
-   * @param missing - The IDs of the `atMostOnceDeliveries` that no consumer has.
+   * @param missing - The IDs of the `atMostOnceDeliveries` that no consumer holds.
    */
   undelivered?(
     state: S,
@@ -289,8 +303,8 @@ export interface ForwardingCapability<S, O> {
     missing?: ReadonlySet<number>,
   ): { readonly count: number; readonly sinceUs: number };
   /**
-   * Returns the deliveries that still await a response although the node no longer holds their message. Called at the
-   * end of a run.
+   * Returns the at-most-once deliveries in flight: the node has already discarded the message, but the consumer has not
+   * responded yet. Called at the end of a run.
    */
   atMostOnceDeliveries?(state: S): readonly { readonly node: number; readonly id: number }[];
   /** For a cache: returns how long it serves an entry after fetching it, in microseconds. */
@@ -354,9 +368,12 @@ export const NEVER_APPLIES = "never applies: ";
 /** How a scenario uses a system, as far as that is known before a run. */
 export interface Usage {
   readonly replicas: number;
-  /** The number of nodes in the system that it calls; 0 if it calls none or several. */
+  /** The number of nodes in the system that this system calls. 0 if it calls no system or more than one. */
   readonly calleeReplicas: number;
-  /** The maximum number of requests that its callers have in flight at one node, or Infinity if no bound is known. */
+  /**
+   * The maximum number of requests that callers have in flight at one node of this system, or Infinity if no bound is
+   * known.
+   */
   readonly maxInFlight: number;
   /** Whether one of its nodes may restart. */
   readonly restarts: boolean;

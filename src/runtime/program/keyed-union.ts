@@ -9,7 +9,7 @@ type Variants = Readonly<Record<string, z.ZodObject>>;
  * A plain union reports the errors of every variant. This one selects the intended variant and reports only its errors.
  * The variants are stored in the schema's metadata as `variants`, for JSON Schema generation.
  *
- * @param what - The name of such a map in error messages, in the singular.
+ * @param noun - The name of such a map in error messages, in the singular.
  */
 export function keyedUnion<V extends Variants>(
   what: string,

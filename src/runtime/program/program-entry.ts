@@ -19,12 +19,12 @@ export interface ProgramEntry {
   /** Returns the other systems that the program calls, as named in its options. */
   readonly calls: (options: unknown) => readonly SystemCall[];
   /**
-   * Whether the program is a service that a scenario configures by its options alone. Under `services`, its options are
-   * written next to the other keys instead of under `options`, and the number of nodes is `replicas`. The schema must
+   * Whether the program is a service with flat configuration. In a scenario's `services` entry, its options are written
+   * at the top level instead of under `options`, and the number of nodes is called `replicas`. The options schema must
    * then be a strict object.
    */
   readonly isFlat?: boolean;
-  /** Returns advice for a key that is not one of its options but that users of similar systems may try. */
+  /** Returns a hint for an unknown option key that users of similar systems may try. */
   readonly hintFor?: (key: string) => string | undefined;
 }
 

@@ -1,7 +1,7 @@
 /** The capabilities of a `Program` that describe and measure its nodes. They never affect a run. */
 import type { Context, Durable, NodeId } from "./program.ts";
 
-/** Describes its nodes and messages in the web app, exports and verdicts. */
+/** Describes the program's nodes and messages for the web app, exports and verdicts. */
 export interface DisplayCapability<S, M> {
   /** How the web app draws a system that runs this program. Default: `store`. */
   readonly kind?: DisplayKind;
@@ -48,15 +48,21 @@ export interface MetricsCapability<S> {
   saveAccounting?(state: S, durable: Durable, ctx: Context): unknown;
 }
 
-/** Exposes the state that determines whether a recovery verdict is final. */
+/**
+ * Exposes the state that the recovery analysis needs in order to decide whether its verdict ("recovered" or "not
+ * recovered") could still change in a longer run.
+ */
 export interface RecoveryCapability<S, O> {
   /**
-   * Returns the states in which the node restricts traffic at `nowUs`, such as an open circuit breaker. `workUs` is the
-   * same instant in `Context.workTime`. A run that is short compared with such a state cannot show that a system stays
-   * down.
+   * Returns the temporary states in which the node restricts traffic at `nowUs`, such as an open circuit breaker.
+   * `workUs` is the same instant in `Context.workTime`. If a run is short compared with the duration of such a state,
+   * it cannot prove that the system never recovers.
    */
   cooldowns?(state: S, nowUs: number, workUs: number): readonly Cooldown[];
-  /** Returns how often the process has changed its behavior in each way that writes no note, such as a cold start. */
+  /**
+   * Returns counts of the process's self-triggered changes of behavior, such as cold starts. Covers only changes that
+   * the program does not already record as notes.
+   */
   reactions?(state: S): readonly Reaction[];
   /**
    * Returns the node's progress toward changes of behavior that have no pending timer, such as a circuit breaker
@@ -70,18 +76,24 @@ export interface RecoveryCapability<S, O> {
   storedData?(state: S): { readonly refreshedUs: number; readonly lifetimeUs: number } | undefined;
   /** Whether the node can end a long overload by itself, for example with a circuit breaker, a retry budget or an ejection. */
   isAdaptive?(state: S): boolean;
-  /** Names a finite reserve that the node has partly spent, such as a retry budget. Until it runs out, it can hide a fault. */
+  /**
+   * Returns the name of a finite resource that the node has partly used up, such as a retry budget. Until the resource
+   * runs out, it can mask a fault.
+   */
   spentReserve?(state: S): string | undefined;
   /**
    * For each system that the node calls, how often the concurrency limit on those calls has been the bottleneck since
    * the node started. In the order of `ProgramEntry.calls`.
    */
   saturation?(state: S): readonly (Saturation | undefined)[];
-  /** The start times of the calls that hold some of the node's capacity while it waits for their responses, µs. */
+  /**
+   * Returns the start times, in microseconds, of the node's outgoing calls that occupy some of its capacity until they
+   * get a response.
+   */
   outstanding?(state: S): readonly number[];
   /**
-   * Names the enabled mechanisms through which load reduces capacity or adds work, as phrases that the system's name
-   * completes, such as "ejection by". Retries and hedging of a call policy are not included.
+   * Returns the enabled feedback mechanisms through which load reduces capacity or adds work. Each is a phrase to be
+   * followed by the system's name, such as "ejection by". Retries and hedging of a call policy are not included.
    */
   feedback?(options: O): readonly string[];
 }
@@ -101,11 +113,12 @@ export interface Measure {
    * How the recovery analysis interprets the measure, if at all.
    *
    * - `backlog`: a gauge of queued work. It must return to its baseline.
-   * - `lag`: the time for which the oldest unfinished work has been due, in microseconds. It shows whether a backlog
-   *   turns over, however short the backlog is.
+   * - `lag`: the time for which the oldest unfinished work has been due, in microseconds. It reveals a stuck backlog,
+   *   even a short one.
    * - `in-flight`: a gauge of accepted work. Only its trend matters, because lost requests can stay in it forever.
    * - `warmth`: a gauge whose growth reduces the load on other systems, such as the number of cache entries.
-   * - `burst`: a gauge of how much of a finite allowance is in use. While it grows, a healthy state will not last.
+   * - `burst`: a gauge of how much of a finite allowance, such as a token bucket, is in use. While it grows, the system
+   *   may be healthy only temporarily.
    * - `completed`: a counter of finished work.
    * - `dropped`: a counter of work that was rejected or discarded.
    */
@@ -134,11 +147,13 @@ export interface Measure {
   readonly stopsWhilePaused?: true;
   /** Computes only this measure's entry of `Program.metrics.measure`, which makes a gauge cheaper to track at every event. */
   of?(state: unknown, nowUs: number): number;
-  /** False if it is always 0 with these options of the node, so that the recovery analysis need not sample it. */
+  /**
+   * Returns false if the measure is always 0 with these node options, so that the recovery analysis need not sample it.
+   */
   readonly canChange?: (options: unknown) => boolean;
 }
 
-/** The updates of one origin that a replica has applied, in order. */
+/** The updates that a replica has applied from one source, such as the leader or one writing replica, in order. */
 export interface AppliedLog {
   readonly length: number;
   /**
@@ -155,17 +170,20 @@ export interface Cooldown {
   /** Total duration, µs; Infinity if it does not end with time. */
   readonly durationUs: number;
   /**
-   * True if this state delays the effect of a fault instead of the recovery, as a delivery delay does. It then prevents
-   * the verdict "recovered", but not "not recovered".
+   * True if this state delays the impact of a fault rather than the recovery from it, as a queue's delivery delay does.
+   * Such a state rules out the verdict "recovered" but still allows "not recovered".
    */
   readonly isLatent?: true;
-  /** True if it starts over when it ends, so that a steady overload alternates between successes and failures. */
+  /**
+   * True if the state repeats, like a rate limit window, so that a steady overload alternates between successes and
+   * failures.
+   */
   readonly isPeriodic?: true;
 }
 
 /**
- * Progress toward a change of behavior, such as an ejection or a failover. While a countdown advances, the node's
- * behavior is not final.
+ * Progress toward a change of behavior, such as an ejection or a failover. While a countdown advances, the node has not
+ * reached a steady state.
  */
 export type Countdown = {
   /** A noun phrase, such as "circuit breaker threshold". */
@@ -173,11 +191,11 @@ export type Countdown = {
 } & (
   | {
       /**
-       * The number of events or tokens left, or 0 if none are being counted. Countdowns from two different times are
-       * matched by index.
+       * The number of events (such as failures) or tokens left until the change, or 0 if none are being counted. To
+       * detect progress, the countdowns from two different times are compared by their position in the list.
        */
       readonly remaining: number;
-      /** How long an event counts, in microseconds. Default: forever. */
+      /** The length of the sliding window in which events are counted, in microseconds. Default: unlimited. */
       readonly windowUs?: number;
     }
   | {
@@ -250,6 +268,6 @@ export interface Reaction {
 /** How often a caller's concurrency limit was the bottleneck. */
 export interface Saturation {
   requests: number;
-  /** The requests that the limit rejected, or that joined a long queue for it. */
+  /** The number of requests that the limit rejected or that had to join a long queue. */
   heldBack: number;
 }

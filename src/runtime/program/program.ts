@@ -20,8 +20,8 @@ import type { DisplayCapability, MetricsCapability, NodeNames, RecoveryCapabilit
 import type { ClientEntry } from "../recording/recorder.ts";
 
 /**
- * Identifies a node among all nodes of the scenario: 0 ≤ id < number of nodes. It changes when systems are added or reordered, so it is
- * not a position in the node's group; that is `Context.index`.
+ * Identifies a node among all nodes of the scenario: 0 ≤ id < number of nodes. IDs change when systems are added or
+ * reordered. For a node's position within its own group, use `Context.index`.
  */
 export type NodeId = number;
 
@@ -89,7 +89,10 @@ export interface Program<S = unknown, M extends Message = Message, O = unknown> 
 
 /** A new request rate, in operations per microsecond, which is reached linearly over `rampUs`. */
 export interface Load {
-  /** The ID of the fault that sets this load. When a later `load` fault ends, `onLoad` receives this load again. */
+  /**
+   * The ID of the fault that sets this load. If a later `load` fault overrides this load and then ends, `onLoad`
+   * receives this load again.
+   */
   readonly id?: number;
   readonly perUs: number;
   readonly rampUs: number;
@@ -140,7 +143,7 @@ export interface Context {
   isStoppedSpare(id: NodeId): boolean;
   /**
    * Returns the IDs of this node's calls to `callee` that may still take effect, or already have, even if `callee` has
-   * restarted:
+   * restarted. A call qualifies in either of these cases:
    * - The request is in flight or in progress.
    * - A successful response is in flight or was dropped.
    *
@@ -287,11 +290,14 @@ export interface ClientRequest extends Message, ReceiverTime, Pick<Operation, "o
    * Set by a stream on a copy that it sends in case the original was lost. The receiver executes only one of the two.
    */
   readonly isRetransmission?: true;
-  /** Set by the simulator on the two copies of a request that the network duplicates. Only for classifying and counting failures. */
+  /**
+   * Set by the simulator on the two copies of a request that the network duplicates. Programs may use it only to
+   * classify and count failures.
+   */
   readonly copy?: 1 | 2;
   /**
-   * The part of `queuedUs` during which the request waited for a paused receiver, as counted by the receiver's
-   * measures, µs.
+   * The part of `queuedUs` that the request spent waiting for a paused receiver, in microseconds. The receiver's
+   * measures already include this time.
    */
   readonly pausedUs?: number;
 }

@@ -133,8 +133,8 @@ export class GaugeTracker {
   }
 
   /**
-   * Returns a probe's result, extended to cover the time since its last reading. The node's state did not change from
-   * that reading through `lastUs`.
+   * Returns a probe's result, updated to cover the time since the probe was last read. Assumes that the node's state
+   * did not change between that reading and `lastUs`.
    */
   #resultUntil(index: number, nowUs: number, lastUs: number): number {
     const probe = this.probes[index]!;

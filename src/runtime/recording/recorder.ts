@@ -25,7 +25,10 @@ export interface ClientEntry extends Omit<HistoryEntry, "timeUs"> {
   readonly spent?: readonly number[];
 }
 
-/** Marks an entry as part of a read-modify-write. Checkers see its operations; metrics count it as one request. */
+/**
+ * Marks a history entry as part of a read-modify-write. Checkers see the individual operations, whereas metrics count
+ * the whole read-modify-write as one request.
+ */
 export interface UpdateStep {
   /** Unique within the run. */
   readonly id: number;

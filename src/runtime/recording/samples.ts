@@ -12,7 +12,7 @@ export interface Sample {
   readonly timeUs: number;
   /** Indexed like `Samples.columns`. */
   readonly values: Float64Array;
-  /** The values before the events at exactly `timeUs`, for time spans that exclude their end. */
+  /** The values just before the events at exactly `timeUs`. Used for half-open time spans, which exclude their end. */
   readonly before: Float64Array;
   /** Events in the kernel's queue. This includes work that waits for a CPU, a disk or a link, which no program measures. */
   readonly pendingEvents: number;
@@ -52,11 +52,11 @@ const NO_WAITS: readonly ResourceWait[] = [];
 const NO_CPU_QUEUES: Sample["cpuQueues"] = new Map();
 
 /**
- * Selects the measures that a run samples: `all` of every node, or with `recovery` only those that have a
- * `Measure.role`.
+ * Selects the measures that a run samples: `all` samples every measure of every node, and `recovery` only those that
+ * have a `Measure.role`.
  *
  * By default, a run samples all measures if it has services, and otherwise those with a role. Queues and streams always
- * sample all, because searches count their losses by time span.
+ * sample all of theirs, because searches count their lost messages by time span.
  */
 export type Sampling = "all" | "recovery";
 
@@ -482,7 +482,10 @@ export function saveTotals(node: Node, nowUs: number): void {
   );
 }
 
-/** Whether a replica reports its load, as services, caches and queues do. Stores report at most a backlog and the counters of an optional outbox. */
+/**
+ * Whether any replica reports load measures, as services, caches and queues do. Data stores do not count: they report
+ * at most a backlog and the counters of an optional outbox.
+ */
 export function hasServices(nodes: readonly Node[]): boolean {
   return nodes.some(
     ({ isReplica, program }) =>

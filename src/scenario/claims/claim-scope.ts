@@ -89,7 +89,7 @@ function parseArguments(
   }
   const outside = validateTimes(times, known.untilUs);
   if (outside !== undefined) throw parseError(outside, token, []);
-  // As in a metric, a span that ends with the run includes its last instant.
+  // A span that ends at the end of the run includes that last instant, as it does for metrics.
   if (times.to === known.untilUs) times.to++;
   if (args.length < kinds.length)
     throw parseError(

@@ -36,11 +36,14 @@ export interface ClaimResult {
   /** For a false claim, the comparisons that make it false (or else the whole expression), with the observed values. */
   readonly failed?: string;
   /**
-   * In a search, set if the verdict is unknown because the run ends before the system has settled, or because the
-   * verdict depends on requests still in flight.
+   * Set only in a search. The verdict is unknown because the run ended before the system settled, or because it depends
+   * on requests still in flight.
    */
   readonly isUnconfirmed?: true;
-  /** For a claim that holds in a search, a description of a growing backlog that has not affected its metrics. */
+  /**
+   * Set only in a search, for a claim that holds: describes a backlog that is growing but has not yet affected the
+   * claim's metrics.
+   */
   readonly growingBacklog?: string;
 }
 

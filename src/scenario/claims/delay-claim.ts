@@ -6,8 +6,11 @@ import type { Claim } from "./claim.ts";
 import type { Call } from "./functions.ts";
 
 /**
- * Returns a claim whose metrics start `delayUs` later. Metrics with an explicit end, metrics without a time span and recovery metrics
- * are unchanged, and so is the text of the claim.
+ * Returns a copy of the claim in which the metrics' time spans start `delayUs` later. The text of the claim is
+ * unchanged, and so are:
+ * - Metrics with an explicit end.
+ * - Metrics without a time span.
+ * - Recovery metrics.
  */
 export function delayClaim(claim: Claim, delayUs: number): Claim {
   return { ...claim, expression: delay(claim.expression, delayUs) };
@@ -38,7 +41,7 @@ export function limitsCount(expression: Expression<Call>, isNegated = false): bo
   const difference = toLinear({ ...expression, operator: "-" });
   if (difference === undefined) return false;
   const signs = operator.startsWith("<") ? [1] : operator.startsWith(">") ? [-1] : [1, -1];
-  // The limit is positive if one count can be 1 while the others are 0.
+  // A limit is positive if the comparison still holds when one count is 1 and the others are 0.
   return signs.some((sign) => {
     const { weights, constant } = scale(difference, sign);
     return weights.some(

@@ -20,13 +20,14 @@ import type { Call, ClaimFunctionName } from "./functions.ts";
 /** A finished run against which claims are evaluated. */
 export interface ClaimContext {
   /**
-   * Set only if the claim is the condition of a search. Lists the metrics for which an enclosing `and` requires a lower
-   * bound. See `objectiveValue`.
+   * Set only if the claim is the condition of a search, such as `threshold` or `optimize`. Lists the metrics that an
+   * enclosing `and` bounds from below, such as `availability` in `metric(availability) > 0.99 and …`. See
+   * `objectiveValue`.
    */
   readonly bounded?: readonly MetricRequest[];
   /**
-   * In a search, set if the run is too short for metrics whose time span extends to the end of the run. Holds the
-   * reason.
+   * In a search, the reason why the run is too short to evaluate metrics whose time span has no explicit end. Undefined
+   * if the run is long enough.
    */
   readonly shortRun?: string | undefined;
   /**
@@ -35,8 +36,8 @@ export interface ClaimContext {
    */
   readonly rejectsTransients?: true;
   /**
-   * In a search, set to assume the best outcome for requests that were still in flight after the follow-up (the
-   * continuation of the run past its end).
+   * In a search, set to assume the best outcome for requests that were still in flight even after the run was extended
+   * past its end to let them finish.
    */
   readonly assumesBestCase?: true;
   readonly view: RunView;
@@ -79,14 +80,16 @@ export const claimEvaluators: Readonly<
   metric({ metric }, { view, bounded, shortRun, rejectsTransients, assumesBestCase }) {
     if (view.counted !== undefined && requiresHistory(metric!)) return { unknown: NO_HISTORY };
     const objective = bounded && objectiveValue(metric!, bounded, view);
-    // If the search's value (`objective`) has a `coverage`, it already includes the eventual outcomes of requests in
-    // flight. Any other value is as uncertain as it would be outside a search.
+    // In a search, a value with a `coverage` already includes the eventual outcomes of requests that were in flight at
+    // the end. Any other value gets the same uncertainty checks as outside a search.
     const isOpen =
       objective?.unknown === undefined && (objective?.coverage === undefined || objective.value === null);
     const unknown = isOpen ? whyUnknown(metric!, view) : undefined;
     if (unknown !== undefined) return { unknown };
-    // A short run makes the metric unknown, unless the value is unbounded (it would stay so in a longer run) or the
-    // metric's time span has an explicit end.
+    // A run that is too short makes the metric unknown, except in these cases:
+    // - The metric's time span has an explicit end.
+    // - The value is unbounded, and would stay so in a longer run.
+    // - The metric is `recovered`.
     if (
       shortRun !== undefined &&
       metric!.toUs === undefined &&

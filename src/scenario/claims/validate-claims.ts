@@ -13,8 +13,8 @@ interface ValidatedClaims {
 }
 
 /**
- * Parses all claims and selects those that apply to this run. A claim applies if the run has all settings in its `with`
- * and no other matching claim lists more settings.
+ * Parses all claims and selects those that apply to this run. A claim matches if the run has every setting in the
+ * claim's `with`. Of the matching claims, only the most specific apply: those that list the most settings.
  */
 export function validateClaims(
   { claims: written = [] }: Sections,
@@ -69,8 +69,9 @@ const MODEL_SECTIONS = [
 ] as const;
 
 /**
- * Returns whether a claim was written for different settings. That is the case if the claim comes from the original
- * scenario, and the model or the duration has since changed in a setting that the claim's `with` does not list.
+ * Returns whether a claim was written for different settings. Both of these must hold:
+ * - The claim comes from the original scenario.
+ * - The simulated system or the run's duration has since changed, in a setting that the claim's `with` does not list.
  */
 function isForOtherSettings(
   { description, expect }: Claim,

@@ -123,14 +123,19 @@ function clientSpecs(systems: readonly System[], { document, replicas, untilUs }
 }
 
 /**
- * Client groups with at most this rate (10 per second) count as having the same rate when similar groups are pooled.
+ * The rate (10 per second) up to which client groups count as having the same rate. The recovery analysis pools groups
+ * with similar workloads.
  */
 const MAX_SMALL_RATE_PER_US = 1e-5;
 
 /** Timeouts or deadlines that differ by at most this ratio count as equal when similar client groups are pooled. */
 const MAX_SIMILAR_LIMIT_RATIO = 1.01;
 
-/** Returns a function that rounds the timeout and deadline of a policy down to the lowest similar value among the groups. */
+/**
+ * Returns a function that normalizes the timeout and deadline of a policy, so that similar client groups compare equal.
+ * The limits of all groups are clustered by `MAX_SIMILAR_LIMIT_RATIO`, and each is rounded down to the lowest value in
+ * its cluster.
+ */
 function timeLimitRounding(groups: readonly ClientGroup[]): (policy: CallPolicy) => object {
   const limitsUs = groups.flatMap(({ workload }) => {
     const { policy } = workload as { policy?: CallPolicy };

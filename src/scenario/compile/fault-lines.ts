@@ -3,7 +3,7 @@ import { locatePath } from "../parse/source-location.ts";
 import type { Scenario } from "../scenario.ts";
 import { readYaml, type YamlText } from "../parse/yaml-text.ts";
 
-/** Line numbers are cached per scenario, because every run of a sweep may skip the same fault. */
+/** Line numbers are cached per scenario, because every run of a sweep may report the same fault as skipped. */
 const lines = new WeakMap<Scenario["document"], readonly number[]>();
 
 /** Records the line of each fault from the scenario's parsed YAML, which avoids parsing it again. */

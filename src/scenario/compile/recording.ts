@@ -11,8 +11,8 @@ import type { Scenario } from "../scenario.ts";
 import { knownMetric } from "../metrics/metric-names.ts";
 
 /**
- * The kinds of notes that metrics, role queries and fault reports depend on. They are infrequent, so they are always
- * recorded.
+ * The kinds of notes that metrics, role queries and fault reports depend on. They are infrequent, so they are recorded
+ * even in a run without a history.
  */
 const REQUIRED_NOTES = ["role", "status", "elected", "leader-heard", "fault", "fault-end"];
 
@@ -40,7 +40,8 @@ export function countingOnly(scenario: Scenario, { nodes }: Pick<ClusterSpec, "n
 
 /** Returns whether the result would differ without a history, even if only in the last digits of a quantile. */
 export function needsHistory(scenario: Scenario): boolean {
-  // The time of the last update is not tracked per system, so convergence needs a history if there are several.
+  // The convergence check needs the time of the last update. That time is not tracked per system, so a scenario with
+  // several systems needs a history.
   const hasOneStore = scenario.document.workload !== undefined;
   const isCounted = (check: string): boolean => check.includes("/") || (check === CONVERGENCE && hasOneStore);
   const calls = callsOf(scenario);

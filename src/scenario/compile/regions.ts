@@ -3,10 +3,13 @@ import type { Sections } from "../parse/parsed-sections.ts";
 import { callersOf, clientGroupsOf, systemsOf, type System } from "../topology/systems.ts";
 
 /**
- * Replaces each region with its members wherever a scenario names a set of nodes: in faults, in `initiallyDown`, and in
- * the keys of `clocks`, `cpuPerEvent`, `nodeOptions`, a load balancer's `weights` and a client group's `overrides`. A
- * region expands to the members that are allowed in that position, and an entry for a single node takes precedence over
- * its region.
+ * Replaces each region name with the region's members wherever a scenario names a set of nodes:
+ * - In faults and `initiallyDown`.
+ * - In the keys of `clocks`, `cpuPerEvent`, `nodeOptions`, a load balancer's `weights` and a client group's
+ *   `overrides`.
+ *
+ * A region expands only to the members that are allowed in that position. An entry for a single node takes precedence
+ * over one for its region.
  */
 export function expandRegions(sections: Sections): Sections {
   const regions = sections.network?.regions ?? {};

@@ -16,8 +16,8 @@ export function requiresSamples(scenario: Scenario): boolean {
 }
 
 /**
- * Returns `all` (sample every node) if any metric needs samples. The metric may be about clients, and the clients of a
- * store are not sampled by default.
+ * Returns `all` (sample every node) if any metric needs samples. The default is not enough, because the metric may be
+ * about a data store's clients, which are not sampled by default.
  */
 export function samplingOf(scenario: Scenario): "all" | undefined {
   return requiresSamples(scenario) ? "all" : undefined;

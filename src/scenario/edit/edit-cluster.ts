@@ -11,7 +11,7 @@ import { readYaml, type YamlText } from "../parse/yaml-text.ts";
  */
 type EditResult = Result<string, readonly InputError[]>;
 
-/** The default number of nodes in a store and, below, the default number of replicas of a service. */
+/** The default node counts: `DEFAULT_NODES` for a store and `DEFAULT_REPLICAS` for a service. */
 const DEFAULT_NODES = 3;
 const DEFAULT_REPLICAS = 1;
 

@@ -123,8 +123,8 @@ function pairOfFaults({ document }: YamlText): Pair | undefined {
 }
 
 /**
- * Returns the splices that replace a single-item list with `[]`. For a block sequence, `[]` goes on the line of the
- * key.
+ * Returns the splices that replace a single-item `faults` list with `[]`. For a block sequence, `[]` goes on the same
+ * line as the `faults:` key.
  */
 function emptyList(yaml: YamlText, list: YAMLSeq): Splice[] {
   const { text } = yaml;

@@ -24,7 +24,10 @@ export function isPlainScalar(text: string): boolean {
   );
 }
 
-/** Returns whether the text of a setting is its own value, because it is a plain string or too long to parse. */
+/**
+ * Returns whether a setting's text is used as is, without parsing it as YAML. This applies to plain strings and to text
+ * that is too long to parse.
+ */
 export function isPlainValue(text: string): boolean {
   return text.length > 100_000 || isPlainScalar(text.replaceAll(",", ""));
 }

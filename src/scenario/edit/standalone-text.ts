@@ -5,8 +5,8 @@ import { readYaml, type YamlText } from "../parse/yaml-text.ts";
 import { withoutKeys } from "../../base/index.ts";
 
 /**
- * Returns a self-contained scenario file that reproduces a run. Sets the run's seed and removes `lesson`, which refers
- * to a neighboring file. Preserves comments and formatting.
+ * Returns a self-contained scenario file that reproduces a run. Sets the run's seed and removes the `lesson` key,
+ * because that key refers to another file. Preserves comments and formatting.
  */
 export function standaloneText({ text, file, document }: Scenario, seed: string): string {
   const withoutLesson = applyChange(text, file, (data) => withoutKeys(data, ["lesson"]));

@@ -41,8 +41,9 @@ export function parsesTo(text: string, data: unknown): boolean {
 }
 
 /**
- * Returns the splices that change a map's data to `after`, leaving unchanged values untouched. Removed keys are paired
- * with added keys in order, so changing `crash: n1` to `pause: n1` preserves the entry's position and comments.
+ * Returns the splices that change a map's data to `after`, leaving unchanged values untouched. The first removed key is
+ * renamed to the first added key, and so on, so changing `crash: n1` to `pause: n1` preserves the entry's position and
+ * comments.
  */
 export function changeMap(yaml: YamlText, map: YAMLMap, before: Entry, after: Entry): Splice[] {
   const oldKeys = Object.keys(before).filter((key) => !Object.hasOwn(after, key));

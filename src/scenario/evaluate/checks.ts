@@ -21,8 +21,8 @@ export interface CheckResult {
   /** Set for a simulator self-check that the scenario does not list by name. */
   readonly isSelfCheck?: true;
   /**
-   * The systems that the check covers, such as `"a", "b"`. Set only if a default check passes but did not cover all
-   * requests.
+   * The systems that the check covers, such as `"a", "b"`. Set only for a default check that passed while other
+   * systems, which it does not cover, also received requests.
    */
   readonly scope?: string;
   /** The reason for the verdict, or the limit that was exceeded. */
@@ -71,7 +71,7 @@ const CHECKS_BY_WORKLOAD: Readonly<Record<string, WorkloadChecks>> = {
   transactions: { family: "transactions", model: "list-append", unlessNamed: ["strict-serializable"] },
 };
 
-/** A workload without consistency levels can still be checked for convergence. */
+/** The checks for a workload that has no consistency levels. Convergence is the only default. */
 const WITHOUT_LEVELS: WorkloadChecks = { family: undefined, model: "key-value", unlessNamed: [CONVERGENCE] };
 
 /**
@@ -154,8 +154,8 @@ export function expandChecks(
 }
 
 /**
- * If `name` is an invariant of a program that no system runs, returns a specific message that suggests an available
- * invariant of the same name.
+ * Returns a more specific error message than "unknown check" if `name` is an invariant of a program that no system
+ * runs. If a running program has an invariant of the same name, the message suggests it.
  */
 function foreignInvariant(name: string, accepted: readonly string[]): Partial<Diagnostic> {
   const [program = "", property = ""] = name.split("/");

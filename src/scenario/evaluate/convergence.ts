@@ -57,8 +57,8 @@ export function checkConvergence(
 }
 
 /**
- * Returns whether a queue, cache or outbox can deliver an update long after the client's operation. If so, idle clients
- * do not imply that the downstream store is idle.
+ * Returns whether a queue, cache or outbox can deliver an update long after the client's operation. If so, the store
+ * may still be receiving updates after all clients have gone idle.
  */
 function hasAsyncWriter({ nodes }: Cluster, among?: ReadonlySet<NodeId>): boolean {
   return nodes.some(
@@ -77,7 +77,9 @@ function pendingKeys(cluster: Cluster, copies: readonly Copy[]): (key: string) =
   return (key) => keys.has(plainKey(key));
 }
 
-/** Continues a copy of the run and returns whether the difference persists. */
+/**
+ * Simulates a copy of the run for another `SETTLE_US` and returns whether the replicas still have the same difference.
+ */
 function isPersistent(
   run: Parameters<typeof copyOf>[0],
   difference: string,

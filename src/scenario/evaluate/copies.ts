@@ -18,8 +18,8 @@ export interface Copy {
  * Returns the current data of each running replica that stores any. Keys are prefixed to be unique across systems (see
  * `keyNames`).
  *
- * @param among - The replicas to read, which must replicate the same data. All of them use the key prefix of the first
- *   replica. Default: all replicas that are visible to clients.
+ * @param replicaIds - The replicas to read, which must replicate the same data. All of them use the key prefix of the
+ *   first replica. Default: all replicas that are visible to clients.
  */
 export function copiesOf(cluster: Cluster, among?: ReadonlySet<NodeId>): Copy[] {
   const nameOf = keyNames(cluster);
@@ -38,8 +38,8 @@ export function copiesOf(cluster: Cluster, among?: ReadonlySet<NodeId>): Copy[] 
 }
 
 /**
- * Groups the replicas' copies of the data so that the copies in each group must converge. Requires a run with a
- * history.
+ * Groups the replicas' copies of the data. The copies in a group receive the same writes, so they must converge.
+ * Requires a run with a history.
  */
 export function convergingCopies(cluster: Cluster): Copy[][] {
   const writers = valuesOf(cluster.history)
@@ -56,7 +56,7 @@ function withPrefix(contents: Copy["contents"], prefix: string): Copy["contents"
   return new Map(Array.from(contents, ([key, value]) => [prefix + key, value] as const));
 }
 
-/** Returns the copies that own `key` or that hold it without owning it. */
+/** Returns the copies that own `key` or have a value for it. */
 export function copiesWith(copies: readonly Copy[], key: string): Copy[] {
   return copies.filter(({ contents, keeps }) => contents.has(key) || keeps(key));
 }

@@ -18,8 +18,8 @@ export type Anomaly = (typeof ANOMALIES)[number];
 export interface Delivery {
   readonly system: string;
   /**
-   * Whether the store must receive updates. False if every client's updates can bypass the store by design
-   * (`only: reads` or `probability`). In that case no update counts as lost.
+   * Whether the store must receive updates. False if the updates of every client can bypass the store by design,
+   * because a call on the way has `only: reads` or `probability`. In that case no update counts as lost.
    */
   readonly isRequired: boolean;
   /** Whether any update for this store was acknowledged or reached a store. If not, there is nothing to check. */
@@ -44,8 +44,8 @@ export interface Delivery {
    */
   readonly uncommitted: readonly Anomaly[];
   /**
-   * Whether a crash or failover may have rolled back updates that the store now lacks. If so, the store may have
-   * applied them any number of times before the rollback.
+   * Whether the store lacks updates and has had a crash or failover that may have rolled them back. If so, the log does
+   * not show how often the store applied those updates before the rollback.
    */
   readonly mayHaveRolledBack: boolean;
 }
@@ -101,8 +101,8 @@ function findAnomalies(trace: StoreTrace, isFinal: (entry: Receipt) => boolean):
 }
 
 /**
- * Explains why the stores may have more anomalies of a kind than their committed logs show. Returns undefined if the
- * count is exact.
+ * Explains why the stores may have more anomalies of the given `kind` than their committed logs show. Returns undefined
+ * if the count is exact.
  */
 export function whyUndercounted(deliveries: readonly Delivery[], kind: Anomaly): string | undefined {
   const pending = deliveries.find(({ uncommitted }) => uncommitted.includes(kind));
@@ -136,7 +136,10 @@ export function whyUninspected(
   );
 }
 
-/** The maximum age at which an undelivered update counts as in transit rather than stuck at the end of a run. */
+/**
+ * An update that is still undelivered at the end of a run counts as stuck if it was acknowledged longer ago than this.
+ * Otherwise it counts as in transit.
+ */
 export const MAX_TRANSIT_US = 1_000_000;
 
 /**
@@ -153,7 +156,8 @@ export function countUndelivered(deliveries: readonly Delivery[], endUs: number)
  * Returns the updates that were applied out of order. Update A is out of order if it was acknowledged before an update
  * B of the same key was invoked, but was applied after B. `updates` must be sorted by when they first took effect.
  *
- * @param replaced - The coalesced writes that take effect together with each update, by operation ID.
+ * @param replaced - For each update, by operation ID, the writes that a write-behind cache coalesced into it. They
+ *   count as applied together with that update.
  */
 function findReordered(
   updates: readonly Operation[],
@@ -174,8 +178,9 @@ function formatPendingUpdates(deliveries: readonly Delivery[]): string {
 }
 
 /**
- * Evaluates a delivery check, with the first violating update as the witness. `down` describes a store that cannot be
- * inspected.
+ * Evaluates a delivery check, with the first violating update as the witness.
+ *
+ * @param whyIncomplete - The reason why a store is missing from `all`, if one is. See {@link whyUninspected}.
  */
 export function checkDelivery(
   name: string,

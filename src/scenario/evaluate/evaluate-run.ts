@@ -75,11 +75,11 @@ export interface RunReport {
   readonly claims: readonly ClaimResult[];
   /** The value of each metric in its own unit, or null if the run produced none. */
   readonly metrics: readonly (readonly [name: string, value: number | null])[];
-  /** The requests that each latency or availability metric is computed from. */
+  /** For each latency or availability metric, which requests it is computed from. */
   readonly coverage: Readonly<Record<string, Coverage>>;
   /**
-   * The recovery verdict. Set for a finished run that has both a fault and clients that send at a rate or with a think
-   * time.
+   * Whether the system recovered from the faults. Set only if the run is finished, has a fault, and has clients that
+   * send at a rate or with a think time.
    */
   readonly recovery?: Recovery;
   /**
@@ -88,11 +88,11 @@ export interface RunReport {
    */
   readonly verdict: Verdict;
   /**
-   * The reason why a metric's value is null, by metric, if known. For an unfinished run or a search, the only reason
-   * reported is that the run did not reach a time that the metric needs.
+   * For each metric whose value is null, the reason, if known. An unfinished run or a run with
+   * `EvaluateOptions.isObjective` reports only one kind of reason: the run did not reach a time that the metric needs.
    */
   readonly whyUnknown?: Readonly<Record<string, string>>;
-  /** A caveat about a metric's value, such as an assumption, by metric. Not set in a search. */
+  /** Caveats about the metrics' values, such as assumptions, by metric. Not set with `EvaluateOptions.isObjective`. */
   readonly metricNotes?: Readonly<Record<string, string>>;
   /** The reason why a value is infinite, by metric. Set only with `EvaluateOptions.isObjective`. */
   readonly whyUnbounded?: Readonly<Record<string, string>>;
@@ -104,14 +104,17 @@ export interface RunReport {
    * The queues, streams and caches that discarded messages or lost writes. Set only with `EvaluateOptions.isObjective`.
    */
   readonly discards?: readonly Discards[];
-  /** See `EvaluateOptions.countsDiscarded`. Omitted if the count is zero. */
+  /**
+   * The number of acknowledged updates that the store discarded. Omitted if zero. See
+   * `EvaluateOptions.countsDiscarded`.
+   */
   readonly discarded?: number;
 }
 
 export interface EvaluateOptions {
   /**
-   * Whether to evaluate claims as the condition of a search and metrics as its cost. In this mode, leaving requests
-   * unserved cannot improve the result. See `objectiveValue`.
+   * Whether the run is part of a parameter search, which uses the claims as its constraint and the metrics as its cost.
+   * In this mode, a configuration cannot get a better result by leaving requests unserved. See `objectiveValue`.
    */
   readonly isObjective?: boolean;
   /**
@@ -145,8 +148,8 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
   const claimChecks = done ? checksReferencedBy(scenario.claims) : [];
   const untilUs = done ? cluster.spec.untilUs : cluster.nowUs;
   const run = { cluster, counted, stores, operations: named, untilUs, ...options };
-  // Each store has its own default checks, depending on its clients, and a default check covers only the stores that
-  // have it. A check that a claim names covers all stores.
+  // The default checks differ from store to store, depending on the clients' workload. A default check runs only on the
+  // stores that list it in `defaultChecks`. A check that a claim names runs on all stores.
   const storesFor = (name: string) =>
     scenario.document.checks !== undefined || name.includes("/")
       ? stores
@@ -198,7 +201,7 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
   }));
   const verdicts = [...checks.map(outcomeOf), ...claims.map(({ verdict }) => verdict)];
   const requests = outcomesOfRun(view);
-  // A scenario without clients can still test invariants or claims, such as those about an election.
+  // A scenario without clients does not count as idle if it tests invariants or claims, for example about an election.
   const hasSubject = claims.length > 0 || checks.some(({ name }) => name.includes("/"));
   const isIdle =
     done && requests.started === 0 && (!hasSubject || cluster.nodes.some(({ isReplica }) => !isReplica));
@@ -219,7 +222,8 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
   const lost = countsLoss ? discardedWritesMetric.compute(view) : null;
   const recovery = done ? recoveryOfView(view) : undefined;
   const unreached = scenario.metrics.map((metric) => {
-    // Without `to`, a recovery verdict concerns the last fault of the run, which may not have started yet.
+    // A recovery metric without a `to` clause measures the run's last fault. In an unfinished run, that fault may not
+    // have started yet.
     const needsEnd = knownMetric(metric.name)!.readsRecovery && metric.toUs === undefined;
     return whyUnreached(metric, view) ?? (needsEnd && !done ? RUN_UNFINISHED : undefined);
   });
@@ -249,8 +253,8 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
       ? deliveriesOf(cluster, view.notes, view.operations)
       : [];
   const inFlight = requests.started - requests.succeeded - requests.failed;
-  // Counting overdue requests takes a pass over the history, so a run in an experiment counts them only if it did not
-  // recover.
+  // Counting overdue requests takes a pass over the history. Runs in an experiment, which do not set `countsDiscarded`,
+  // count them only if the system did not recover.
   const countsOverdue = done && (options.countsDiscarded === true || recovery?.kind === "not-recovered");
   const hasAcknowledged = countsLoss && view.operations.some((one) => isUpdate(one) && one.type === "ok");
   const growth =
@@ -296,7 +300,7 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
   });
   const metricBounds = scenario.metrics.flatMap((metric, index) => {
     const value = metrics[index]![1];
-    // A latency metric needs no bounds, because its coverage already reports the requests that it excludes.
+    // A latency metric needs no bounds, because `coverage` already reports the requests that the metric excludes.
     const needsBounds =
       done && !costs && unreached[index] === undefined && !coverage.some(([text]) => text === metric.text);
     const bounds = needsBounds ? computeBounds(metric, value, view) : costs?.[index]?.bounds;
@@ -346,9 +350,8 @@ function countMismatches({ counted, operations }: RunView): number {
 /**
  * Returns whether a run has checks but none of them applies.
  *
- * - Invariants are considered only if there are no other checks, because they also hold in a total outage and in an
- *   idle system.
- * - The result is false if a check was skipped for lack of a history, because such a run is not meant to be checked.
+ * - Invariants are ignored if there are other checks, because invariants hold even in a total outage or an idle system.
+ * - Returns false if a check was skipped because the run records no history. Such a run is not meant to be checked.
  */
 function hasOnlyInapplicableChecks(all: readonly CheckResult[]): boolean {
   const historyChecks = all.filter(({ name }) => !name.includes("/"));
@@ -393,8 +396,8 @@ function countEntries({ history, observer }: Cluster): Record<EntryType, number>
 }
 
 /**
- * Returns whether a run has a recovery verdict and all of its operations are reads. Consistency checks then pass
- * trivially, so the recovery verdict is more informative.
+ * Returns whether a run has a recovery verdict and all of its operations are reads. Consistency checks pass trivially
+ * in such a run, so the recovery verdict is more informative.
  */
 function isReadOnlyRecovery(view: RunView, recovery: Recovery | undefined): boolean {
   const { operations } = view;

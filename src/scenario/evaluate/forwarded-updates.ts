@@ -17,8 +17,8 @@ export interface ForwardedUpdate {
   /** A replica of the receiving store. */
   readonly to: NodeId;
   /**
-   * The update. If the outcome that the client saw says nothing about the receiving store, the update is marked as
-   * indeterminate (`info`) and gets its own process.
+   * The update. If the client's result does not reveal what happened in the receiving store, the update is marked as
+   * indeterminate (`info`) and gets its own history process.
    */
   readonly update: Operation;
   /** The reason why the outcome was made indeterminate, if it was. */
@@ -117,7 +117,7 @@ function merge(own: readonly Operation[], added: readonly Operation[]): readonly
 }
 
 interface Route {
-  /** The key prefix that identifies the data that clients see. */
+  /** The key prefix (see `keyNames`) of the store whose data this system's clients see. */
   readonly store: string;
   readonly targets: readonly { readonly store: string; readonly to: NodeId; readonly isMandatory: boolean }[];
 }

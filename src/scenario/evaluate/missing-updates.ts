@@ -95,11 +95,11 @@ export function traceUpdates(
 
 /**
  * Returns the updates that this store should have applied but never will. An update is expected here if it was
- * acknowledged or took effect in a store that shares a client with this one. A compare-and-set that failed in this
- * store or in an upstream call is expected only if it succeeded in another store.
+ * acknowledged, or if it took effect in a store that shares a client with this one. Exception: a compare-and-set that
+ * failed in this store or in an upstream call is expected only if it succeeded in another store.
  *
- * @param isFinal - Selects the receipts that cannot be rolled back. An update with any other receipt in this store is
- *   undecided, not missing.
+ * @param isFinal - Selects the receipts that cannot be rolled back. An update that has a non-final receipt in this
+ *   store is undecided, not missing.
  */
 export function findMissing(
   { updates, received, pending, coalesced, skipped, related }: StoreTrace,

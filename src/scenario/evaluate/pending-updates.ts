@@ -39,8 +39,8 @@ export function pendingUpdates(
     if (state === undefined) continue;
     for (const update of program.forwarding?.pendingWrites?.(state, cluster.nowUs) ?? []) {
       const { to, sentTo } = update;
-      // The update is gone if the receiver has restarted since it was sent, unless a response from the receiver's
-      // previous process can still trigger a redelivery.
+      // The update is gone if the receiver has restarted since it was sent. Exception: a response that the receiver
+      // sent before restarting is still in flight, and can trigger a redelivery.
       const isGone =
         sentTo &&
         cluster.nodes[sentTo.node]!.startedUs > sentTo.atUs &&
@@ -98,8 +98,8 @@ export function coalescedUpdates(
     .filter(([system]) => writtenStores(system, cluster).includes(store))
     .flatMap(([, own]) => findReplacements(own))
     .reverse();
-  // A replacement may itself have been replaced, which forms a chain. If several chains lead to the store, compare the
-  // earliest acknowledgment in each and keep the chain for which it is latest.
+  // A replacement may itself have been replaced, which forms a chain. A dropped write can have several chains that
+  // reach the store. Keep the most recent chain: the one whose earliest acknowledgment is latest.
   const chains = new Map<number, { readonly last: number; readonly firstAcknowledged: number }>();
   for (let hasChanged = true; hasChanged;) {
     hasChanged = false;
@@ -117,8 +117,8 @@ export function coalescedUpdates(
 }
 
 /**
- * Returns the writes that a cache replaced, each paired with its replacement. Skips a pair if the replacement is a
- * duplicate of a write that arrived before the dropped write.
+ * Returns the writes that a cache dropped, each paired with the write that replaced it. Skips a pair if the replacement
+ * is a duplicate whose original arrived before the dropped write.
  */
 function findReplacements(notes: readonly Note[]): (readonly [dropped: number, kept: number])[] {
   const firstArrival = new Map<number, number>();

@@ -162,8 +162,8 @@ function toCheckOutcome({ verdict, why, witness }: LevelResult, cluster: Cluster
 }
 
 /**
- * Returns the operation at which a witness (the evidence of a violation) becomes complete. Among the operations that
- * the witness's relations point to, this is the last to complete.
+ * Returns the operation that completes a witness (the evidence of a violation). This is the last operation to complete
+ * among the targets of the witness's `relations`.
  */
 function lastWitnessOperation({ operations, relations }: LevelWitness): Operation {
   const targets = relations.map(({ to }) => operations[to]!);

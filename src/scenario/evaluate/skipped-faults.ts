@@ -23,7 +23,7 @@ export interface SkippedFault {
   readonly isPartial?: true;
 }
 
-/** The first entry of `faults` that had no effect at any of its occurrences in a run. */
+/** The first entry of `faults` that had no effect on any occurrence in a run. */
 export interface SkippedFaultEntry extends Pick<SkippedFault, "text" | "why"> {
   /**
    * Whether no other fault had an effect either. A repair, such as `resume`, counts as part of the fault that it ends.
@@ -51,7 +51,7 @@ export function findSkippedFaults(scenario: Scenario, seed: string, cluster: Clu
     const first = skipped.get(entry) ?? { line: lineOf(scenario, entry), timeUs, text, why, count: 0 };
     skipped.set(entry, { ...first, count: first.count + 1 });
   };
-  // Skip the initial fault of a run with spare nodes, which is the crash that keeps the spares down.
+  // A run with spare nodes starts with an implicit crash fault that keeps the spares down. Skip that fault.
   for (const note of valuesOf(cluster.notes)
     .filter(({ fault }) => fault !== undefined)
     .slice(initial.length)) {

@@ -10,9 +10,9 @@ import { clientGroupsOf } from "../topology/systems.ts";
 const REAL_TIME_LEVELS = ["linearizable", "strict-serializable"];
 
 /**
- * Returns the scripted clients whose operations overlapped, but only if a session token or a passed check depends on
- * the order of those operations. A script looks like a single session, but an operation that overlaps another runs as a
- * separate process.
+ * Returns the scripted clients whose operations overlapped in time. A script looks like a single session, but an
+ * operation that overlaps another runs as a separate process. A client is returned only if its operation order matters,
+ * either to its session token or to a check that passed.
  */
 export function findSplitSessions(
   { document }: Scenario,

@@ -44,8 +44,8 @@ export function findStalledDeliveries(cluster: Cluster): StalledDeliveries[] {
 }
 
 /**
- * Adds to `unconfirmed` the at-most-once deliveries that have vanished: the sender is still waiting for a response, but
- * no consumer holds the message.
+ * Adds the lost at-most-once deliveries to each system's `unconfirmed` count. A delivery is lost if the sender is still
+ * waiting for a response, but no consumer holds the message.
  */
 export function withMissingDeliveries(discards: readonly Discards[], cluster: Cluster): Discards[] {
   const missing = new Map<string, number>();

@@ -12,7 +12,7 @@ type Nodes = Pick<Cluster, "nodes">;
 export interface Store {
   /** The name of the system, or undefined if the run has only one. */
   readonly name: string | undefined;
-  /** The names of the systems that its clients call. */
+  /** The names of the systems that clients call to reach this store. */
   readonly fronts: readonly (string | undefined)[];
   /** The consistency checks that apply to this store if the scenario lists no `checks`. */
   readonly defaultChecks: readonly string[];
@@ -21,7 +21,10 @@ export interface Store {
   /** The nodes that store the data visible to its clients: its own nodes, or those of the systems that it calls. */
   readonly replicas: ReadonlySet<NodeId>;
   readonly operations: readonly Operation[];
-  /** If set, the reason why these operations can prove a violation but not its absence. */
+  /**
+   * If set, a passing consistency check of these operations is reported as `unknown`, for this reason. A violation is
+   * still reported.
+   */
   readonly doubt?: string | undefined;
 }
 
@@ -106,8 +109,8 @@ export function workloadKinds(
 }
 
 /**
- * Returns the clients of systems that store data, since only their responses can contradict each other. Returns all
- * clients if there is no such system.
+ * Returns the clients of systems that store data, since only those systems can give contradictory responses. Returns
+ * all clients if there is no such system.
  */
 export function clientsOfStores(cluster: Nodes): ReadonlySet<NodeId> {
   const clients = cluster.nodes.filter(({ isReplica }) => !isReplica);

@@ -88,12 +88,13 @@ export function executedEntries(
 }
 
 /**
- * Returns the log that is expected to prevail in a store. This is the log of the latest leader. If that node no longer
- * leads, it is the log that shares the longest prefix with that node's log, with ties broken by length. Paused nodes
- * and the disks of crashed nodes are included.
+ * Returns the log that is expected to prevail in a store:
  *
- * `hasRival` is true if another replica may have committed entries that the returned log lacks, so that either log may
- * prevail.
+ * - If the latest leader still leads, its log.
+ * - Otherwise, the log that shares the longest prefix with that leader's log. Ties go to the longer log.
+ *
+ * The logs of paused nodes and on the disks of crashed nodes are candidates too. `hasRival` is true if another replica
+ * may have committed entries that the returned log lacks, so that either log may prevail.
  */
 function findFinalLog(
   members: readonly Node[],

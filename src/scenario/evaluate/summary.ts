@@ -37,7 +37,7 @@ export interface Summary extends Conclusion {
   readonly others: readonly Conclusion[];
 }
 
-/** A count for one system, with a phrase that identifies the system. */
+/** A count for one system, with a phrase that names the system, such as `in "orders"`. */
 type SystemCount = readonly [count: number, where: string];
 
 interface RunFacts {
@@ -49,7 +49,7 @@ interface RunFacts {
    * invariants.
    */
   readonly isIdle?: boolean;
-  /** The number of elections in each system that never had a leader. */
+  /** For each system that never had a leader, the number of elections that it held. */
   readonly failedElections?: readonly (readonly [count: number, system: string | undefined])[];
   /** The nodes that an admin command promoted, but that never took over. */
   readonly failedTakeovers?: readonly string[];
@@ -57,8 +57,8 @@ interface RunFacts {
   readonly splitSessions?: readonly string[];
   readonly recovery?: Recovery | undefined;
   /**
-   * The number of requests in flight at the end that have waited longer than any completed request of their kind.
-   * Undefined if not counted.
+   * The number of requests still in flight at the end that have waited longer than any completed request of the same
+   * client group and operation. Undefined if not counted.
    */
   readonly overdue?: number | undefined;
   /** If the run ends in a total outage, the time since which no request has succeeded. */
@@ -103,7 +103,7 @@ interface RunFacts {
   readonly isAboutChecks: boolean;
 }
 
-/** Availability below these thresholds is `degraded` and `failed`, respectively. */
+/** Availability below the first threshold is `degraded`. Below the second, it is `failed`. */
 const MIN_OK_AVAILABILITY = 0.99;
 const MIN_DEGRADED_AVAILABILITY = 0.5;
 
@@ -155,8 +155,8 @@ export function summarizeRun(facts: RunFacts): Summary {
     isHealthy ? unconfirmed : undefined,
     concludeSessions(facts),
     checksLead ? checks : undefined,
-    // The recovery verdict does not consider duplicate updates, and a permanent fault can keep causing them, so rank
-    // them above it.
+    // A permanent fault can keep causing duplicate updates, which the recovery verdict ignores. In that case, rank the
+    // duplicates above the verdict.
     recovery?.status === "ok" && facts.recovery?.kind === "recovered" && facts.recovery.hasLastingFault
       ? duplicates
       : undefined,
@@ -175,8 +175,9 @@ export function summarizeRun(facts: RunFacts): Summary {
           title: facts.lostUpdates ? "More updates may be lost" : "Number of lost updates unknown",
           detail: facts.whyLossIsUnknown,
         },
-    // Report a skipped check in two cases. If lost updates were not counted, nothing else shows that the data is
-    // unverified. If the same check ran for another store, its result could be mistaken to cover this store too.
+    // Report a skipped check in two cases:
+    // - Lost updates were not counted, so nothing else shows that the data is unverified.
+    // - The same check ran for another store, so a reader could assume that it covers this store too.
     concludeChecks(
       (facts.skippedChecks ?? []).filter(
         ({ name }) => facts.lostUpdates === undefined || facts.checks.some((check) => check.name === name),
@@ -219,7 +220,10 @@ const STATUSES: Readonly<Record<CheckVerdict, Conclusion["status"]>> = {
   inapplicable: "unknown",
 };
 
-/** Returns the label for a passed delivery check, whose name alone would suggest that everything was delivered. */
+/**
+ * Returns the label for a passed delivery check, such as "No update lost". The check's name alone would wrongly suggest
+ * that everything was delivered.
+ */
 export function labelOfCheck({ name, verdict }: Pick<CheckResult, "name" | "verdict">): string | undefined {
   return verdict === "valid" && Object.hasOwn(DELIVERY_CHECKS, name) ? PHRASES.get(name)![0] : undefined;
 }
@@ -393,8 +397,8 @@ function concludeUnflushed({ discards = [] }: RunFacts): Conclusion | undefined 
 }
 
 /**
- * Reports deliveries that never got a successful response. If lost updates were counted, skips senders with a
- * downstream store, because that count already covers their deliveries.
+ * Reports deliveries that never got a successful response. If `lostUpdates` was counted, skips the senders that have a
+ * downstream store, because `lostUpdates` already covers their deliveries.
  */
 function concludeUnconfirmed({ discards = [], lostUpdates }: RunFacts): Conclusion | undefined {
   const senders = discards.filter(
@@ -523,12 +527,13 @@ function concludeRequests(facts: RunFacts): Conclusion | undefined {
       detail,
     };
   const completed = succeeded + failed;
-  // A backlog lowers the status, but not the reported availability, which excludes requests in flight.
+  // With a backlog, requests in flight count as unsuccessful for the status. The reported availability always excludes
+  // them.
   const fraction = succeeded / (hasBacklog ? started : completed);
   // Overdue requests may never complete, and blocked clients send no further requests that could fail.
   const mayBeStuck = fraction >= MIN_OK_AVAILABILITY && overdue > 0;
   const isOk = fraction >= MIN_OK_AVAILABILITY && !mayBeStuck;
-  // A run that is short relative to the latency also ends with many requests in flight.
+  // Requests in flight need not mean overload: the run may just be short relative to the latency.
   const isCensored =
     hasBacklog &&
     succeeded / completed >= MIN_OK_AVAILABILITY &&

@@ -9,7 +9,7 @@ export interface Environment<Target> {
   read(reference: Reference<Target>): Value;
   /** Returns the environment for the operands of an operation. Default: this environment. */
   enter?(operation: Operation<Target>): Environment<Target>;
-  /** Receives the result of the binary operation for which `enter` returned this environment. */
+  /** Called on the environment that `enter` returned for a binary operation, with the result of that operation. */
   onResult?(value: Value, operands: readonly Value[]): void;
 }
 
@@ -53,7 +53,7 @@ function binary(operator: Operator, left: Value, right: Value): Value {
         ? undefined
         : false;
   if (left === undefined || right === undefined) return undefined;
-  // `none` is an ordinary value for a leader, a role or a result, but it is unordered.
+  // A leader, a role or a result can be `none`. It supports `==` and `!=` like any other value, but has no order.
   const areNumbers = typeof left === "number" && typeof right === "number";
   if ((operator === "==" || operator === "!=") && !areNumbers && !isInterval(left) && !isInterval(right))
     return (left === right) === (operator === "==");

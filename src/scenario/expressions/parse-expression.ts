@@ -4,8 +4,8 @@ import type { Expression, Kind, Operation, Operator } from "./expression.ts";
 import { tokenize, type CallToken, type Lexicon, type Token } from "./tokens.ts";
 
 /**
- * One use of the expression language, such as claims or costs: its names, its functions and its result. The resolvers
- * reject invalid input by throwing a `parseError`.
+ * Defines the names, functions and result type that are allowed in one kind of expression, such as a claim or a
+ * search's cost. `resolveName` and `resolveCall` reject invalid input by throwing a `parseError`.
  */
 export interface NameScope<Target> extends Lexicon {
   readonly result: "boolean" | "number";
@@ -14,9 +14,15 @@ export interface NameScope<Target> extends Lexicon {
   /** Resolves a variable, whose value is a number. Required if the scope has `names`, and also called for unknown names. */
   readonly resolveName?: (token: Token) => Target;
   readonly resolveCall?: (token: CallToken) => { readonly kind: Kind; readonly target: Target };
-  /** Returns the words that are values of a kind, or undefined if any word is. */
+  /**
+   * Returns the words that are valid values of a kind, such as the node names for `node`. Returns undefined if any word
+   * is valid.
+   */
   readonly valuesOf?: (kind: Kind) => readonly string[] | undefined;
-  /** Returns an error message if this use does not support an arithmetic operation. Operands are validated first. */
+  /**
+   * Returns an error message if this scope does not allow an arithmetic operation. Called for an operation's operands
+   * before the operation itself.
+   */
   readonly validateArithmetic?: (operation: Operation<Target>) => string | undefined;
 }
 
@@ -301,7 +307,10 @@ function exampleOf(kind: Kind): string {
   return `a ${kind}`;
 }
 
-/** Returns the error to throw while parsing. `suggestion` overrides the name in `accepted` that is nearest to `found`. */
+/**
+ * Creates the error to throw while parsing. The error suggests `suggestion` if it is set, and otherwise the name in
+ * `accepted` that is most similar to `found`.
+ */
 export function parseError(
   problem: string,
   { offset }: Pick<Token, "offset">,

@@ -5,7 +5,7 @@ import type { TextDiagnostic } from "../parse/diagnostic.ts";
 export type Token = { readonly offset: number; readonly text: string } & (
   | { readonly is: "number"; readonly kind: "number" | "duration" | "rate"; readonly value: number }
   | { readonly is: "word" }
-  /** A variable. It is not necessarily one of the known names. */
+  /** A variable name, which may be misspelled or unknown. The parser validates it. */
   | { readonly is: "name" }
   | { readonly is: "text"; readonly value: string }
   | { readonly is: "symbol" }
@@ -37,7 +37,7 @@ const NUMBER =
 const WORD = /[A-Za-z][A-Za-z0-9_/-]*/y;
 const NAME_CHARACTER = /[\w.[\]-]/y;
 const UNKNOWN_NAME = /[\w.[\]-]+(?: +(?!(?:and|or|not)\b)[A-Za-z][\w.[\]-]*)*/y;
-/** A number and a division sign. They start a rate, unless a variable follows. */
+/** Matches a number followed by `/`. This starts a rate such as `20/s`, or a division if a variable name follows. */
 const DIVIDEND = /((?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?)\s*\/\s*/y;
 const TEXT = /"([^"]*)"|'([^']*)'/y;
 const SYMBOL = /==|!=|<=|>=|[<>()+\-*/]/y;
@@ -81,7 +81,7 @@ function readToken(source: string, offset: number, { noun, names }: Lexicon): Re
   return err({ problem: `"${found}" is not allowed in a ${noun}`, offset, ...accepted });
 }
 
-/** Returns the longest of `names` that occurs at `offset` and is not the prefix of another word. */
+/** Returns the longest of `names` that occurs at `offset` as a whole word, with no further name characters after it. */
 function matchName(source: string, offset: number, names: readonly string[] = []): string | undefined {
   return names
     .filter((name) => name !== "" && source.startsWith(name, offset))

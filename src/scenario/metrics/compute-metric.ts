@@ -43,7 +43,10 @@ export function computeBounds(
   return findMetric(request.name)!.bounds?.(value, viewOf(request, run), tallyOf(request, run));
 }
 
-/** Returns the tally for a request in a run without a history. */
+/**
+ * Returns the tally (the aggregated counters) for the metric's clients and time span. Returns undefined if the run has
+ * a history or the metric uses no tally.
+ */
 function tallyOf(request: MetricRequest, { counted, cluster }: RunView): Tally | undefined {
   if (counted === undefined || !knownMetric(request.name)!.usesTally) return undefined;
   const tally = counted.tallyOf(partOfRequest(request, cluster.nodes));

@@ -42,9 +42,11 @@ export function timeUntilMetric(level: string, says: string): Metric {
 }
 
 /**
- * Returns the maximum of a measure in a view. If the view has a `level`, returns instead the first time in microseconds
- * at which the measure is in that range, or Infinity if it never is. Returns null if no node has the measure or the run
- * has not reached the view's span.
+ * Returns the maximum of a gauge (`measure`) in a view.
+ *
+ * - If `view.level` is set, returns instead the first time at which the gauge is in that range, in microseconds, or
+ *   Infinity if it never is.
+ * - Returns null if no node has the gauge, or if the run has not reached the view's time span.
  */
 function resultOf(view: RunView, measure: string): number | null {
   const { cluster, fromUs, untilUs, replicas, level, part, whole = view } = view;

@@ -14,7 +14,7 @@ interface KnownMetric {
   readonly readsRecovery: boolean;
   /** Whether the metric is the time until a gauge reaches a threshold given in the request. */
   readonly hasLevel: boolean;
-  /** Whether a run without a history must keep a tally for the metric. */
+  /** Whether a run without a history must keep a tally (aggregated operation counters) to compute the metric. */
   readonly usesTally: boolean;
   /** Whether the value from a tally is an estimate. */
   readonly isEstimated: boolean;

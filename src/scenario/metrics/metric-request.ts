@@ -26,12 +26,12 @@ export interface MetricRequest {
   readonly atMost?: number;
 }
 
-/** Returns whether the request requires a run that records its history. */
+/** Returns whether the metric can be computed only from a run that records its history. */
 export function requiresHistory({ name, number }: MetricRequest): boolean {
   return number !== undefined || knownMetric(name)!.needsHistory;
 }
 
-/** The nodes and times that a request may refer to. */
+/** The nodes and times that the clauses of a `MetricRequest` may refer to. */
 export interface MetricNames extends Readonly<Record<Scope, readonly string[]>> {
   /** The nodes of each system or client group, by name. */
   readonly members?: ReadonlyMap<string, readonly string[]>;
@@ -113,7 +113,7 @@ function unknownMetric(name: string): TextDiagnostic {
   };
 }
 
-/** Returns the unit to print after a metric's value. `text` must be a valid request. */
+/** Returns the unit to print after a metric's value. `text` must be a valid metric name, optionally with clauses. */
 export function unitOfMetric(text: string): Exclude<Unit, "1 or 0"> {
   const { unit } = knownMetric(metricNameOf(text))!;
   return unit === "1 or 0" ? "" : unit;
@@ -137,7 +137,7 @@ export function maxOfMetric(text: string): number {
   return isBooleanMetric(text) || isFractionMetric(text) ? 1 : Infinity;
 }
 
-/** Returns the metric's name in a request, without the clauses. */
+/** Returns the metric name without its clauses: `latency p99` for `latency p99 of c1`. */
 export function metricNameOf(text: string): string {
   return splitClauses(text, KEYWORDS).subject.trim().replaceAll(/\s+/g, " ");
 }
@@ -281,7 +281,7 @@ export function validateTimeSpan(fromUs = 0, toUs: number | undefined, untilUs: 
     : undefined;
 }
 
-/** Returns the time span and clients that a request selects. */
+/** Returns the time span and clients that a metric's clauses select. */
 export function partOfRequest(
   { of, fromUs = 0, toUs = Infinity }: MetricRequest,
   nodes: NamedNodes,

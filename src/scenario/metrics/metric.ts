@@ -33,8 +33,8 @@ export interface Metric {
   readonly scope?: Scope;
   compute(view: RunView): number | null;
   /**
-   * Computes the metric from the counters of a run without a history. If this method is absent, `compute` is also
-   * called for such runs, so it must then use only notes and counters.
+   * Computes the metric from the counters of a run without a history. If this method is absent, such runs call
+   * `compute` instead, which then must not depend on `RunView.operations`.
    */
   fromCounts?(tally: Tally, spanUs: number): number | null;
   /** Counts the requests that the metric covers. Defined only if it can exclude some. `tally` is passed for runs without a history. */
@@ -57,9 +57,9 @@ export interface Metric {
    */
   whyNone?(view: RunView): string | undefined;
   /**
-   * Bounds the true value if the end of the observation censors it. Returns undefined if `value` is exact, or if it is
-   * null and nothing is known. A comparison in a claim is unknown unless it has the same result for all values within
-   * the bounds.
+   * Returns bounds on the true value if `value` is censored, meaning that the observation ended too early to determine
+   * it. Returns undefined if `value` is exact, or if it is null and nothing is known. A comparison in a claim is
+   * decided only if it has the same result for all values within the bounds.
    */
   bounds?(value: number | null, view: RunView, tally?: Tally): Bounds | undefined;
   /** Whether the metric is derived from the recovery verdict, which requires backlog samples. */

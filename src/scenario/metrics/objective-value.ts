@@ -38,11 +38,12 @@ interface ObjectiveValue {
   /** The value in the metric's unit. */
   readonly value: number | null;
   /**
-   * The value if every request with an unknown outcome turns out as well as it can. In contrast, `value` assumes that
-   * such requests never complete and that each discarded message belongs to a different request.
+   * The optimistic value, which assumes the best outcome for every request whose outcome is unknown. In contrast,
+   * `value` is pessimistic: it assumes that those requests never complete, and that each discarded message belongs to a
+   * different request.
    */
   readonly bestCase?: number | null;
-  /** The requests that the value is computed from, if it includes their outcomes after the end of the run. */
+  /** The requests that the value is computed from. Set if requests in flight were followed past the end of the run. */
   readonly coverage?: Coverage;
   /** The reason why the value is worse than the completed requests suggest. */
   readonly note?: string;
@@ -53,8 +54,8 @@ interface ObjectiveValue {
 }
 
 /**
- * The metrics for the latency of asynchronous work. They are maxima, and a discarded message counts as infinitely late,
- * so a single discard exceeds any limit.
+ * The metrics that measure the latency of asynchronous work as a maximum message age. A discarded message counts as
+ * infinitely late, so a single discard exceeds any limit.
  */
 const BACKLOG_METRICS: ReadonlySet<string> = new Set(["queue-age max", "message-age max"]);
 const ERROR_BUDGET = "error-budget";
@@ -89,9 +90,9 @@ function isClientMetric(name: string): boolean {
  *
  * Trends at the end of the run do not affect the value (see `findTransient`).
  *
- * @param bounded - The metrics on which the same condition also sets a lower bound. If it bounds the availability of
- *   the same requests, failures are already limited, so a latency metric excludes failed requests. Likewise, if it
- *   bounds the availability of all clients, message ages exclude discarded messages.
+ * @param bounded - The metrics for which the same condition sets a minimum, such as `availability > 0.99`. A minimum
+ *   availability already limits failures, so a latency metric of the same requests then excludes failed requests. If
+ *   that minimum covers all clients, message age metrics also exclude discarded messages.
  */
 export function objectiveValue(
   request: MetricRequest,
@@ -174,8 +175,8 @@ function valueOfRequests(
   const isLatency = isLatencyMetric(request.name);
   const { view, endUs } = followUp(run, request);
 
-  // The follow-up continues past the end of the run, so its history includes later requests, which must be excluded.
-  // Without a history, the counters already exclude them.
+  // The follow-up run keeps generating requests after the original run's end. Exclude those from its history. A run
+  // without a history needs no filter, because its counters already exclude them.
   const started = run.counted === undefined ? { toUs: run.untilUs + 1, ...request } : request;
   const tail = { ...started, name: `${family} p99` };
   const coverage = computeCoverage(tail, view)!;
@@ -201,7 +202,8 @@ function valueOfRequests(
     const completed = { ...coverage, covered: requests - inFlight };
     if (inFlight === 0) return { value, coverage: completed, ...explain() };
     const overdue = countOverdue({ ...viewOf(started, view), whole: { ...view, untilUs: endUs } });
-    // Age alone does not show that a request is lost: its service time can be longer than the follow-up.
+    // An overdue request is not necessarily lost, because its service time can be longer than the follow-up run. Let
+    // the system drain and count the requests that still succeed.
     const late = overdue + unsent === 0 ? 0 : computeCoverage(tail, drain(view))!.covered - covered;
     const blocked = unsent * (1 - late / inFlight);
     const bestCase = (covered - discarded + Math.max(late, inFlight - overdue)) / (requests + blocked);
@@ -230,7 +232,8 @@ function valueOfRequests(
     ),
   };
   if (exceedsUnserved(statistic, covered + censored, lost)) return unbounded;
-  // Each unfinished or unsent request takes at least as long as the youngest of them has already waited.
+  // For the best case, assume that every unfinished or unsent request takes only as long as the most recent of them has
+  // already waited.
   const ageMs =
     (inFlight > 0 ? endUs - Math.min(run.untilUs, request.toUs ?? Infinity) : run.untilUs / 2) / 1000;
   const bestCase =
@@ -241,9 +244,12 @@ function valueOfRequests(
 }
 
 /**
- * Describes a trend at the end of a run that can still change a metric's objective value: a growing backlog, a filling
- * cache, or a reserve that is running out, such as a retry budget. Returns undefined if there is no such trend. Also
- * returns undefined if the metric has an explicit end time, is a recovery metric or is already infinite.
+ * Describes a trend at the end of a run that can still change a metric's objective value, such as a growing backlog, a
+ * filling cache or a retry budget that is running out. Returns undefined if:
+ *
+ * - there is no such trend,
+ * - the metric has an explicit end time or is a recovery metric, or
+ * - the value is already infinite.
  */
 export function findTransient(
   request: MetricRequest,
@@ -252,8 +258,8 @@ export function findTransient(
 ): string | undefined {
   if (!canChange(request) || value === Infinity) return undefined;
   const { measured, unmeasured } = findBacklog(request, run);
-  // If a backlog grows without affecting the metric (`unmeasured`), do not check queues and streams for stuck calls.
-  // The backlog already explains their slow deliveries.
+  // Choose the systems to check for stuck calls. Leave out queues and streams if a backlog grows without affecting the
+  // metric (`unmeasured`), because that backlog already explains their slow deliveries.
   const suspects = run.cluster.nodes.filter(
     ({ program }) => unmeasured === undefined || program.forwarding?.isAsync !== true,
   );
@@ -286,9 +292,11 @@ function canChange({ name, toUs }: MetricRequest): boolean {
 }
 
 /**
- * Returns the objective value of a metric that is the cost of a search. The value is null if a trend at the end of the
- * run can still change it (see `findTransient`). But if the metric is a latency or queue length and its backlog keeps
- * growing, the value is infinite, so that an overloaded configuration ranks last.
+ * Returns the objective value of the metric that a search minimizes.
+ *
+ * - For a latency or queue length metric whose backlog keeps growing, the value is infinite, so that an overloaded
+ *   configuration ranks last.
+ * - If any other trend at the end of the run can still change the value (see `findTransient`), it is null.
  */
 export function costValue(
   request: MetricRequest,
@@ -309,8 +317,8 @@ export function costValue(
 }
 
 /**
- * Returns whether the condition bounds the availability of all clients over the metric's time span. That availability
- * counts discarded messages, so the bound already limits them.
+ * Returns whether the search condition sets a minimum availability for all clients over the metric's time span.
+ * Discarded messages lower that availability, so the minimum already limits them.
  */
 function allowsDiscards(request: MetricRequest, bounded: readonly MetricRequest[]): boolean {
   return bounded.some(
@@ -320,8 +328,8 @@ function allowsDiscards(request: MetricRequest, bounded: readonly MetricRequest[
 }
 
 /**
- * Explains why discarded messages violate a limit on message age. Returns undefined if there are none or the condition
- * allows some.
+ * Explains why discarded messages violate a limit on message age. Returns undefined if no message was discarded, or if
+ * the search condition tolerates discards (see `allowsDiscards`).
  */
 function describeDiscards(
   request: MetricRequest,
@@ -411,7 +419,7 @@ interface MessageCounts {
   distinct: number;
   unconfirmed: number;
   /**
-   * The number of messages that the system may still discard. Counts the messages that it holds, the work in upstream
+   * The number of messages that the queue or stream may still discard: those that it holds, plus the work in upstream
    * systems and the client requests in flight.
    */
   queued: number;
@@ -467,9 +475,11 @@ function countMessages(system: string, timeUs: number, { cluster, untilUs }: Run
 }
 
 /**
- * Estimates how many requests blocked closed-loop clients would have sent in the metric's time span (coordinated
- * omission). A client counts as blocked if its request never completes. For a latency metric, a client also counts as
- * blocked if its request started in the first half of the run and was still in flight at the end.
+ * Estimates how many more requests closed-loop clients would have sent in the metric's time span if they had not been
+ * blocked (coordinated omission). A client counts as blocked in these cases:
+ *
+ * - Its request never completes.
+ * - For latency metrics only: its request started in the first half of the run and was still in flight at the end.
  */
 function countUnsent(request: MetricRequest, isLatency: boolean, run: RunView): number {
   const { of, fromUs = 0, toUs = Infinity } = request;

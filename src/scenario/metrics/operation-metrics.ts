@@ -234,7 +234,7 @@ function latencyMetric(f: string | undefined, statistic: string): Metric {
       if (value === null || inFlight === 0) return undefined;
       if (isCensored(coverage)) {
         const { fraction = 1 } = STATISTICS[statistic]!;
-        // The margin absorbs rounding when the percentile is exactly the slowest success.
+        // Subtract 1e-9 so that rounding cannot push the rank past the slowest successful request.
         const rank = Math.max(0, fraction * (covered + inFlight) - 1e-9);
         return inFlightBounds(value, rank > covered ? Infinity : quantileMs(rank / covered, view, tally));
       }

@@ -16,14 +16,14 @@ import { clientGroups } from "./recovery/recovery-evidence.ts";
 import { STATISTICS } from "./summary-statistics.ts";
 
 /**
- * The largest fraction of requests that can go unserved before a statistic such as the mean counts as infinite. Does
- * not apply to percentiles.
+ * If more than this fraction of requests goes unserved, a latency statistic such as the mean counts as infinite.
+ * Percentiles use their own rank instead.
  */
 const MAX_UNSERVED = 0.01;
 
 /**
- * Counts the requests in the view that have been in flight longer than any request of their kind took to succeed or
- * fail. If `f` is set, counts only requests of that operation type.
+ * Counts the overdue requests in the view: those that have been in flight much longer than any request of the same
+ * client group and operation took to complete. If `f` is set, counts only that operation type.
  */
 export function countOverdue(view: RunView, f?: string): number {
   const { fromUs, untilUs, whole = view } = view;
@@ -91,8 +91,8 @@ function seriesOf({ cluster, clients }: RunView, f: string | undefined): Request
 }
 
 /**
- * Returns a message that a metric is undetermined because requests are still in flight. Returns undefined unless these
- * requests could more than double the number of failures.
+ * Returns a message that a metric is unknown because `undecided` requests are still in flight. Returns undefined if
+ * `undecided` is at most `failed`, since those requests can then at most double the number of failures.
  */
 export function describeUndecided(undecided: number, failed: number): string | undefined {
   return undecided > failed

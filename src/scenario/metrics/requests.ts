@@ -12,7 +12,7 @@ interface Request {
   /** Undefined while the request is in flight. */
   endUs: number | undefined;
   isSuccess: boolean;
-  /** See `ClientEntry.spent`. */
+  /** The request's latency breakdown. See `ClientEntry`. */
   spent: readonly number[] | undefined;
 }
 

@@ -14,7 +14,7 @@ export function skippedFaultReasons(cluster: Cluster): Map<number, string> {
     const clients = note.nodes
       .map((node) => cluster.nodes[node]!)
       .filter(({ program }) => program.client?.onLoad);
-    // The same rate can be divided among clients in several ways, with different rounding errors.
+    // Allow for rounding, because the fault's rate is divided among the clients.
     const isSame = clients.every((client) =>
       loadOf(client)?.rate?.every(([, own]) => Math.abs(own * clients.length - perUs) <= 1e-12 * perUs),
     );

@@ -72,7 +72,7 @@ export const sloMetrics: readonly Metric[] = [
       return `counted from the fault at ${formatInstant(found.triggerUs)}, not from an earlier fault or load change; ${rates}`;
     },
     ...rightCensored((view) => {
-      // Any of the faults may still trigger the alert, so only the time since the last one is certain.
+      // Any of the faults may turn out to be the alert's trigger, so the lower bound is the time since the last fault.
       const last = faultsOf(view).at(-1);
       const sampledUs = valuesOf(view.cluster.samples.taken).at(-1)?.timeUs;
       const isAwaited = groupsOf(view.cluster).length > 0 && detectionOf(name, view) === undefined;
@@ -80,7 +80,8 @@ export const sloMetrics: readonly Metric[] = [
     }),
     whyUnknown(view) {
       const found = detectionOf(name, view);
-      // Requests that fail later cannot make an alert fire earlier, but they can trigger one that has not fired.
+      // Requests in flight that fail later cannot make an alert fire earlier. They matter only if the alert has not
+      // fired yet.
       if (found === undefined) return whyBudgetIsUnknown(view);
       if ("advice" in found) return `${found.reason}. ${found.advice}`;
       if (found.delayUs === -Infinity) return "the alert fires without a fault or load change";
@@ -135,8 +136,8 @@ function findDetection(alertName: string, view: RunView): Detection | Stop | und
   const uncaused = { delayUs: -Infinity, atUs, triggerUs: Infinity };
   if (faults.length === 0) return uncaused;
   const startsUs = Array.from(new Set(faults.map(({ fromUs }) => fromUs))).filter((us) => us < atUs);
-  // Bisect for the shortest prefix of the faults that fires the alert, where -1 is the empty prefix. The run itself
-  // shows that the full list does.
+  // Use binary search to find the shortest prefix of the faults that fires the alert. Index -1 means no faults. The
+  // full list is known to fire it, because the run itself did.
   let [low, high] = [-1, startsUs.length - 1];
   while (low < high) {
     const middle = (low + high) >> 1;
@@ -144,8 +145,8 @@ function findDetection(alertName: string, view: RunView): Detection | Stop | und
     // Give the control run twice the observed delay to fire the alert. Otherwise, a later fault that makes the alert
     // fire only slightly earlier would count as its trigger.
     const untilUs = startUs + 2 * (atUs - startUs);
-    // Also remove faults that had no effect in the run or that start after its end. In the control run, they could take
-    // the place of the removed faults.
+    // Also remove the faults that had no effect in the run or that start after its end. Once other faults are removed,
+    // these could take effect and fire the alert instead.
     const later = disturbancesOf(cluster, view.untilUs).filter(
       ({ fromUs }) => middle < 0 || fromUs > startUs,
     );
@@ -204,8 +205,8 @@ function whyBudgetIsUnknown(view: RunView): string | undefined {
     .map((group) => {
       const clients = new Set(group.nodes.map(({ id }) => id));
       const undecided = isCensored(group) ? group.inFlight : countOverdue({ ...view, clients });
-      // Compare the undecided requests with the number of failures at which this group would match the highest burn
-      // rate of any group.
+      // The worst group determines the metric. So this group's undecided requests matter only if they outnumber the
+      // failures that it would need to match the highest burn rate.
       return describeUndecided(undecided, Math.round(burnRate * (1 - group.slo) * group.covered));
     })
     .find((why) => why !== undefined);

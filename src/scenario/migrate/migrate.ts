@@ -44,7 +44,7 @@ interface Rename {
 /** The state of one pass over a YAML text. */
 interface Pass {
   readonly yaml: YamlText;
-  /** The whole scenario as plain data, also when `yaml` holds only the value of one setting. */
+  /** The whole scenario as plain data, even if `yaml` holds only the value of one setting. */
   readonly data: unknown;
   /** Whether to apply `Rule.text`. */
   readonly rewritesText: boolean;
@@ -75,8 +75,9 @@ export function migrateScenario(yaml: YamlText): Result<Migration, readonly Inpu
 }
 
 /**
- * Converts the path and value of a setting, such as `services.api.slots=4`. Version 2 settings are returned unchanged, and so are
- * metrics and claims, whose names are ambiguous.
+ * Converts the path and value of a setting, such as `services.api.slots=4`. Version 2 settings are returned unchanged.
+ * Metric names and claim expressions are never converted, because a name such as `throughput` is valid in both
+ * versions.
  *
  * @param data - The scenario as plain data, in either version.
  */
@@ -85,7 +86,10 @@ export function migrateSetting([name, value]: SettingText, data: unknown): Setti
   return [path, migrateValueText(value, rule, { data, rewritesText: false })];
 }
 
-/** Replaces the errors that version 1 names cause in a version 2 scenario with errors that name their replacements. */
+/**
+ * Improves the errors of a version 2 scenario that still uses version 1 names. Each error at an old name is replaced
+ * with one that gives the new name.
+ */
 export function explainOldNames(errors: readonly InputError[], { text, file }: YamlText): InputError[] {
   // Settings have modified the parsed document, so parse the original text again.
   const parsed = parseYaml(text, file);
@@ -237,7 +241,10 @@ function visitParam(param: unknown, pass: Pass): void {
   for (const value of values) visitSettingValue(value, setting.rule, pass);
 }
 
-/** Converts the `with` of a claim. An earlier setting can change the program that a later one refers to. */
+/**
+ * Converts the settings in a claim's `with`. They are processed in order, because an earlier setting can change a
+ * system's `program`, which determines how later settings are converted.
+ */
 function visitSettings(map: unknown, pass: Pass): void {
   let { data } = pass;
   for (const { key, value } of entriesOf(map)) {
@@ -380,7 +387,9 @@ const resolve = (node: unknown, { targets }: YamlText): unknown => (isAlias(node
 
 const childOf = (map: unknown, key: string): unknown => (isMap(map) ? map.get(key, true) : undefined);
 
-/** The parser has already rejected keys that are not scalars. */
+/**
+ * Returns the entries of a map. The cast is safe, because the parser has already rejected keys that are not scalars.
+ */
 const entriesOf = (map: unknown): Pair<Scalar>[] => (isMap(map) ? (map.items as Pair<Scalar>[]) : []);
 
 /** Returns the value of a scalar, or the node itself for a collection. */

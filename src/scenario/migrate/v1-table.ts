@@ -14,11 +14,14 @@ export interface Rule {
   readonly values?: Readonly<Record<string, string>>;
   /** Rewrites a check name, which is a scalar or the only key of a map. */
   readonly check?: (text: string) => string;
-  /** Rewrites a metric or an expression. Must not run twice, because `throughput` has another meaning in version 2. */
+  /**
+   * Rewrites a metric or an expression. Must not run twice on the same text, because `throughput` has a different
+   * meaning in version 2.
+   */
   readonly text?: (text: string) => string;
   /**
-   * Marks an entry of `params` or a map of settings. The rule for each of their values depends on the path that the
-   * value is for.
+   * Marks an entry of `params`, or a map of settings such as a claim's `with`. Both hold values for other paths in the
+   * scenario, so each value is converted with the rule of its target path.
    */
   readonly kind?: "param" | "settings";
   /** Chooses the rule for a map by its contents. `get` returns the value of one of its keys. */

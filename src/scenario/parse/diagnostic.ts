@@ -20,8 +20,8 @@ export interface Diagnostic {
   /** The key that is missing from the map at `path`. */
   readonly missing?: string;
   /**
-   * Returns a hint about where the name belongs, if none of `names` is close. It is expensive, so it is called only for
-   * reported diagnostics.
+   * Returns a hint to append to the message, such as where a misplaced key belongs. Used only if there is no similar
+   * name to suggest. It is a function because it is expensive and many diagnostics are never reported.
    */
   readonly elsewhere?: () => string | undefined;
 }

@@ -19,8 +19,8 @@ export interface ParseOptions {
    */
   readonly readLesson?: (path: string) => string | undefined;
   /**
-   * The plain data of the text, if it has already been parsed. Without settings or errors, the text is then not parsed
-   * again.
+   * The plain data of the text, if it has already been parsed. If there are no settings and the data is valid, the text
+   * is not parsed again.
    */
   readonly data?: unknown;
   /** The `Scenario.original` of the scenario that this text was edited from. */
@@ -54,7 +54,8 @@ export function parseScenario(
   if (!migrated.ok) return migrated;
   const parsed = parseCurrentVersion(migrated.value.yaml, options);
   if (!parsed.ok) return err(parsed.error.map(migrated.value.locate));
-  // The conversion can move lines, and reports refer to the user's file.
+  // Take the faults' line numbers from the original text. The conversion can move lines, and reports must refer to the
+  // user's file.
   if (valueAtPath(read.value.data, ["faults", "length"]) === parsed.value.document.faults.length)
     recordFaultLines(parsed.value, read.value);
   return parsed;
@@ -75,7 +76,8 @@ export function migrateSource(
   const { text, claimsElsewhere, params } = parsed.value;
   const original = readYaml(source, file);
   if (original.ok && original.value.text === text) return ok(undefined);
-  // One old key can have several new names, so a claim or a parameter that switches between them cannot be converted.
+  // The new name of a key can depend on a value, such as the system's `program`. A claim or parameter that changes that
+  // value may not be convertible, so validate every variant.
   const variants = [
     ...claimsElsewhere.map(({ set }) => set),
     ...params.flatMap(({ name, choices = [] }) => choices.map((choice) => [[name, choice] as const])),

@@ -114,7 +114,6 @@ interface ExpansionState {
   nodes: number;
   readonly within: Set<unknown>;
   readonly anchors: Map<string, unknown>;
-  /** Duplicate keys. */
   readonly repeated: Scalar[];
   readonly targets: Map<unknown, unknown>;
 }

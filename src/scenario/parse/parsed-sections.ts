@@ -4,8 +4,8 @@ import { clientGroupsOf, systemsOf, type ClientGroup, type System } from "../top
 import type { ScenarioData } from "./yaml-text.ts";
 
 /**
- * The sections that parsed successfully. `workload` is also absent if the scenario has none. Invalid faults are
- * undefined, so that the others retain their indexes.
+ * The sections that parsed successfully. `workload` is also absent if the scenario has none. An invalid entry of
+ * `faults` is undefined, so that the other entries keep their indexes.
  */
 export type Sections = Partial<Omit<ScenarioDocument, "faults">> & {
   readonly faults?: readonly (FaultEntry | undefined)[];
@@ -43,7 +43,10 @@ export function nodesOf(sections: Sections, yaml: ScenarioData): Nodes {
   };
 }
 
-/** Returns the systems that a selector can refer to: that of the named node, the named system, or else all systems. */
+/**
+ * Returns the systems that a node selector can refer to. If the selector names a system or one of its nodes, this is
+ * that system. Otherwise, as for `leader`, it is all systems.
+ */
 export function systemsSelectedBy(word: string, { systems }: Pick<Nodes, "systems">): readonly System[] {
   const [group] = word.split(".");
   const own = systems.filter(({ name, replicas }) => name === group || replicas.includes(word));

@@ -10,7 +10,7 @@ import { DEFAULT_PROGRAM } from "../../services/index.ts";
 const RESIZE_HINT =
   'list spare nodes in "initiallyDown" and add them with "restart", or remove nodes with "crash"';
 
-/** Alternatives to features of other tools that Lightcone offers neither as a setting nor as a fault. */
+/** Hints for features that users know from other tools, but that Lightcone has neither as a setting nor as a fault. */
 const FEATURE_HINTS: ReadonlyMap<string, string> = new Map([
   ["autoscale", `there is no autoscaler, so ${RESIZE_HINT}`],
   ["errorRate", 'there is no such setting, but a "packet-loss" fault drops a fraction of the messages'],
@@ -129,8 +129,9 @@ export function unknownKey(path: Path, data: unknown): Diagnostic {
 }
 
 /**
- * If `map` is the path of the `to` of a `reconfigure` fault, returns the entries of `section` that the fault targets.
- * Returns undefined for any other path, or if the fault also targets something outside `section`.
+ * Returns the names of the services or client groups (`section`) that a `reconfigure` fault targets. `map` must be the
+ * path of the fault's `to` key. Returns undefined for any other path, or if the fault also targets something outside
+ * `section`.
  */
 function reconfigureTargets(section: "services" | "clients", map: Path, data: unknown): string[] | undefined {
   if (map.length !== 3 || map[0] !== "faults" || map[2] !== "to") return undefined;
@@ -173,7 +174,8 @@ function misplacedKeyHint(path: Path, data: unknown): string | undefined {
 /** Names the programs that have this option, such as `single-node` for `cdc` on a service. */
 function otherProgramHint(path: Path): string | undefined {
   const key = String(path.at(-1));
-  // A key nested inside an option, such as `healthCheck`, is not itself a program option.
+  // Give this hint only for a key at the level of a system's options, not for a key nested inside an option such as
+  // `healthCheck`.
   const map = path.slice(0, path.at(-2) === "options" ? -2 : -1);
   if (map.length !== (path[0] === "services" ? 2 : path[0] === "cluster" ? 1 : -1)) return undefined;
   const owners = programsWith(key);
@@ -203,7 +205,7 @@ function wrongType(path: Path, expected: string, data: unknown): Diagnostic {
   const noun = (examples && title) ?? NOUNS[expected] ?? expected;
   const keys = expected === "object" ? keysAt(path, data) : [];
   const accepted = keys.length === 0 ? noun : `${noun} with keys from { ${keys.join(", ")} }`;
-  // The entries of a mix are weights, so percentages keep their meaning as plain numbers.
+  // In a `mix`, suggest `30` for `30%`. The entries are weights, so the meaning is the same.
   const weight = path.at(-2) === "mix" ? /^([\d.]+) ?%$/.exec(String(valueAtPath(data, path))) : null;
   return {
     path,
@@ -286,7 +288,8 @@ function wrongUnion(
   const forms = issue.errors.map((issues) => ({ issues, depth: depthOf(issues) }));
   const best = forms.reduce((a, b) => (b.depth > a.depth ? b : a));
   const examples = schemasAt(path, data).flatMap((form) => (form.type === "array" && form.examples) || []);
-  // An example shows the shape of a nested list better than the error at one of its levels.
+  // For a list, show complete examples as the accepted values. They explain a nested list's shape better than the
+  // expected type at one level.
   const explain = (one: Issue): Diagnostic[] =>
     toProblems([one], path, data).map((problem) =>
       examples.length === 0 || one.code === "custom"
@@ -392,7 +395,10 @@ function customIssueToDiagnostic(
   };
 }
 
-/** Returns a hint if the JSON value `found` belongs under a different key than this numeric one. */
+/**
+ * Returns a hint if a numeric setting was given a value that belongs under a different key, such as `zipf(1)` under
+ * `keys`. `found` is the value as JSON.
+ */
 function numberHint(key: Path[number] | undefined, found: string): string | undefined {
   if (key === "keys" && /^(\{|"(zipf|uniform))/i.test(found)) return KEY_DISTRIBUTION_HINT;
   const mode = key === "acks" ? /^"(async|sync|semi-sync|all)"$/.exec(found)?.[1] : undefined;

@@ -10,8 +10,9 @@ const ARRIVALS: readonly number[] = [
 ];
 
 /**
- * Returns the distinct pairs of a fault kind and a message type that was delivered or dropped while the fault was
- * active, such as `crash × AppendEntries`. Requires a run with a trace.
+ * Returns the distinct combinations of fault kind and message type that a run covered, such as `crash × AppendEntries`.
+ * A combination is covered if such a message was delivered or dropped while such a fault was active. Requires a run
+ * with a trace.
  */
 export function faultMessagePairs({ notes, kernel: { trace }, tagNames }: Cluster): readonly string[] {
   const pairs = new Set<string>();

@@ -7,8 +7,8 @@ export type RunLimits = Scenario["limits"];
 export const LIMIT_CHECK_INTERVAL = 2_000;
 
 /**
- * Number of pending events that any run may have, in addition to its allowance per operation. Large clusters and long
- * latencies need this many.
+ * The number of pending events that any run may have, in addition to its allowance per operation. The value is high
+ * enough for large clusters and long latencies.
  */
 const BASE_PENDING_EVENTS = 100_000;
 
@@ -29,9 +29,9 @@ export function nextLimitCheck(events: number): number {
 /**
  * Describes the limit that a run has exceeded, if any.
  *
- * If each request triggers several others, pending events grow exponentially and consume memory, while the event limit
- * would take minutes to reach. Pending events are therefore also limited relative to the number of operations started.
- * A long queue stays within that limit, because each queued request is an operation.
+ * Pending events are limited relative to the number of operations started. This catches request amplification: if each
+ * request triggers several others, pending events grow exponentially and use up memory long before the event limit is
+ * reached. A long queue does not trigger this limit, because each queued request is an operation.
  */
 export function findExceededLimit(
   { limits }: { readonly limits: RunLimits },

@@ -101,8 +101,8 @@ export interface RunResult {
   /** Default checks that were skipped, if any, with the reason. They do not affect the verdict. */
   readonly skippedChecks?: readonly CheckResult[];
   /**
-   * The reason for each null metric, if known. For an unfinished run or a search, the only reason reported is that the
-   * run did not reach a time that the metric needs.
+   * For each metric whose value is null, the reason, if known. An unfinished run or a run in a search reports only one
+   * kind of reason: the run did not reach a time that the metric needs.
    */
   readonly whyUnknown?: Readonly<Record<string, string>>;
   /** Caveats by metric, such as an assumption behind the value. */
@@ -165,7 +165,9 @@ export function createRun(scenario: Scenario, options: RunOptions = {}): Run {
 }
 
 /**
- * Returns what a single run must record for a complete result. Time series are omitted, because only the web app shows them. */
+ * Returns the recording options that give a complete `RunResult` for a single run. Time series are omitted where
+ * possible, because only the web app shows them.
+ */
 export function singleRunRecording({ document }: Scenario): Pick<RunOptions, "record" | "analyzesRecovery"> {
   return document.run.record === "metrics" ? { record: "least", analyzesRecovery: true } : {};
 }

@@ -4,7 +4,10 @@ import type { workloads } from "../../workloads/index.ts";
 import { STATE_CONDITION_EXAMPLES } from "../validate/state-condition.ts";
 import { operationSchemaFor } from "./fault-schema.ts";
 
-/** Conditions are parsed after the schema is applied, when the roles are known. See `parseStateCondition`. */
+/**
+ * A condition as plain text. `parseStateCondition` parses it after schema validation, once the program's roles are
+ * known.
+ */
 const condition = z.string().meta({ title: "a condition", forms: STATE_CONDITION_EXAMPLES });
 
 const conditions = z.array(condition).default([]);

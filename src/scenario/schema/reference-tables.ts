@@ -11,7 +11,10 @@ export function describeSection(name: string, schema: JsonSchema, required: bool
   return [`## ${code(name)}`, "", intro, "", ...written, ...describeForms(name, forms)];
 }
 
-/** Returns the distinct object schemas of a schema: itself, its list items, its record values, or its union members. */
+/**
+ * Returns the distinct object schemas that a schema describes: the schema itself, or else those of its list items,
+ * record values or union members.
+ */
 function formsOf(schema: JsonSchema): readonly JsonSchema[] {
   const members = schema.oneOf ?? schema.anyOf;
   if (members !== undefined)

@@ -253,7 +253,8 @@ type ClientsForm = z.ZodObject<{
 }>;
 
 /**
- * Returns the schema of a workload as a `clients` entry, which is named by its key and specifies the system to call.
+ * Returns the schema of a `clients` entry for one kind of workload. It has the workload's keys except `clients`, plus
+ * `calls`, `discovery` and `count`.
  */
 function clientsForm(schema: z.ZodType): ClientsForm {
   const { clients: _, ...shape } = (schema as z.ZodObject).shape;

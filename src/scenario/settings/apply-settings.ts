@@ -18,12 +18,12 @@ import { withLineEndsOf } from "../edit/yaml-edit.ts";
 import { readYaml, type YamlText } from "../parse/yaml-text.ts";
 
 /**
- * Applies settings to a scenario in order. This happens before validation, so their values are validated like any
- * other.
+ * Applies settings to a scenario in order. This happens before validation, so the new values are validated like those
+ * in the file.
  *
- * A setting's path must name a parameter, exist in the scenario, or be defined by the format. A path may be rejected
- * only because the scenario itself has errors. If it has any, the rejected settings are skipped so that validation
- * reports those errors instead.
+ * A setting's path must name a parameter, exist in the scenario, or be defined by the format. An error in the scenario
+ * itself can make a valid path look invalid. So if the scenario has errors, rejected settings are skipped, and
+ * validation reports the scenario's errors instead.
  */
 export function applySettings(
   yaml: YamlText,
@@ -48,7 +48,10 @@ export function applySettings(
   return edited.ok ? ok({ edited: edited.value, settings }) : edited;
 }
 
-/** Returns whether validation is certain to reject a parameter's path or a section that no setting has changed. */
+/**
+ * Returns whether the scenario has errors that the settings did not cause: an invalid section that no setting changed,
+ * or a parameter with an unknown path.
+ */
 function hasOwnErrors(data: unknown, settings: readonly Setting[]): boolean {
   const { sections } = scenarioFormat();
   const isMalformed = ([name, value]: [string, unknown]): boolean =>

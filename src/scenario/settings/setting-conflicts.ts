@@ -105,7 +105,10 @@ function overlaps(a: Path, b: Path): boolean {
   return a.every((part, index) => index >= b.length || String(part) === String(b[index]));
 }
 
-/** Returns whether setting `later` completely overwrites the YAML `text` that was set at `earlier`. */
+/**
+ * Returns whether a setting at the path `later` overwrites everything that an earlier setting wrote. The earlier
+ * setting has the path `earlier` and the YAML value `text`.
+ */
 function replaces(later: Path, earlier: Path, text: string): boolean {
   if (!overlaps(later, earlier)) return false;
   let value = parseSettingValue(text);

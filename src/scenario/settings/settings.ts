@@ -39,8 +39,8 @@ export function isKnownPath(yaml: Pick<ScenarioData, "data">, path: Path): boole
 }
 
 /**
- * Returns whether the path leads into an undefined system or client group. These can only be added whole, so such a
- * path indicates a misspelled name.
+ * Returns whether the path leads into a system or client group that the scenario does not define. A setting can add one
+ * only as a whole, so such a path indicates a misspelled name.
  */
 function isPartOfUnknownSystem(yaml: Pick<ScenarioData, "data">, path: Path): boolean {
   const [section] = path;
@@ -93,7 +93,10 @@ function nearestIndex(index: number, list: unknown): Path | undefined {
   return Array.isArray(list) && list.length > 0 ? [Math.min(index, list.length - 1)] : undefined;
 }
 
-/** Finds the key of the map at `path` that `key` stands for: itself, a synonym, a near match, or the same key one level down. */
+/**
+ * Finds the key that `key` probably means in the map at `path`. Tries, in order: `key` itself, a synonym, a similar
+ * spelling, and the same key one level down.
+ */
 function nearestKeys(key: string, path: Path, data: unknown): Path | undefined {
   const map = valueAtPath(data, path);
   const known = [...Object.keys(isRecord(map) ? map : {}), ...keysAt(path, data)];

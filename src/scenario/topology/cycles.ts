@@ -48,16 +48,17 @@ interface Source {
 /** Number of periods of a cycle that an observation must span to average over it. */
 const MIN_CYCLES = 10;
 /**
- * The longest repeating pattern of two periodic sources to consider, in events of the slower source. In a longer
- * pattern, those events are spread almost evenly over the phases of the faster source.
+ * Two periodic sources line up in a repeating pattern. This is the longest pattern to consider, counted in events of
+ * the slower source. In longer patterns, those events are spread almost evenly over the faster source's period, so
+ * phase hardly matters.
  */
 const MAX_PATTERN_EVENTS = 10;
 /**
- * Two rates produce a beat (a slow drift in and out of phase) only if their joint pattern repeats at least this many
- * times per beat.
+ * Two rates produce a beat (a slow drift in and out of phase) only if the beat is at least this many times longer than
+ * their repeating pattern.
  */
 const MIN_PATTERNS_PER_BEAT = 100;
-/** A smaller relative difference between two rates is floating-point error. */
+/** Two rates count as equal if their relative difference is below this, which allows for floating-point error. */
 const RATE_EPSILON = 1e-14;
 
 /** Returns the cycles that the systems declare, slowest first. */
@@ -119,11 +120,11 @@ function beatsOf({ document }: Scenario): Cycle[] {
 }
 
 /**
- * Describes closed-loop clients whose phase relative to another periodic source changes too slowly for a run of
- * `untilUs`.
+ * Describes closed-loop clients that stay nearly in phase with another periodic source, so that a run of `untilUs` is
+ * too short to average over their beat (see `beatsOf`).
  *
- * @param cyclesUs - The measured time between the requests of one client, for each closed-loop group with a regular
- *   cycle.
+ * @param cyclesUs - For each closed-loop group that sends at regular intervals, the measured time between the requests
+ *   of one client.
  */
 export function findClosedLoopBeat(
   { document }: Scenario,

@@ -17,8 +17,9 @@ export function publishedTo(stores: readonly Node[], cluster: Nodes): (readonly 
 }
 
 /**
- * Returns the sets of replicas that must converge. Stores that share clients, or that publish to each other, form one set if they
- * receive the same writes. Otherwise they may differ by design, and each store's replicas are only compared with each other.
+ * Returns the sets of replicas that must converge. Stores that share clients, or that publish changes to each other,
+ * form one set if they receive the same writes. Stores that receive different writes may differ by design, so each of
+ * them forms its own set.
  *
  * @param writers - The systems that clients send writes to.
  */

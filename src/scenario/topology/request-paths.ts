@@ -14,8 +14,8 @@ export function writtenStores(group: string | undefined, { nodes }: Nodes): (str
 }
 
 /**
- * Returns whether `probability` or `only` lets a client's write bypass every store. A missing write is then not
- * necessarily lost.
+ * Returns whether a client's write can bypass every store, because a call on its path has a `probability` below 1 or is
+ * limited to reads (`only: reads`). In that case, a write that is missing from the stores is not necessarily lost.
  */
 export function hasUnstoredWrites({ nodes }: Nodes, clients?: ReadonlySet<NodeId>): boolean {
   const fronts = calledSystems({ nodes: nodes.filter(({ id }) => clients?.has(id) !== false) });

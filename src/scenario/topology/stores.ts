@@ -18,8 +18,8 @@ export function calledReplicas(cluster: Nodes): readonly Node[] {
 }
 
 /**
- * Returns a system's replicas if it stores data, or else those of the nearest downstream stores. Falls back to its own
- * replicas if there are none.
+ * Returns the replicas that hold a system's data: its own replicas if it is a store, otherwise the replicas of the
+ * nearest downstream stores. If it reaches no store, returns its own replicas.
  */
 export function dataReplicasOf(group: string | undefined, { nodes }: Nodes): readonly Node[] {
   const own = membersOf(group, nodes);
@@ -33,7 +33,10 @@ export function reachableStores(group: string | undefined, { nodes }: Nodes): re
   return [membersOf(group, nodes), ...downstreamSystems(group, nodes, () => false)].filter(storesData);
 }
 
-/** Returns the systems that clients call. In a single-system run, that system's name is undefined. */
+/**
+ * Returns the names of the systems that clients call. A single-system run yields `[undefined]`, because its system has
+ * no name.
+ */
 export function entrySystemsOf({ nodes }: Nodes): (string | undefined)[] {
   return Array.from(new Set(nodes.flatMap(({ isReplica, spec }) => (isReplica ? [] : [spec.calls]))));
 }

@@ -10,7 +10,7 @@ export interface System {
   /** The key under `services`, or undefined for `cluster`. */
   readonly name: string | undefined;
   readonly path: Path;
-  /** Path of the node count. `optionsAt` is the path of the program options. */
+  /** Path of the key that sets the number of nodes. `optionsAt` is the path of the program options. */
   readonly nodesAt: Path;
   readonly optionsAt: Path;
   readonly settings: ClusterSettings;
@@ -32,7 +32,7 @@ export interface ClientGroup {
   readonly clients: readonly string[];
   /** The key of the system that the clients call, or undefined for `workload`. */
   readonly calls: string | undefined;
-  /** The key of the system that directs the clients to a node. */
+  /** The key of the service discovery system, which tells the clients which node to call. */
   readonly discovery: string | undefined;
 }
 
@@ -74,8 +74,8 @@ export function clientGroupsOf({ workload, clients = {} }: TopologySections): re
 }
 
 /**
- * Caches, for each list of client groups, an index by the system that they call. The same list is queried once for
- * every system.
+ * For each list of client groups, those groups indexed by the system that they call. Cached because the same list is
+ * queried once per system.
  */
 const groupsByTarget = new WeakMap<
   readonly ClientGroup[],

@@ -86,7 +86,8 @@ function checkTiming({ at, every, until }: FaultEntry, untilUs: number, path: Pa
 
 function checkNode(named: NamedNode, nodes: Nodes, path: Path): Diagnostic[] {
   const { name, at, onlyClients } = named;
-  // Regions are expanded before validation, unless none of their members is allowed here.
+  // Region names are replaced by their members before validation. A region name remains only if the region has no
+  // member of the kind that this fault requires (clients or replicas).
   if (nodes.regions.includes(name) && !nodes.replicas.includes(name) && (onlyClients || named.onlyReplicas)) {
     const problem = `the region "${name}" has no ${onlyClients ? "clients" : "replicas"}`;
     return nodes.areClientsKnown ? [{ path: [...path, ...at], problem, found: name }] : [];

@@ -94,10 +94,10 @@ export function checkNames(
   };
 }
 
-/** Note kinds that every run can emit, regardless of its programs. */
+/** Kinds of trace annotation (notes) that every run can emit, regardless of its programs. */
 const CLUSTER_NOTES = ["fault", "fault-end", "status"];
 
-/** Returns the note kinds and roles that the programs define. */
+/** Returns the kinds of trace annotation (notes) and the node roles that the programs define. */
 function notesAndRolesOf(running: readonly Program[]): Pick<KnownNames, "notes" | "roles"> {
   return {
     notes: [...running.flatMap(({ display }) => display.notes ?? []), ...CLUSTER_NOTES],
@@ -151,8 +151,8 @@ function checkTimes({ run, nemesis, predict, view }: Sections): Diagnostic[] {
 }
 
 /**
- * Checks that a scenario with `view.opening` also has `predict`, because the opening text is shown until that question
- * is answered.
+ * Checks that a scenario with `view.opening` also has a `predict` question, because the opening text is shown only
+ * until the user answers that question.
  */
 function checkOpening({ view }: Sections, yaml: DataToValidate): Diagnostic[] {
   if (view?.opening === undefined || hasPath(yaml.data, ["predict"])) return [];
@@ -207,7 +207,10 @@ function checkLesson(
   return { problems: [{ path: ["lesson"], problem: "the lesson cannot be read", found: lesson }] };
 }
 
-/** Reports invalid conditions, and symmetry or operations that no program supports. */
+/**
+ * Validates the `modelCheck` section. Reports conditions that do not parse, and `symmetry` or `operations` settings
+ * that no program supports.
+ */
 function validateModelCheck({ modelCheck }: Sections, { systems }: Nodes): Diagnostic[] {
   if (modelCheck === undefined || systems.length === 0) return [];
   const problems = (["always", "sometimes", "eventually"] as const).flatMap((key) =>

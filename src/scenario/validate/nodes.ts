@@ -106,8 +106,8 @@ function checkSameCallees({ calls }: ProgramEntry, common: unknown, own: unknown
 }
 
 /**
- * Returns a program's options as written. For a service, whose options are written next to keys such as `replicas`,
- * returns only the options.
+ * Returns a program's options as written in the scenario. A service's options share a mapping with other keys, such as
+ * `replicas`; those keys are removed.
  */
 export function optionsIn(written: unknown, { isFlat, options }: ProgramEntry): Record<string, unknown> {
   const all = (written ?? {}) as Record<string, unknown>;

@@ -12,7 +12,10 @@ const POLICY_EQUIVALENTS = {
   retry: "policy.retry",
 };
 
-/** Reports settings that have no effect next to a policy, including per-client overrides. */
+/**
+ * Reports client settings, such as `timeout`, that are superseded by the clients' `policy`. Per-client overrides are
+ * checked too.
+ */
 export function checkPolicies({ groups }: Nodes, { data }: ScenarioData): Diagnostic[] {
   return groups
     .filter(({ path }) => hasPath(data, [...path, "policy"]))

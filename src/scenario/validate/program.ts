@@ -36,7 +36,7 @@ function checkReplicas({ program: { name, replication }, replicas, nodesAt }: Sy
   return [{ path: nodesAt, problem, found: String(replicas.length), accepted }];
 }
 
-/** Checks that the program serves clients. `callers` is the path of the client group. */
+/** Checks that the program serves clients. `clientGroupPath` is where the error is reported. */
 function checkServesClients({ program }: System, callers: Diagnostic["path"]): Diagnostic[] {
   if (programServesClients(program)) return [];
   const accepted = Object.keys(programs).filter((name) => programServesClients(programs[name]!.program));
@@ -73,7 +73,10 @@ function checkRoleSelectors(fault: FaultEntry, index: number, nodes: Nodes): Dia
     .flatMap(({ name, at }) => checkRole(name, name, ["faults", index, ...at], nodes));
 }
 
-/** Checks that exactly one system has roles. With several, the selector must name the system. */
+/**
+ * Checks that a role selector without a system name, such as `leader`, is unambiguous: exactly one system must have
+ * roles.
+ */
 function checkRole(word: string, found: string, path: Diagnostic["path"], { systems }: Nodes): Diagnostic[] {
   const systemsWithRoles = systems.filter(({ program }) => program.replication?.roleOf !== undefined);
   if (systemsWithRoles.length === 1) return [];

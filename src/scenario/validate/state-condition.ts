@@ -4,7 +4,10 @@ import { literalNumber, referencesIn, type Expression } from "../expressions/exp
 import { parseError, parseExpression } from "../expressions/parse-expression.ts";
 import type { TextDiagnostic } from "../parse/diagnostic.ts";
 
-/** A model checker's predicate on a cluster state. Each name is a role, and stands for the number of running nodes in it. */
+/**
+ * A model checker's predicate on a cluster state, such as `leader <= 1`. Each name is a role and evaluates to the
+ * number of running nodes that have that role.
+ */
 export type StateCondition = Expression<string>;
 
 export const STATE_CONDITION_EXAMPLES = [
@@ -36,7 +39,10 @@ export function parseStateCondition(
   return condition.ok ? ok(countNodesOnce(condition.value)) : condition;
 }
 
-/** Removes repeated roles from each compared sum of roles, which stands for the nodes that have any of them. */
+/**
+ * Removes repeated roles from each sum of roles, so `leader + leader <= 1` becomes `leader <= 1`. A sum of roles counts
+ * the nodes that have any of those roles, so no node may be counted twice.
+ */
 function countNodesOnce(expression: StateCondition): StateCondition {
   if (isSumOfRoles(expression))
     return Array.from(new Set(referencesIn(expression)))

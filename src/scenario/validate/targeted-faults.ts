@@ -78,7 +78,8 @@ function checkReconfigure(
           accepted: ["policy: {} for these clients"],
         },
       ];
-    // The target may be in a section that has an error of its own.
+    // Skip an unrecognized target if the replicas or clients are unknown: it may be defined in a section that failed to
+    // parse.
     if (groups.length === 0 && !(nodes.areReplicasKnown && (nodes.areClientsKnown || isSystem(word))))
       return [];
     const known =
@@ -143,8 +144,8 @@ function checkTimer(
 type MessageEntry = Extract<FaultEntry, { sent: number }>;
 
 /**
- * Checks that the message is sent strictly before the fault. A fault runs before all other events of its time, so a
- * message sent at that time is not yet in flight.
+ * Checks that the message is sent strictly before the fault. A fault runs before all other events with the same
+ * timestamp, so a message sent at that time is not yet in flight.
  */
 function checkSent({ at, sent }: MessageEntry, path: Path): Diagnostic[] {
   const atUs = earliestUs(at);

@@ -22,8 +22,8 @@ export function ineffectiveFaults(topology: Topology): string[] {
 function whyNeutral(fault: FaultEntry): string | false {
   if ("probability" in fault && fault.probability === 0) return "its `probability` is 0";
   if ("clock-step" in fault && fault.by === 0) return "it steps the clock by 0";
-  // A `load` fault of zero duration still shifts the random draws of arrivals, so its warning does not say "has no
-  // effect".
+  // A `load` fault of zero duration still changes the random arrival times, so its warning must not claim that it "has
+  // no effect".
   const reason = `${"load" in fault ? NEVER_APPLIES : ""}its duration is 0`;
   return "for" in fault && fault.for === 0 && !("crash" in fault) && reason;
 }
@@ -40,8 +40,8 @@ function whyInapplicable(fault: FaultEntry, topology: Topology): string | false 
   if ("disk-lose-writes" in fault) return all(fault["disk-lose-writes"], noDisk);
   if ("disk-slow" in fault) return all(fault["disk-slow"], noDisk);
   if ("clock-step" in fault) {
-    // Do not warn about a clock step that no program reads if a claim uses `skipped-faults`. The run reports such a
-    // step as skipped, and the scenario may demonstrate that on purpose.
+    // A clock step that no program reads normally gets a warning. Omit that warning if a claim uses the
+    // `skipped-faults` metric: the run counts such a step as skipped, and the scenario may demonstrate that on purpose.
     const isClaimed = topology.scenario.claims.some(({ expect }) => expect.includes("skipped-faults"));
     return all(fault["clock-step"], (owner) => (isClaimed ? whyNoClock(owner) : whyNoStep(owner, topology)));
   }
@@ -118,7 +118,8 @@ function whyNoLoad(
   const { at, every, for: forUs = Infinity } = fault;
   const firstUs = at.kind === "constant" ? earliestUs(at) : at.kind === "uniform" ? at.highUs : Infinity;
   const lastUs = every === undefined ? firstUs : (fault.until ?? Infinity);
-  // Another `load` fault may ramp from this one's rate.
+  // Even a fault that ends before the clients start matters if another `load` fault ramps up or down from the rate that
+  // it sets.
   const startsRamp = topology.faults.some((other) => other !== fault && "load" in other && other.ramp > 0);
   return (
     lastUs + forUs <= from &&
@@ -128,8 +129,8 @@ function whyNoLoad(
 }
 
 /**
- * Detects a `load` fault that keeps the current rate. It still shifts the random draws of arrivals, so it may change
- * the run.
+ * Detects a `load` fault that sets the rate that the clients already have. Such a fault still changes the random
+ * arrival times, so it may change the run.
  */
 function whySameLoad(fault: Extract<FaultEntry, { load: unknown }>, topology: Topology): string | false {
   const [group, ...others] = topology.ownersOf(fault.load).filter((owner) => !isSystem(owner));

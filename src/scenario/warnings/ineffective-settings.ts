@@ -117,8 +117,8 @@ function systemFindings(
     "queueDiscipline",
     "rateLimit",
   );
-  // On a node without peers, timers do nothing but still consume CPU time, so an unused option can still change the
-  // run.
+  // On a protocol node without peers, a timer has nothing to do but still consumes CPU time. An otherwise unused option
+  // can therefore still change the run.
   const chargesTimers =
     !isService(system) && system.replicas.length === 1 && mayDelayTimers(system, topology);
   // Unused capacity does not change the run, but it lowers the reported utilization.
@@ -144,7 +144,8 @@ function systemFindings(
       common.map(([option, reason]) => [option, reason && (chargesTimers ? NEVER_APPLIES + reason : reason)]),
     );
   };
-  // Even if a node stays down, its disk determines which updates count as lost.
+  // A crash without a restart still makes `disk.flushInterval` matter, because the contents of the crashed node's disk
+  // determine which updates count as lost.
   const crashes =
     usage.restarts ||
     topology.faults.some((fault) => "crash" in fault && topology.ownersOf(fault.crash).includes(system));
@@ -186,7 +187,8 @@ function stoppedNodeFindings(system: System): Ineffective {
 
 function overriddenOnAllNodes({ replicas, settings: { nodeOptions } }: System): Ineffective {
   const [first = [], ...others] = replicas.map((name) => Object.keys(nodeOptions[name] ?? {}));
-  // The system's own `calls` and `consumerGroups` determine which systems its nodes may call.
+  // Do not report `calls`, `consumer` or `consumerGroups`. Even if every node overrides them, the system-level values
+  // determine which systems its nodes may call.
   const keys = first.filter(
     (key) =>
       !["calls", "consumer", "consumerGroups"].includes(key) && others.every((other) => other.includes(key)),
@@ -197,13 +199,13 @@ function overriddenOnAllNodes({ replicas, settings: { nodeOptions } }: System): 
 }
 
 /**
- * Reports ineffective `nodeOptions`. A node's option is reported only if:
+ * Reports ineffective `nodeOptions`. An option that is ineffective on its node is reported only if both of these hold:
  *
- * - the system's value would also be ineffective on that node, since overriding an effective value is itself an effect,
- *   and
- * - in a protocol, the option is ineffective on all nodes, since they depend on each other.
+ * - The system-level value that it overrides would also be ineffective on that node. Otherwise, overriding that value
+ *   is itself an effect.
+ * - If the system runs a protocol, the option is ineffective on all nodes, because they depend on each other.
  *
- * @param commonTo - Returns the options that are ineffective in each of the given sets of options.
+ * @param ineffectiveInAll - Returns the options that are ineffective in each of the given sets of options.
  */
 function nodeOptionFindings(
   system: System,
@@ -228,8 +230,8 @@ function nodeOptionFindings(
 }
 
 /**
- * Applies the checks for static settings to `reconfigure` faults. A setting is reported only if it is ineffective for
- * every target.
+ * Reports ineffective settings in `reconfigure` faults, using the same checks as for the initial settings. A setting is
+ * reported only if it is ineffective for every target of the fault.
  */
 function reconfigureFindings(
   topology: Topology,
@@ -282,7 +284,8 @@ function createChangeCheck(
   usage: Usage,
 ): (to: Change) => Ineffective {
   const states = [initial, ...all];
-  // Assume the combination of changes that queues the most requests.
+  // Assume the worst case for queueing: the lowest `concurrency` of any reconfiguration, and no `maxInFlight` or
+  // `queueSize` bound if a reconfiguration changes that bound.
   const slots = states.reduce((min, state) => Math.min(min, state.concurrency ?? Infinity), Infinity);
   const isMaxInFlightFixed = all.every((change) => change.maxInFlight === undefined);
   const isQueueSizeFixed = all.every((change) => change.queueSize === undefined);
@@ -383,7 +386,7 @@ function mergedTenantWarnings(system: System, flows: readonly Flow[]): string[] 
   return [`"${system.name}" distinguishes tenants, but ${merged}.`];
 }
 
-/** Warns if compare-and-sets arrive at a system that deduplicates only writes. */
+/** Warns if compare-and-set operations arrive at a system that deduplicates only plain writes. */
 function deduplicationWarnings(system: System, flows: readonly Flow[], topology: Topology): string[] {
   const { name = "cluster", program } = system;
   const [option] = topology
@@ -417,8 +420,8 @@ function adaptiveLifoWarnings(system: System, topology: Topology): string[] {
 }
 
 /**
- * Warns about each `concurrency` that can never be reached, because the system's only caller limits its requests in
- * flight to fewer.
+ * Warns about each `concurrency` setting that can never be reached, because the system's only caller has a lower limit
+ * on requests in flight.
  *
  * @param warnings - Existing warnings. Settings that they already name are skipped.
  */
@@ -449,8 +452,8 @@ function unusableConcurrencyWarnings(
 }
 
 /**
- * Reports ineffective client settings. A group's setting must be ineffective for every client that does not override
- * it.
+ * Reports ineffective client settings. A setting of the whole group is reported only if it is ineffective for every
+ * client that does not override it.
  */
 function clientFindings(group: ClientGroup, topology: Topology, addsFaults: boolean): Findings[] {
   const settings = settingsOf(group);
@@ -528,7 +531,10 @@ export function tokenReceiver(first: System, topology: Topology): System {
   return first;
 }
 
-/** Reports ineffective policy settings. A setting that several calls share must be ineffective for all of them. */
+/**
+ * Reports ineffective policy settings. If several calls share a policy, a setting is reported only if it is ineffective
+ * for all of those calls.
+ */
 function policyFindings(topology: Topology, flows: ReadonlyMap<System, readonly Flow[]>): Findings[] {
   const byPath = new Map<string, Findings>();
   for (const edge of topology.edges) {
@@ -548,8 +554,8 @@ function policyFindings(topology: Topology, flows: ReadonlyMap<System, readonly 
 }
 
 /**
- * Reports a first retry that the deadline always prevents. A run cannot detect this, because it counts a retry as soon
- * as it is scheduled.
+ * Reports `retry` if the deadline always expires before the first retry is sent. The check for untriggered settings
+ * after a run misses this case, because a retry is counted as soon as it is scheduled.
  */
 function firstRetryFindings(policy: CallPolicy): Ineffective {
   const { timeoutUs, timeoutMultipliers, deadlineUs, retry } = policy;
@@ -772,7 +778,7 @@ function networkFindings(topology: Topology, addsFaults: boolean): Findings[] {
     topology.faults.some((fault) => "reorder" in fault) ||
     links.some(([, { reorder = 0 }]) => reorder > 0);
   const hasBandwidth = links.some(([, { bandwidth }]) => bandwidth !== undefined);
-  // In links, `all` includes the clients.
+  // In `network.links`, the selector `all` includes the clients, unlike in faults.
   const owners = (ends: readonly string[]) =>
     topology.ownersOf(ends.includes("all") ? [...ends, "clients"] : ends);
   const idle = network.links.map((link, index) => {

@@ -9,8 +9,8 @@ const LIGHT_TAILS = new Set<Distribution["kind"]>(["constant", "uniform", "expon
 
 /**
  * Returns the maximum number of requests that a system's callers have in flight at one of its nodes, or Infinity if no
- * bound is known. A caller that times out may send another request, so a bound exists only if there are no faults and
- * no timeout can expire.
+ * bound is known. A caller that times out may send another request while the first is still being processed, so a bound
+ * exists only if there are no faults and no timeout can expire.
  */
 export function maxInFlight(system: System, topology: Topology): number {
   const { network, nemesis } = topology.scenario.document;

@@ -2,7 +2,10 @@ import type { Scenario } from "../scenario.ts";
 import type { System } from "../topology/systems.ts";
 import { Topology } from "./topology.ts";
 
-/** Returns warnings about potentially misleading metrics. In an experiment, they apply if any variant has them. */
+/**
+ * Returns warnings about potentially misleading metrics. An experiment shows a warning if it applies to any of its
+ * variants.
+ */
 export function metricWarningsOf(scenario: Scenario): string[] {
   if (!scenario.metrics.some(({ name }) => name === "utilization")) return [];
   const topology = new Topology(scenario);

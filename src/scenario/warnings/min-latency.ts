@@ -7,8 +7,11 @@ type Call = RequestPath["steps"][number][number];
 
 /**
  * Returns a function that gives a lower bound on the latency of a successful request to a system, in microseconds. The
- * bound is the sum of the round trip on the fastest link, the service time, and the calls that every request of that
- * kind makes. A store's own processing time counts as 0.
+ * bound is the sum of:
+ *
+ * - the round trip on the fastest link,
+ * - the minimum service time (0 for a store), and
+ * - the bounds of the downstream calls that every read, or every write, makes.
  */
 export function minLatencies(topology: Topology): (system: System, kind: RequestKind) => number {
   const { faults, scenario } = topology;

@@ -11,8 +11,8 @@ type Pairs = Pick<LinkOverride, "from" | "to">;
 const NOT_SETTINGS = ["within", "between", "from", "to", "clients", "regions", "links"];
 
 /**
- * Returns a function that finds the settings of `network`, `network.clients` or an entry of `network.links` that later entries
- * replace for every pair of nodes that communicates.
+ * Returns a function that finds the overridden settings of one link section (`network`, `network.clients` or an entry
+ * of `network.links`). A setting is overridden if later sections replace it for every pair of nodes that communicates.
  */
 export function findOverridden(topology: Topology): (link: Link) => Ineffective {
   const { document, replicas, clients } = topology.scenario;

@@ -5,8 +5,8 @@ import type { ClientGroup, System } from "../topology/systems.ts";
 import { isSystem, settingsOf, type Edge, type RequestKind, type Topology } from "./topology.ts";
 
 /**
- * Requests of one kind that arrive at a system, and the context fields that they still carry there, such as the tenant
- * or the deadline.
+ * A client group's reads or writes as they arrive at a system. Records which request context fields, such as the tenant
+ * or the deadline, have been propagated that far.
  */
 export interface Flow {
   readonly group: ClientGroup;
@@ -43,7 +43,10 @@ export function traceFlows(topology: Topology): ReadonlyMap<System, readonly Flo
   return new Map(Array.from(flows, ([system, own]) => [system, Array.from(own.values())]));
 }
 
-/** Returns the context fields of the requests on an edge, given those that the caller forwards. */
+/**
+ * Returns the context fields that requests carry on a call graph edge. `inherited` lists the fields that the caller
+ * forwards from its own incoming requests.
+ */
 function contextOn(
   { from, policy }: Edge,
   inherited: readonly ContextField[],
@@ -109,7 +112,10 @@ export function tenantProblem(flows: readonly Flow[]): string | false {
   return new Set(senders).size <= 1 && mergedTenants(flows) === false && "all requests belong to one tenant";
 }
 
-/** Describes clients that are merged into one tenant before they reach a system. Returns false if there are none. */
+/**
+ * Describes clients that a system sees as a single tenant, because their requests arrive through an intermediate system
+ * without a tenant ID. Returns false if there are none.
+ */
 export function mergedTenants(flows: readonly Flow[]): string | false {
   const merged = flows.filter((flow) => flow.via !== undefined && tenantOf(flow) === undefined);
   if (new Set(merged.flatMap(({ group }) => group.clients)).size <= 1) return false;

@@ -50,8 +50,8 @@ export function settingsOf({ workload }: ClientGroup): WorkloadSettings {
 }
 
 /**
- * Returns whether the system is a service, load balancer, cache, queue or stream. Their replicas do not communicate
- * with each other.
+ * Returns whether the system is a service, load balancer, cache, queue or stream. The replicas of such a system do not
+ * communicate with each other.
  */
 export function isService({ settings }: System): boolean {
   return programs[settings.program]!.isFlat === true;
@@ -116,7 +116,8 @@ export class Topology {
       ),
     ];
     this.channels = [
-      // The only node of a protocol without clients may send messages to itself.
+      // A protocol's nodes exchange messages with each other. A single node counts too if its program serves no
+      // clients, because it may send messages to itself.
       ...this.systems
         .filter(
           (system) =>
@@ -210,7 +211,10 @@ export class Topology {
   }
 }
 
-/** Returns the keys of a scripted or injected operation. A write of null is also a deletion. */
+/**
+ * Returns the keys of a scripted or injected step, which include the operation's name. Adds `delete` for a write of
+ * null.
+ */
 function operationsIn(step: object): string[] {
   const isDeletion = "write" in step && Array.isArray(step.write) && step.write[1] === null;
   return [...Object.keys(step), ...(isDeletion ? ["delete"] : [])];

@@ -1,4 +1,4 @@
-/** A map of settings. A preset is untriggered if all the settings that it supplies are untriggered. */
+/** The settings of a preset, a node or a call policy, by key. */
 import { findPreset, override, policyPresets } from "../../rpc/index.ts";
 import { isRecord } from "../../base/index.ts";
 import type { Ineffective } from "../../runtime/index.ts";
@@ -8,14 +8,14 @@ import { optionPath } from "./ineffective-settings.ts";
 type Settings = Readonly<Record<string, unknown>>;
 
 /**
- * Adds a finding for each `preset` that the run never triggered, whether it is in a node's options or in one of its
- * call policies.
+ * Adds a finding for each `preset` whose settings were all untriggered during the run. Covers presets in a node's
+ * options and in its call policies.
  *
  * @param written - The options as written in the scenario.
  * @param parsed - The node's validated options, in which `preset` is expanded into its settings.
  */
 export function withPresets(findings: Ineffective, written: unknown, parsed: unknown): Ineffective {
-  // Locate the policies by their `retry` finding, which every policy has.
+  // Every policy has a `policy.retry` key in `findings`, so those keys give the paths of the policies.
   const policies = Object.keys(findings).flatMap((option) => /^(.*policy\.)retry$/.exec(option)?.[1] ?? []);
   const presets = ["", ...policies].flatMap((prefix) => {
     const option = `${prefix}preset`;

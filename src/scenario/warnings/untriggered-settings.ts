@@ -1,6 +1,6 @@
 /**
- * Finds the conditional mechanisms that a scenario configures but that a run never triggered. Another seed or load may
- * trigger them.
+ * Finds the settings, such as a timeout or a `maxInFlight` limit, that a scenario configures but that a run never
+ * triggered. Another seed or load may trigger them.
  */
 import {
   untriggeredOptions,
@@ -111,8 +111,8 @@ function saturatedLimits(topology: Topology, { nodes }: Cluster): (readonly [cal
     ]),
   );
   return [...topology.groups, ...topology.systems].flatMap((from) => {
-    // If the options differ between nodes or over time, the limit may come from a different setting than the one
-    // reported.
+    // Skip callers whose options differ between nodes or change over time: the warning could not name the setting that
+    // imposed the limit.
     const isUniform = isSystem(from)
       ? topology.optionsOf(from).length === 1
       : !topology.isChanged(from, "policy");
@@ -172,8 +172,8 @@ function callersOfExpiredDeadlines(
 }
 
 /**
- * Removes the findings for `propagateDeadline`, and for each `timeout` or `deadline` that a policy has sent downstream,
- * because a callee may have acted on them.
+ * Removes the findings for `propagateDeadline`, and for each `timeout` or `deadline` that a policy has sent downstream.
+ * Those settings may have taken effect in a callee even if they never did in the caller.
  */
 function withoutPropagated(findings: Ineffective): Ineffective {
   const mayHaveActed = (option: string): boolean =>
@@ -194,8 +194,8 @@ function whyTokensUnused(callee: System, topology: Topology): string | false {
 /** Returns the untriggered options of a node, or undefined if it never ran. */
 function findingsOf(node: Node, { nowUs }: Cluster): Ineffective | undefined {
   const findings = untriggeredOptions(node, nowUs);
-  // Report nothing for a node whose options may have acted unobserved. For example, the messages on the disk of a
-  // stopped node can still expire.
+  // Report nothing for a node whose options may have taken effect without being recorded. For example, the messages on
+  // the disk of a stopped node can still expire.
   const isUnobserved = node.state === undefined ? node.accounting !== undefined : findings === undefined;
   return isUnobserved ? {} : findings;
 }

@@ -87,7 +87,10 @@ function missedCycles(scenario: Scenario): string[] {
     );
 }
 
-/** Returns a program's own warnings about the systems that it calls. */
+/**
+ * Returns the warnings that a program itself generates about the systems that it calls, given their replicas and
+ * minimum latency.
+ */
 function programCallWarnings(
   { settings: { program, options } }: System,
   topology: Topology,
@@ -123,7 +126,8 @@ function balancedStore({ name, settings }: System, topology: Topology): string[]
  */
 function listedSpares(system: System, topology: Topology): string[] {
   const spares = sparesOf(system);
-  // The members of a store are part of its configuration, and a system without a running replica is simply down.
+  // Skip stores, whose spare replicas are a deliberate part of their membership. Also skip a system with no running
+  // replica, which is simply down.
   if (!isService(system) || spares.length === 0 || spares.length === system.replicas.length) return [];
   const warning = (caller: string | undefined, effect: string, advice: string): string =>
     `\`${formatPath([...system.path, "initiallyDown"])}\`: "${caller ?? "workload"}" ${effect} the replicas of "${system.name ?? "cluster"}" that are not running. ${advice}`;
@@ -218,8 +222,9 @@ function idlePartitions(group: ClientGroup, topology: Topology): string[] {
 }
 
 /**
- * Warns about closed-loop clients that start in lockstep, if their burst exceeds a limit that rejects requests. A queue
- * spreads a burst out over time, but clients that are rejected together send their next requests together.
+ * Warns about closed-loop clients that start in lockstep, if their simultaneous requests exceed a limit that rejects
+ * the excess. Limits that queue the excess are ignored, because queueing desynchronizes the clients. Clients that are
+ * rejected together, however, also send their next requests together.
  */
 function synchronizedClients(group: ClientGroup, topology: Topology, minLatency: MinLatency): string[] {
   const think = settingsOf(group).thinkTime as Distribution | undefined;
@@ -242,7 +247,10 @@ function synchronizedClients(group: ClientGroup, topology: Topology, minLatency:
   ];
 }
 
-/** Returns the settings of a system that reject simultaneous requests, each with the total that its replicas admit. */
+/**
+ * Returns the limits of a system that reject requests in a burst, each with the number of simultaneous requests that
+ * all replicas together admit.
+ */
 function burstLimits(system: System, topology: Topology): { path: Path; requests: number }[] {
   const {
     maxInFlight,
@@ -286,8 +294,8 @@ function shortTimeouts(group: ClientGroup, topology: Topology, minLatency: MinLa
   );
   if (hasOwnLimits || topology.isChanged(group, "policy")) return [];
   const callee = topology.systemNamed(group.calls);
-  // With retries, a late response to an earlier attempt can still complete the request. The exception is a client with
-  // a policy that calls a service, which matches responses to attempts.
+  // With retries, a late response to an earlier attempt can still complete the request. The exception is a client that
+  // has a `policy` and calls a service: such a client ignores responses to attempts that have timed out.
   const acceptsLate =
     policy === undefined ? retry : !isService(callee) && (policy.retry ?? policy.hedging) !== undefined;
   const attemptUs =

@@ -33,7 +33,10 @@ export function startTtl(
   entries.set(key, slidingTtl === true ? { ...entry, ttlUs } : entry);
 }
 
-/** Returns the TTL of a new entry. With jitter, it consumes one random number regardless of the value. */
+/**
+ * Returns the TTL of a new entry. With jitter, always draws exactly one random number, even if the TTL is 0 or
+ * infinite.
+ */
 function ttlOf({ options }: CacheState, value: Entry["value"], ctx: Context): number {
   const { ttlJitter } = options;
   const factor = ttlJitter === 0 ? 1 : 1 - ttlJitter * ctx.random();

@@ -10,9 +10,9 @@ import {
 import { findSlot, keyAt, NONE, allocateSlot, type CacheKey, type Slots } from "./slots.ts";
 
 /**
- * Keys ordered by access count, then by recency. Each key occupies a slot in the queue. Keys with the same count form a
- * group that tracks its newest slot, so an access moves a key in constant time. `slots.notes` holds the group of each
- * slot.
+ * The LFU state: one queue of cache slots, ordered by access count and then by recency. Slots with the same count form
+ * a group. Each group tracks its newest slot, so an access moves a slot to the next group in constant time.
+ * `slots.meta` holds the group of each slot.
  */
 interface Groups {
   readonly queue: SlotQueue;
@@ -66,8 +66,8 @@ function createLfu(retainsCounts: boolean): EvictionPolicy<Groups> {
 }
 
 /**
- * Returns the newest slot whose access count is below `requests`, or `NONE`. The scan is short, because a key that
- * returns to the cache had a low count when it was evicted.
+ * Returns the last slot in the queue whose access count is below `accessCount`, or `NONE`. The scan is short, because a
+ * key that returns to the cache had a low count when it was evicted.
  */
 function lastBelow(own: Groups, slots: Slots<CacheKey>, requests: number): number {
   let older = NONE;
@@ -90,7 +90,8 @@ function recordAccess(own: Groups, slots: Slots<CacheKey>, slot: number): void {
 }
 
 /**
- * Adds a slot to the group with the given access count. That group starts, or is created, right after the slot `older`.
+ * Adds a slot to the group with the given access count, creating the group if necessary. `older` is the queue slot just
+ * before that group, or `NONE` if the group comes first.
  */
 function joinGroup(own: Groups, slots: Slots<CacheKey>, slot: number, requests: number, older: number): void {
   const next = older === NONE ? own.queue.oldest : newerSlot(slots, older);

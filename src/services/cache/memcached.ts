@@ -5,8 +5,8 @@ import { findSlot, NONE, allocateSlot, type CacheKey } from "./slots.ts";
 type Segments = readonly [hot: SlotQueue, warm: SlotQueue, cold: SlotQueue];
 type Cache = Replacement<CacheKey, Segments>;
 
-// For each cached key, `notes` packs the key's segment, a flag for one hit, a flag for a repeated hit, and a timestamp
-// in seconds.
+// For each cached key, `slots.meta` packs the key's segment, a flag for one hit (`FETCHED`), a flag for a repeated hit
+// (`ACTIVE`), and a timestamp in seconds.
 const HOT = 0;
 const WARM = 1;
 const COLD = 2;

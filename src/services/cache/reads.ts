@@ -93,7 +93,7 @@ export function onFetched(
     const { client, request, readyUs } = pending;
     const time = cacheLatency(pending);
     if (index === 0 && readyUs === ended.call.sinceUs) addCallLatency(time, ended.call, nowUs);
-    // A request that coalesced with another fetch or a refresh counts its wait as queue time.
+    // A request that joined a fetch already in flight, including a background refresh, counts its wait as queue time.
     else time[LATENCY_COMPONENT.queue] = nowUs - readyUs;
     const { type: outcome, error } = ended;
     const result =

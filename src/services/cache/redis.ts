@@ -1,7 +1,10 @@
 import { evict, isFull, type EvictionPolicy, type Replacement, type EvictionContext } from "./policy.ts";
 import { findSlot, keyAt, NONE, allocateSlot, type CacheKey } from "./slots.ts";
 
-/** Redis's pool of eviction candidates, with the next key to evict last. Some keys may no longer be in the cache. */
+/**
+ * Redis's pool of eviction candidates, sorted so that the last key is evicted next. Some keys may no longer be in the
+ * cache.
+ */
 interface Pool {
   readonly keys: CacheKey[];
   readonly scores: number[];
@@ -86,7 +89,10 @@ function victim(cache: Replacement<CacheKey, Pool>, rules: Rules, ctx: EvictionC
   }
 }
 
-/** Adds a candidate to the pool. If the pool is full, the candidate replaces the worst one only if it is better. */
+/**
+ * Adds an eviction candidate to the pool. If the pool is full, the candidate replaces the one with the lowest score,
+ * but only if its own score is higher.
+ */
 function offer({ keys, scores }: Pool, key: CacheKey, score: number): void {
   let at = 0;
   while (at < scores.length && scores[at]! < score) at++;

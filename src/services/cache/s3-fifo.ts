@@ -15,7 +15,7 @@ const SMALL_FRACTION = 0.1;
 const MAX_HITS = 3;
 /** The number of hits that promote a key from the small queue to the main queue. */
 const PROMOTION_HITS = 2;
-/** A flag added to the hit count of a key in the main queue. */
+/** A flag bit in a slot's metadata, above the hit count. Set if the key is in the main queue. */
 const IN_MAIN = 4;
 
 interface Queues {

@@ -30,7 +30,10 @@ export interface Slots<K extends CacheKey> {
   chains: Int32Array;
   /** String keys, by slot. */
   readonly texts: K[];
-  /** The number of stored keys, the number of slots ever used, and the head of the free list. */
+  /**
+   * `size` is the number of stored keys, `used` the number of slots ever used, and `firstFree` the head of the free
+   * list.
+   */
   size: number;
   used: number;
   empty: number;

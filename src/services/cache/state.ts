@@ -18,18 +18,29 @@ export interface CacheState {
   readonly keys: Replacement<string>;
   readonly entries: PersistentMap<string, Entry>;
   readonly downstream: readonly Downstream[];
-  /** Requests in their `serviceTime`, and calls to the backing system. */
+  /** The work in progress: requests that are waiting out the cache's `serviceTime`, and calls to the backing system. */
   readonly tasks: Slab<Task>;
-  /** The fetches in flight that no write has invalidated, by key. Misses can coalesce with the last one. */
+  /**
+   * For each key, the handles in `tasks` of the fetches in flight that no write has invalidated. A miss can join the
+   * last of them.
+   */
   readonly fetches: Map<string, number[]>;
   /**
-   * Whether `leases` has changed the cache's behavior: a write has invalidated a fetch that could have been reused, or
-   * a write-through update has overlapped another write.
+   * Whether `leases` has changed the cache's behavior in either of these ways:
+   *
+   * - A write invalidated a fetch that later reads could have reused.
+   * - A write-through update overlapped another write, so the entry was deleted instead of updated.
    */
   hasLeaseConflict: boolean;
-  /** With `slidingTtl`: whether a read was served from an entry that would otherwise have expired or been refreshed. */
+  /**
+   * Whether `slidingTtl` has had an effect: a read hit an entry that would have expired or been refreshed if hits did
+   * not restart its TTL.
+   */
   hasRenewedHit: boolean;
-  /** With `negativeTtl`: whether a read was served from a negative entry that `ttl` would have expired. */
+  /**
+   * Whether `negativeTtl` has had an effect: a read hit a negative entry (a cached "key not found") that was older than
+   * `ttl`.
+   */
   hasLateAbsentHit: boolean;
   /** With `leases`: the writes in flight, by key. */
   readonly writing: Map<string, WritesInFlight>;
@@ -67,7 +78,10 @@ export interface CrashLosses {
 
 /** An immutable cache entry. Times are in microseconds on the monotonic clock, and Infinity means never. */
 export interface Entry {
-  /** Undefined if the response did not come from a stateful system. See `ClientResponse.isStateless`. */
+  /**
+   * Undefined if no store produced the response, as when the backing system is a service that calls nothing. See
+   * `ClientResponse.isStateless`.
+   */
   readonly value: Value | undefined;
   readonly storedUs: number;
   /** The TTL that each hit restarts. Set only with `slidingTtl`. */
@@ -108,7 +122,7 @@ export interface DirtyEntry extends WrittenValue {
   readonly version: number;
   /** The version being flushed, or undefined if no flush is in flight. */
   readonly sent?: number;
-  /** The version of the last finished flush. Sending it again is a retry. */
+  /** The version that the last finished flush sent. Flushing the same version again counts as a retry. */
   readonly previous?: number;
 }
 

@@ -55,8 +55,9 @@ function beginWriting({ writing }: CacheState, key: string): void {
 function endWriting(state: CacheState, key: string): boolean {
   const { writing } = state;
   const inFlight = writing.get(key)!;
-  // Without leases, these options would have reused the fetch, so invalidating it changes the run. Otherwise, the only
-  // effect is that its value is discarded, which `voided` counts when the fetch succeeds.
+  // Record whether `leases` made a difference. With any of these options, later reads would have reused the fetch in
+  // flight, so invalidating it changes the run. Without them, the only effect is that the fetched value is discarded,
+  // which `discardedFetches` counts when the fetch succeeds.
   const { singleFlight, staleWhileRevalidate, refreshAhead } = state.options;
   state.hasLeaseConflict ||=
     state.fetches.has(key) && (singleFlight || staleWhileRevalidate > 0 || refreshAhead !== undefined);

@@ -47,7 +47,8 @@ export function choose(
     return areEqual ? roundRobin(servers, alive) : weightedRoundRobin(all, alive, ramp);
   let chosen = areEqual ? draw(alive, NONE, ctx) : drawWeighted(all, alive, NONE, ramp, ctx);
   if (algorithm === "random" || alive.length === 1) return chosen;
-  // The first draw wins a tie, so idle backends get requests in proportion to their weights.
+  // Power of two choices. The backend sampled first wins a tie, so idle backends get requests in proportion to their
+  // weights.
   const drawn = withReplacement ? [] : [chosen];
   for (
     let left = (withReplacement ? choiceCount : Math.min(choiceCount, alive.length)) - 1;
@@ -91,7 +92,7 @@ function roundRobin(servers: Servers, alive: readonly number[]): number {
  * is none.
  */
 function lowerBound(backends: readonly number[], first: number): number {
-  // Fast path: if no earlier backend is excluded from the array, a backend's position equals its index.
+  // Fast path: if the array contains every backend index up to `first`, then `first` is at position `first`.
   if (backends[first] === first) return first;
   return countLeading(backends.length, (index) => backends[index]! < first);
 }

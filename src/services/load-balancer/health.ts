@@ -100,7 +100,10 @@ export function drain(
   return undefined;
 }
 
-/** Returns each backend's progress toward ejection, a change of health status and its full weight. */
+/**
+ * Returns, for each backend, its progress toward passive ejection, toward the next active health check transition, and
+ * toward the end of slow start.
+ */
 export function healthCountdowns({ servers, options }: BalancerState, nowUs: number): Countdown[] {
   const { passiveHealthCheck, healthCheck, slowStart } = options;
   return servers.all.flatMap(({ failures, streak, isDown, sinceUs }) => [

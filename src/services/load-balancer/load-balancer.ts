@@ -78,8 +78,8 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
       if ("rateLimit" in to) state.limiter.clear();
     },
     untriggeredOptions: ({ options, throttled, hadFailure, triggered }) => ({
-      // A preset can have an effect only through `withReplacement`, or through how it handles failures and waits for a
-      // connection. In everything else, presets match the defaults.
+      // A preset differs from the defaults only in failure handling, waiting for a connection and `withReplacement`. It
+      // is untriggered if none of these came into play.
       preset:
         !hadFailure &&
         !triggered.connections &&

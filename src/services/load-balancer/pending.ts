@@ -24,7 +24,7 @@ export interface Pending {
   isUncertain: boolean;
   /** The reason for which the request is waiting, if any. */
   waits: "connection" | "retry" | undefined;
-  /** The latency breakdown up to `toldUs`. */
+  /** The latency breakdown up to `recordedUntilUs`. */
   readonly time: LatencyBreakdown;
   toldUs: number;
 }
@@ -57,7 +57,7 @@ export function addPending(
   return handle;
 }
 
-/** Adds the time since the last call of this function to one `LATENCY_COMPONENT` of the request's latency breakdown. */
+/** Attributes the time since `recordedUntilUs` to one `LATENCY_COMPONENT` of the request's latency breakdown. */
 export function recordLatency(pending: Pending, part: number, ctx: Context): void {
   const nowUs = ctx.monotonicTime();
   pending.time[part]! += nowUs - pending.toldUs;

@@ -31,7 +31,7 @@ import type { BalancerState } from "./state.ts";
 
 /**
  * Probes (health checks and heartbeats) use different session numbers than client requests, so that even a late
- * response shows which of the two it belongs to.
+ * response can be recognized as one or the other.
  */
 const SESSIONS = { request: 0, probe: 1 };
 
@@ -81,8 +81,8 @@ function forward(state: BalancerState, handle: number, ctx: Context): void {
   if (server === "none") {
     failRequest(state, handle, "rejected", ctx);
   } else if (server === "full" || isFull(state, server)) {
-    // A retry that must avoid a backend waits in that backend's queue. In the shared queue, it would block requests
-    // that can use the backend.
+    // A retry that must avoid the backend where it failed waits in that backend's queue. At the head of the shared
+    // queue, it would block later requests that could use that backend.
     const excluded = state.options.retries.to === "another" ? pending.failedAt.at(-1) : undefined;
     queueForConnection(
       state,
@@ -210,8 +210,11 @@ export function onResponse(state: BalancerState, reply: ClientReply, ctx: Contex
  * Sends a redirected request to the leader named in the response, because the caller can reach that node only through
  * the load balancer. The request keeps its id, so the store executes it at most once.
  *
- * @returns False if the leader is not another backend, it has no free connection, or the request has already been
- *   redirected once per backend.
+ * @returns False if the redirect is not followed, which happens if:
+ *
+ * - the leader is not a backend, or is the backend that sent the redirect,
+ * - the leader has no free connection, or
+ * - the request has already been redirected as many times as there are backends.
  */
 function followRedirect(
   state: BalancerState,
@@ -259,8 +262,8 @@ export function onDisconnect(
 /** Handles a request's timer: a response timeout, a connection queue timeout or the end of a retry delay. */
 export function onTimeout(state: BalancerState, handle: number, ctx: Context): void {
   const pending = state.pending[handle]!;
-  // A wait for a connection that times out also counts as triggering `timeout`, because that is the default of
-  // `connections.queueTimeout`.
+  // A connection queue timeout also marks the `timeout` option as triggered, because `connections.queueTimeout`
+  // defaults to `timeout`.
   if (pending.waits !== "retry")
     state.triggered[pending.client === undefined ? "healthCheck.timeout" : "timeout"] = true;
   if (pending.waits === undefined) {
@@ -299,8 +302,9 @@ function retry(state: BalancerState, handle: number, failure: Failure, ctx: Cont
   const { most, to, wait, on, onlyIdempotent } = state.options.retries;
   const { f } = pending.request;
   if (!on.includes(failure)) return false;
-  // With `same-then-algorithm`, `most` has an effect from the first retry on, because it determines where that retry
-  // goes.
+  // `retries.most` normally matters only if a request needs a second retry, or if the limit is 1. With
+  // `same-then-algorithm` it always matters, because only the last retry goes to the backend that the algorithm
+  // selects.
   if (pending.retries > 0 || most === 1 || to === "same-then-algorithm")
     state.triggered["retries.most"] = true;
   if (pending.retries >= most) return false;

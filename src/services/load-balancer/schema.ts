@@ -195,15 +195,16 @@ export function ineffectiveBalancerOptions(config: BalancerConfig, usage: Usage)
     !usage.hasConnections &&
     on.length > 0 &&
     on.every((failure) => failure === "unreachable" || failure === "disconnected") &&
-    // With a preset, do not say "has no effect", because the setting may override a preset value that does have an
-    // effect.
+    // With a preset, the warning must not say "has no effect", because the setting may override a preset value that
+    // does have an effect.
     `${config.preset === undefined ? "" : NEVER_APPLIES}\`unreachable\` and \`disconnected\` require \`network.connections\``;
   const ignoredWeights = Object.keys(weights).filter(
     (name) => weightValues.includes(0) && weights[name] !== 1,
   );
   return {
     ...Object.fromEntries(ignoredWeights.map((name) => [`weights.${name}`, hasNoChoice || isHashed])),
-    // Do not say "has no effect", because some algorithms consume a random number even when there is no choice.
+    // The warning must not say "has no effect", because some algorithms consume a random number even when there is no
+    // choice.
     algorithm: hasNoChoice && NEVER_APPLIES + hasNoChoice,
     choiceCount: samplingUnused,
     withReplacement: samplingUnused,
@@ -223,7 +224,7 @@ export function ineffectiveBalancerOptions(config: BalancerConfig, usage: Usage)
     shuffleShardSize:
       shuffleShardSize !== undefined &&
       shuffleShardSize >= eligible &&
-      // Do not say "has no effect", because each tenant still has its own round-robin position.
+      // The warning must not say "has no effect", because each tenant still has its own round-robin position.
       `${NEVER_APPLIES}every tenant gets all nodes${weightValues.includes(0) ? " with a weight above 0" : ""}`,
     retries: !retriesDisabled && ((retries.to === "another" && hasNoChoice) || neverOccur(retries.on)),
     "retries.most":

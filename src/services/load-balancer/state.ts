@@ -56,7 +56,10 @@ export interface BalancerState {
   repeated: number;
   throttled: number;
   retried: number;
-  /** The settings that may have affected the run. Lists only settings whose effect no counter shows. */
+  /**
+   * The settings that may have affected the run. A setting is omitted if a counter, such as `throttled`, already shows
+   * its effect.
+   */
   readonly triggered: Partial<Record<keyof typeof EVIDENCE, true>>;
   /** Whether any attempt has failed at a backend. */
   hadFailure: boolean;
@@ -79,8 +82,8 @@ export function createBalancer(config: BalancerConfig, ctx: Context): BalancerSt
   const options = resolveBalancerOptions(config);
   const nodes = ctx.resolve(options.calls);
   if (options.healthCheck !== undefined) ctx.setTimer("check", options.healthCheck.interval);
-  // A stopped spare starts out marked as down, but only with health checks. Without them, nothing would add it to the
-  // rotation after it starts.
+  // An `initiallyDown` backend starts out of rotation, but only if active health checks are configured. Without them,
+  // nothing would add it to the rotation after it starts.
   const startsDown = (node: NodeId): boolean => options.healthCheck !== undefined && ctx.isStoppedSpare(node);
   return {
     options,

@@ -1,4 +1,4 @@
-/** A snapshot of a queue at a crash, used for its measures. */
+/** A snapshot of a queue at a crash, from which its measures are computed while it is down. */
 import { countLeading } from "../../base/index.ts";
 import type { Durable } from "../../runtime/index.ts";
 import { deadLettersOnDisk } from "./dead-letters.ts";
@@ -16,12 +16,15 @@ export interface QueueAccounting {
   readonly storedUs: readonly number[];
   /** The ids of the messages that were acknowledged or dropped, but are still on disk because their removal was not synced. */
   readonly removed: readonly number[];
-  /** The subset of `storedUs` that belongs to the messages in `removed`. */
+  /** The entries of `enqueueTimesUs` that belong to the messages in `removed`. */
   readonly removedUs: readonly number[];
   readonly deadLetters: number;
   /** The number of waiting messages and dead letters that were acknowledged to their producers but were not on disk. */
   readonly lost: number;
-  /** The `unconfirmed` measure, including the deliveries in flight at the crash. */
+  /**
+   * The value of the `unconfirmed` measure (at-most-once deliveries that got no response), plus the at-most-once
+   * deliveries in flight at the crash.
+   */
   readonly unconfirmed: number;
   /** The number of messages that were in flight to a consumer and not on disk. */
   readonly interrupted: number;
@@ -40,7 +43,7 @@ export function saveAccounting(state: QueueState, durable: Durable): QueueAccoun
   const gone = held
     .filter((one) => one.where !== "done" && !ids.has(one.id) && !unacknowledged.has(one.operationId))
     .filter((one) => !(one.isRedriven && deadOnDisk.has(one.operationId)));
-  // A consumer can still process a message that is in flight.
+  // A message in flight does not count as lost, because its consumer may still process it.
   const lost = gone.filter(({ where }) => where !== "out");
   const pending = new Set(
     held.filter((one) => one.where !== "done" && one.wasRemoved !== true).map(({ id }) => id),

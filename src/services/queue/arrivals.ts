@@ -77,8 +77,8 @@ export function sendAck({ client, request }: Sender, ctx: Context): void {
 }
 
 /**
- * Admits blocked producers while the queue has capacity. If a copy of a message was already blocked when the original
- * was stored, the copy counts as a duplicate even after the deduplication window has passed.
+ * Admits blocked producers while the queue has capacity. If several copies of a message were blocked at the same time,
+ * only the first is stored. The others count as duplicates even if the deduplication window has passed.
  */
 export function admit(state: QueueState, ctx: Context): void {
   while (fifoLength(state.blocked) > 0 && state.waiting < state.options.maxLength) {

@@ -15,8 +15,8 @@ export function isHeartbeatReply({ id }: ClientReply): boolean {
 }
 
 /**
- * Sends each consumer an initial heartbeat, so that a restart can later be distinguished from slowness. A stopped spare
- * (`initiallyDown`) gets no messages until it responds.
+ * Sends each consumer an initial heartbeat, so that a restart can later be distinguished from slowness. An
+ * `initiallyDown` consumer gets no messages until it responds to a heartbeat.
  */
 export function sendInitialHeartbeats(state: QueueState, ctx: Context): void {
   state.consumers.forEach((consumer, index) => {
@@ -69,8 +69,8 @@ export function onSlowDelivery(state: QueueState, handle: number, ctx: Context):
 }
 
 /**
- * Sends a heartbeat every `HEARTBEAT_INTERVAL_US` while a consumer has slow deliveries, to detect a restart or failover before their
- * visibility timeouts expire.
+ * Sends a heartbeat every `HEARTBEAT_INTERVAL_US` while a consumer has slow deliveries. This detects a consumer restart
+ * or failover before the visibility timeouts of those deliveries expire.
  */
 export function probe(state: QueueState, index: number, ctx: Context): void {
   const consumer = state.consumers[index]!;
@@ -116,7 +116,10 @@ function orphanDeliveries(state: QueueState, index: number, beforeUs: number, ct
   });
 }
 
-/** Handles a heartbeat response. A new process holds none of the messages that were sent before it started. */
+/**
+ * Handles a heartbeat response, which carries the start time of the consumer's process. Deliveries sent before that
+ * time were lost in a restart and are orphaned.
+ */
 export function onHeartbeatReply(state: QueueState, { session, value }: ClientReply, ctx: Context): void {
   const index = sessionSlot(session, ctx.self, 1);
   const consumer = state.consumers[index]!;

@@ -10,14 +10,14 @@ import { requeueMessage, remove, removeWaiting, takeReady } from "./messages.ts"
 import type { Delivery, QueueState } from "./state.ts";
 
 /**
- * How long a delivery keeps its prefetch slot at a live consumer after its visibility timeout has expired, in multiples
- * of that timeout. After that, the response is assumed to be lost.
+ * How long a delivery keeps its prefetch slot after its visibility timeout has expired, in multiples of that timeout.
+ * After that, if the consumer is alive, the response is assumed to be lost and the slot is freed.
  */
 const OVERDUE_TIMEOUTS = 3;
 
 /**
- * Delivers messages while some are ready and a consumer has capacity. Must be called after any event that may change
- * either.
+ * Delivers messages while some are ready and a consumer has a free prefetch slot. Must be called after any event that
+ * may make a message ready or free a slot.
  */
 export function deliver(state: QueueState, ctx: Context): void {
   while (state.ready.length > 0) {
@@ -110,7 +110,8 @@ export function onDeliveryResponse(state: QueueState, reply: ClientReply, ctx: C
  */
 function onLateAck(state: QueueState, handle: number, deliveryId: number, ctx: Context): void {
   const message = state.messages.at[handle];
-  // A message with a greater id has reused the handle.
+  // Message ids and delivery ids come from one counter. If the message's id is greater than the delivery's, the
+  // original message is gone and a newer one has reused its handle.
   if (message === undefined || message.id > deliveryId || message.where === "done") return;
   state.triggered.late = true;
   if (state.options.lateAck === "rejected") return;
@@ -154,8 +155,8 @@ export function atMostOnceDeliveries({ options, deliveries, unanswered }: QueueS
 }
 
 /**
- * Returns a cooldown, which tells the recovery analysis to wait, if deliveries past their visibility timeout hold most
- * of the prefetch slots in use.
+ * Tells the recovery analysis to keep waiting, by returning a cooldown, if more than half of the current deliveries are
+ * past their visibility timeout.
  */
 export function overdueCooldowns({ deliveries, overdue, options }: QueueState): Cooldown[] {
   const isStalled = 2 * overdue > deliveries.at.length - deliveries.free.length;

@@ -1,5 +1,5 @@
-// A store whose nodes have roles, such as leader and follower, counts as one consumer. The queue uses redirects and
-// heartbeats to find the node that accepts writes.
+// A queue can deliver to a replicated store whose nodes have roles, such as leader and follower. The whole store then
+// counts as one consumer, and the queue uses redirects and heartbeats to find the node that accepts writes.
 import type { Context, HeartbeatReply, NodeId } from "../../runtime/index.ts";
 import { suspect, orphan, clearSuspicion } from "./consumers.ts";
 import type { Consumer, Delivery, QueueState } from "./state.ts";
@@ -9,12 +9,12 @@ const INITIAL_BACKOFF_US = 20_000;
 const MAX_BACKOFF_US = 16 * INITIAL_BACKOFF_US;
 
 /**
- * Switches to another node of a store after a redirect. The first leader hint is followed immediately. Otherwise,
- * deliveries pause with exponential backoff.
+ * Switches to another node of a store after a redirect. If this is the first redirect in a row and it names a leader,
+ * deliveries continue immediately. Otherwise, they pause with exponential backoff.
  */
 export function findLeader(state: QueueState, index: number, hint: NodeId | undefined, ctx: Context): void {
   const consumer = state.consumers[index]!;
-  // Prefetched deliveries fail together and count as one failure.
+  // Several deliveries in flight can be redirected together. Act only on the first of those redirects.
   if (consumer.isSuspended || hint === consumer.node) return;
   consumer.node = hint ?? nodeAfter(state, consumer.node, ctx);
   if (hint !== undefined && hint !== consumer.leader?.node) consumer.isLeaderReplaced = true;
@@ -46,15 +46,16 @@ export function onStoreHeartbeat(
   orphanWhere(state, ({ node, sentUs }) => (anyNodeWrites || node === from) && sentUs < (value as number));
   if (from === consumer.node) consumer.pendingHeartbeats = 0;
   if (term === undefined) {
-    // If the store has a leader, a follower would only redirect the next message to the unresponsive node.
+    // A response without a term is not from a leader. Switch to its sender only if the store is leaderless, because a
+    // follower would just redirect the next message to the unresponsive leader.
     if (!anyNodeWrites) return;
     if (isSilent || consumer.pendingHeartbeats > 1) switchTo(state, from);
   } else if (leader === undefined || term > leader.term || from === leader.node || isSilent) {
     // Responses can be lost in a new term even if the leader is unchanged, as when a chain loses its tail.
     if (from !== consumer.node || term !== (leader?.term ?? term)) {
-      // If the same leader is back after redirecting the queue, there was no failover, so the deliveries keep their
-      // prefetch slots. An unchanged term is not enough to show that, because a replaced Redis primary restarts with
-      // its old term.
+      // If the previous leader is back in the same term and no redirect has named another leader, there was no
+      // failover, so the deliveries keep their prefetch slots. An unchanged term alone does not prove that, because a
+      // replaced Redis primary restarts with its old term.
       if (from === leader?.node && term === leader.term && !consumer.isLeaderReplaced) consumer.node = from;
       else switchTo(state, from);
     }
@@ -82,8 +83,8 @@ function switchTo(state: QueueState, node: NodeId): void {
 }
 
 /**
- * Orphans (see `orphan`) the matching deliveries. The store may still apply their messages, so they do not count as
- * lost.
+ * Orphans the matching deliveries, which frees their prefetch slots (see `orphan`). The store may still apply their
+ * messages, so they do not count as lost.
  */
 function orphanWhere(state: QueueState, matches: (delivery: Delivery) => boolean): void {
   state.deliveries.at.forEach((delivery, handle) => {

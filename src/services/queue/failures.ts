@@ -37,7 +37,8 @@ export function requeueOrDeadLetter(
   const { rejections, expiries } = state.messages.at[handle]!;
   const failures = maxExpiries === Infinity ? rejections + expiries : rejections;
   state.triggered.deliveries ||= failures >= maxDeliveries;
-  // Without `maxStalledCount`, expired deliveries count toward `maxDeliveries`.
+  // `maxStalledCount` also has an effect if it keeps a message alive: without it, expired deliveries would count toward
+  // `maxDeliveries`.
   state.triggered.expiries ||=
     expiries >= maxExpiries || (expiries > 0 && rejections + expiries >= maxDeliveries);
   if (failures >= maxDeliveries || expiries >= maxExpiries) {

@@ -108,7 +108,8 @@ function makeReady(state: QueueState, handle: number): void {
   const message = state.messages.at[handle]!;
   message.where = message.isDelayed ? "later" : "ready";
   if (message.isDelayed) return;
-  // With no delivery in flight, messages are waiting for a consumer to recover, not for `prefetch`.
+  // Count the ready messages as held back by `prefetch` only if a delivery is in flight. Otherwise, they are waiting
+  // for a consumer to recover.
   recordArrival(state.saturation, slabSize(state.deliveries) > 0 ? state.ready.length : 0);
   pushOnHeap(state.ready, handle, deliveryOrder(state));
 }
@@ -175,7 +176,8 @@ export function removeWaiting(state: QueueState, handle: number, ctx: Context): 
   if (isDelayed) state.delayed--;
   if (isDelayed || where === "later") ctx.cancelTimer("due", handle);
   if (where === "later") slabRemove(state.messages, handle);
-  // Pop the message from the ready heap now. If no consumer is available, nothing else would.
+  // Pop the finished message from the ready heap now. Otherwise only the next delivery would pop it, and there is none
+  // while no consumer is available.
   discardDone(state);
   if (where !== "behind") releaseNextForKey(state, key);
 }
@@ -236,9 +238,11 @@ export function messagesOnDisk({ cells }: Durable): Message[] {
 }
 
 /**
- * Restores the messages on disk in queue order. Messages that are not in `undelivered` count as delivered before the
- * crash. An at-most-once queue does not restore the messages in `removed`, because it is assumed to make each removal
- * durable immediately.
+ * Restores the messages on disk in queue order.
+ *
+ * @param undelivered - The ids of the messages that were never delivered. All others count as delivered once.
+ * @param removed - The ids of the messages whose removal was not synced before the crash. An at-most-once queue does
+ *   not restore them, because it is assumed to make each removal durable immediately.
  */
 export function restore(
   state: QueueState,
@@ -253,7 +257,7 @@ export function restore(
   );
   if (messages.some(({ id }, index) => index > 0 && id < messages[index - 1]!.id))
     state.triggered.order = state.triggered["requeue.rejected"] = state.triggered["requeue.expired"] = true;
-  // Fill `held` in order of age, which can differ from the queue order after a redelivery.
+  // Fill `enqueuedUsById` in order of age, which can differ from the queue order after a redelivery.
   for (const { id, storedUs } of messages.toSorted((one, other) => one.id - other.id))
     state.held.set(id, storedUs);
   for (const message of messages)

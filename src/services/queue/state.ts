@@ -46,7 +46,10 @@ export interface QueueState extends SyncedSteps<Sender> {
    * acknowledge the message.
    */
   readonly unanswered: Map<number, number>;
-  /** For each delivery that the network duplicated, by id, the copy that has failed so far. See `isFinalResponse`. */
+  /**
+   * For each delivery that the network duplicated, by id, the copy number of the request that has failed so far. See
+   * `isFinalResponse`.
+   */
   readonly failedCopies: Map<number, number>;
   readonly consumers: readonly Consumer[];
   readonly free: FreeSlots;
@@ -62,7 +65,10 @@ export interface QueueState extends SyncedSteps<Sender> {
   readonly dead: StoredMessage[];
   /** Whether a sync of recent acknowledgments is scheduled. */
   isFlushing: boolean;
-  /** The last positions assigned at the head and at the tail. */
+  /**
+   * The lowest and highest `Message.position` assigned so far. Requeuing at the head decrements `headPosition`, and
+   * adding at the tail increments `tailPosition`.
+   */
   first: number;
   last: number;
   /** The last id assigned to a message or a delivery. Ids increase monotonically, even across restarts. */
@@ -70,7 +76,10 @@ export interface QueueState extends SyncedSteps<Sender> {
   readonly counts: QueueCounts;
   /** The saturation of the `prefetch` limit. */
   readonly saturation: Saturation;
-  /** The settings that may have affected the run. Lists only settings whose effect no counter shows. */
+  /**
+   * The settings that may have affected the run. A setting is omitted if a counter in `counts` already shows its
+   * effect.
+   */
   readonly triggered: Partial<
     Record<
       | "perKey"
@@ -121,7 +130,8 @@ export interface Message extends Operation {
   /** Whether the message was redriven from the dead-letter queue, which makes its first delivery a redelivery. */
   readonly isRedriven: boolean;
   /**
-   * Whether a crash undid the message's removal. Its outcome has already been counted, so it does not count as dropped.
+   * Whether the message had already left the queue, but a crash brought it back because the removal was not synced. Its
+   * outcome has already been counted, so dropping it now does not count.
    */
   readonly wasRemoved?: true;
   readonly storedUs: number;
@@ -172,30 +182,33 @@ export interface Consumer {
    */
   startedUs: number | undefined;
   /**
-   * Whether deliveries are paused, either during the backoff after a redirect or while `isDoubted`. This does not imply
-   * that the consumer has failed.
+   * Whether deliveries are paused, either during the backoff after a redirect or while `isSuspected`. This does not
+   * imply that the consumer has failed.
    */
   isSuspended: boolean;
   /**
    * Whether the queue suspects that the consumer has failed. Implies `isSuspended`.
    *
-   * It is set when a visibility timeout expires, when the connection closes, or if the consumer is a stopped spare when
-   * the queue starts. A heartbeat response clears it. For a store with roles, that response must come from `node` and
-   * show that it accepts writes.
+   * It is set when a visibility timeout expires, when the connection closes, or if the consumer is `initiallyDown` and
+   * still stopped when the queue starts. A heartbeat response clears it. If the consumer is a store with roles, that
+   * response must come from `node` and show that it accepts writes.
    */
   isDoubted: boolean;
   /**
-   * Whether the consumer has been suspected for a full `HEARTBEAT_INTERVAL_US`, or started as a stopped spare. If the
-   * consumer is a store, the queue then switches to any node that accepts writes, even a leader with an older term.
-   * Implies `isDoubted` and is cleared with it.
+   * Whether the consumer has been suspected for a full `HEARTBEAT_INTERVAL_US`, or was `initiallyDown` and still
+   * stopped when the queue started. If the consumer is a store, the queue then switches to any node that accepts
+   * writes, even a leader with an older term. Implies `isSuspected` and is cleared with it.
    */
   isSilent: boolean;
-  /** The handles of the slow deliveries that trigger heartbeats, and whether the heartbeat timer is set. */
+  /**
+   * The handles of the deliveries that have had no response for `HEARTBEAT_INTERVAL_US`. While there are any, the queue
+   * sends heartbeats, and `isProbing` says whether that timer is set.
+   */
   readonly slowDeliveries: Set<number>;
   isProbing: boolean;
   /** The number of free prefetch slots skipped while the consumer was suspended. */
   withheld: number;
-  /** The number of redirects that have changed `node` since the last delivery response that was not a redirect. */
+  /** The number of consecutive redirects that have changed `node`. Any other response to a delivery resets it. */
   misses: number;
   /** For a store with roles: the leader with the highest term that has responded to a heartbeat. */
   leader: { readonly node: NodeId; readonly term: number } | undefined;

@@ -22,12 +22,12 @@ export interface AdaptiveLimit {
   /** The current limit, which may be fractional. */
   size: number;
   /**
-   * The exponential moving average of latency, in microseconds, and the sample count, which stops increasing after the
-   * warm-up.
+   * `averageLatencyUs` is the exponential moving average of latency, in microseconds. `sampleCount` stops increasing
+   * after the warm-up.
    */
   usualUs: number;
   seen: number;
-  /** The settings that have affected `size`. */
+  /** Which of `minLimit`, `maxLimit` and `latencyThreshold` have affected `size`. */
   readonly triggered: Partial<Record<"least" | "most" | "timeout", true>>;
 }
 

@@ -22,7 +22,10 @@ export interface Codel {
   /** The drop count in the current dropping state, and its initial value (`count_`, `lastcount_`). */
   count: number;
   firstCount: number;
-  /** Whether a request was just shed, so that the next dequeue decides whether shedding continues. */
+  /**
+   * Whether a request was just shed. If so, the next dequeue either leaves the dropping state or schedules the next
+   * drop.
+   */
   isUndecided: boolean;
 }
 
@@ -31,7 +34,7 @@ export function createCodel(): Codel {
 }
 
 /**
- * Returns whether to shed the request being dequeued. It has waited for `waitedUs`, and `behind` others are still
+ * Returns whether to shed the request being dequeued. It has waited for `waitedUs`, and `queueLength` others are still
  * queued.
  */
 export function shouldShed(

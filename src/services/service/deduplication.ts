@@ -3,8 +3,8 @@ import { respond, type ServiceResponse } from "../respond.ts";
 import type { ServiceState } from "./state.ts";
 
 /**
- * The latest request of a session, and its response. Tracked only for requests that are addressed to this specific
- * process, as a stream's deliveries are.
+ * The latest request of a session and its response, for deduplication. Tracked only for requests that name the process
+ * they are meant for (`ClientRequest.process`), as a stream's deliveries do.
  */
 export interface LastRequest {
   readonly id: number;
@@ -12,8 +12,8 @@ export interface LastRequest {
 }
 
 /**
- * Returns true if a request must not be executed, because it is a duplicate or is addressed to the process from before
- * a restart. For a duplicate, resends the stored response if there is one.
+ * Returns true if a request must not be executed, because it is a duplicate or is addressed to an earlier process of
+ * this node, from before a restart. For a duplicate, resends the stored response if there is one.
  */
 export function handleDuplicate(
   { taken, occupancy }: ServiceState,

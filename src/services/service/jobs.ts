@@ -44,8 +44,8 @@ export interface CallResults {
   /** Whether the comparison of a `cas` has failed. */
   hasMismatch: boolean;
   /**
-   * The call that supplies the response's value: the call with the highest `index` that succeeded at a stateful system.
-   * `valueIndex` is that index, or -1 if there is none.
+   * The response carries the `value` of the successful call to a stateful system that has the highest `index`.
+   * `valueIndex` is that index, or -1 if there is no such call.
    */
   valueIndex: number;
   value: Value;

@@ -221,7 +221,7 @@ export function ineffectiveServiceOptions(options: ServiceOptions, usage: Usage)
       "no request ever waits, because `maxInFlight` does not exceed `concurrency`");
   const unused = calls.map(({ at, only, probability }) => [
     ["calls", ...at.slice(0, -1)].join("."),
-    // Do not say "has no effect", because an unused call still consumes a random number.
+    // The warning must not say "has no effect", because an unused call still consumes a random number.
     (probability === 0 && `${NEVER_APPLIES}its \`probability\` is 0`) ||
       (only !== undefined &&
         !(only === "reads" ? usage.hasReads : usage.hasWrites) &&

@@ -15,7 +15,7 @@ export interface ProcessorSharing {
   sinceUs: number;
   /** The end of the current pause or cold start. No work is done before this time. */
   stalledUntilUs: number;
-  /** The speed of the process since its latest start, or undefined without a warm-up. */
+  /** The speed of the process over time during its latest warm-up, or undefined without a warm-up. */
   warmUp: RateCurve | undefined;
   /** The number of requests added so far. */
   added: number;
@@ -26,11 +26,14 @@ export interface ProcessorSharing {
 /** The requests that have the same weight. */
 interface WeightClass {
   readonly weight: number;
-  /** The cumulative work per request up to `sinceUs`, in microseconds of a dedicated CPU. */
+  /**
+   * The work that a request of this class would have received up to `sinceUs` if it had been in service all along
+   * (virtual time), in microseconds of a dedicated CPU.
+   */
   given: number;
   /** The number of requests in service. */
   count: number;
-  /** A min-heap by `doneAt`. Canceled requests are removed when they reach the top. */
+  /** The requests in service, as a min-heap by `doneAt`. Canceled requests are removed when they reach the top. */
   readonly inWork: RunningJob[];
 }
 
@@ -38,7 +41,7 @@ interface RunningJob {
   readonly place: number;
   /** The sequence number, in order of addition. */
   readonly number: number;
-  /** The value of `given` at which the request completes. */
+  /** The value of `virtualTimeUs` at which the request completes. */
   readonly doneAt: number;
 }
 
@@ -168,7 +171,8 @@ function armTimer(sharing: ProcessorSharing, options: ServiceOptions, nowUs: num
 
 /**
  * Calls `visit` with the per-request speed of each nonempty weight class, where 1 is a dedicated CPU. Cores are divided
- * in proportion to weight, up to one per request, and any excess is redistributed to lighter requests.
+ * among requests in proportion to weight. A request can use at most one core, and the excess goes to requests with
+ * lower weights.
  */
 function forEachSpeed(
   { shares }: ProcessorSharing,

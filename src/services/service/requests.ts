@@ -142,7 +142,7 @@ function timeoutReason({ queueTimeoutUs, maxWaitUs }: Job): DropReason {
 }
 
 /**
- * Returns the reason to drop a request that could take a slot now, if any, and updates CoDel. Also checks the queue
+ * Returns the reason, if any, to drop a request that is about to get a slot, and updates CoDel. Also checks the queue
  * timeout, because its timer may be due but not yet handled.
  */
 function dropReasonAtSlot(state: ServiceState, job: Job, nowUs: number): DropReason | undefined {
@@ -218,7 +218,7 @@ export function onCallEnded(
   { place: tag, call: ended }: DownstreamResult,
   ctx: Context,
 ): void {
-  // The tag encodes the request's handle and the call's index. See `nextStep`.
+  // The call's tag encodes the request's handle and the call's index. See `nextStep`.
   const index = tag % MAX_DOWNSTREAM_SYSTEMS;
   const handle = (tag - index) / MAX_DOWNSTREAM_SYSTEMS;
   const job = state.jobs.at[handle]!;
@@ -318,7 +318,8 @@ function resultOf({ results }: Job): ServiceResponse {
   if (results === undefined) return DONE;
   const { hasMismatch, valueIndex, value } = results;
   if (!hasMismatch) return valueIndex < 0 ? DONE : { outcome: "ok", value };
-  // One system has applied the `cas` and another has not.
+  // A compare-and-set failed. If another system has already applied it, the write is partial and its outcome is
+  // indeterminate.
   return valueIndex < 0 ? { outcome: "fail" } : { outcome: "info", error: "partial" };
 }
 
@@ -326,7 +327,10 @@ function isConditional({ probability, only }: DownstreamCall): boolean {
   return probability !== undefined || only !== undefined;
 }
 
-/** Selects the calls of a step that a request makes. Consumes one random number per call, regardless of the request. */
+/**
+ * Selects the calls of a step that a request makes, according to `probability` and `only`. Always draws one random
+ * number per call, even for a call that `only` excludes.
+ */
 function drawCalls(step: CallStep, { f }: ClientRequest, ctx: Context): CallStep {
   const kind = f === "read" ? "reads" : "writes";
   return step.filter(({ probability = 1, only = kind }) => ctx.random() < probability && only === kind);

@@ -98,7 +98,7 @@ const littlesLaw: Invariant<ServiceState> = {
     // The sum of arrival times is stored modulo 2^32, so the two sides are compared in 32-bit arithmetic.
     const errorUs =
       (((sojourn.sum - pausedUs - areaUs) | 0) + Math.imul(present, sinceUs) - arrivalsInsideUs) | 0;
-    // Above 2^53 µs, every addition to either side is rounded.
+    // Allow for floating-point error once the totals exceed 2^53 µs, where additions are no longer exact.
     const roundingUs = Number.isSafeInteger(areaUs + pausedUs)
       ? 0
       : 2 * arrived * (areaUs + pausedUs) * Number.EPSILON;
@@ -185,8 +185,8 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
         ? [{ name: "warm-up", durationUs: options.warmUp.duration }]
         : []),
     ],
-    // `cores` and `contention` count as adaptive, because the number of requests that share cores can grow while their
-    // remaining work shrinks.
+    // `isAdaptive` means that an overload may end by itself. This includes services with `cores` or `contention`: the
+    // number of requests that share cores can still be growing while their total remaining work is already shrinking.
     isAdaptive: ({ options, adaptiveLimit, downstream }) =>
       (adaptiveLimit ?? options.rateLimit ?? options.cores ?? options.contention) !== undefined ||
       downstream.some(({ caller }) => isAdaptiveCaller(caller)),
@@ -263,11 +263,11 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
     contention: noWork,
     warmUp: !state.hadWarmUpWork && "no request had any service time during a warm-up",
     ...Object.fromEntries(policies),
-    // `lastSlot` is not an option. This finding is reported for `concurrency` if a caller's own concurrency limit is
-    // saturated.
+    // `lastSlot` is not an option, but records that the service never used all its slots. If a caller's own concurrency
+    // limit was saturated, `untriggeredSettings` reports this under `concurrency`.
     lastSlot: !state.hadAllSlotsInUse && state.waited + checks.waited === 0 && "never all in use",
-    // `inheritedDeadline` is not an option. This finding determines whether the callers' `propagateDeadline` had an
-    // effect.
+    // `inheritedDeadline` is not an option, but records that no propagated deadline expired here. `untriggeredSettings`
+    // uses it to decide whether the callers' `propagateDeadline` had an effect.
     inheritedDeadline:
       expired === 0 &&
       downstream.every(({ caller }) => caller.layers?.triggered.propagateDeadline !== true) &&

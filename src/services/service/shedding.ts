@@ -3,11 +3,12 @@ import { positiveDuration, type ClientRequest } from "../../runtime/index.ts";
 import type { CodelPolicy } from "./codel.ts";
 
 /**
- * Load shedding, which rejects queued requests to keep the queueing delay low.
+ * Load shedding, which rejects queued requests to keep the queueing delay low. A standing queue is one that has not
+ * been empty for `intervalUs`. Requests waiting for the CPU count as queued.
  *
- * For `codel`, see `CodelPolicy`. With `timeout`, a request may wait for `intervalUs`, or only for `targetUs` if it
- * arrives at a standing queue, one that has not been empty for an interval. With `adaptiveLifo`, a standing queue
- * serves the newest request first. Requests waiting for the CPU count as queued.
+ * - `codel`: see `CodelPolicy`.
+ * - `timeout`: a request may wait for `intervalUs`, or only for `targetUs` if it arrives at a standing queue.
+ * - `adaptiveLifo`: a standing queue serves the newest request first.
  *
  * Source for `timeout`: Maurer 2015, "Fail at scale", ACM Queue 13(8), "Controlled delay" and "Adaptive LIFO".
  */
@@ -55,7 +56,10 @@ export const shedding = z
  */
 export interface CpuBacklog {
   sinceUs: number;
-  /** The estimated end. The backlog is assumed to persist for as long as the latest request waited. */
+  /**
+   * The estimated end of the backlog: the time at which the latest request was read, plus the time that it had waited
+   * for the CPU.
+   */
   untilUs: number;
 }
 

@@ -54,7 +54,7 @@ export interface ServiceState {
   adaptiveLimit: AdaptiveLimit | undefined;
   /** The RPC clients for downstream calls, one for each combination of system and policy. */
   readonly downstream: readonly Downstream[];
-  /** Maps the `index` of a call to its index in `downstream`. */
+  /** Maps a `DownstreamCall.index` to the index of its RPC client in `downstream`. */
   readonly callerOf: readonly number[];
   /**
    * Separate counters for health checks. Health checks use slots and count toward `maxInFlight` like other requests,
@@ -62,8 +62,8 @@ export interface ServiceState {
    */
   readonly checks: Counts & { inside: number; readonly inUse: Occupancy };
   /**
-   * Counts of all requests that arrived, of the retries among them, and of those rejected because of `maxInFlight` or
-   * `queueSize`.
+   * `arrived` counts all requests, `repeated` the retries among them, and `refused` those rejected because of
+   * `maxInFlight` or `queueSize`.
    */
   arrived: number;
   repeated: number;
@@ -101,8 +101,8 @@ export interface ServiceState {
   readonly sojourn: Histogram;
   readonly wait: Histogram;
   /**
-   * The total time in `sojourn` that requests spent waiting for a pause to end, in microseconds. `occupancy` excludes
-   * it.
+   * The part of the total in `sojourn` that requests spent waiting for a pause to end, in microseconds. `occupancy`
+   * does not include this time.
    */
   pausedUs: number;
   readonly occupancy: Occupancy;

@@ -6,8 +6,8 @@ import type { Job, Jobs } from "./jobs.ts";
 import type { QueueDiscipline } from "./options.ts";
 
 /**
- * The requests waiting for a slot, in lanes: a single lane, one per priority or one per tenant. Enqueue, dequeue and
- * removal take amortized constant time.
+ * The requests waiting for a slot. They are split into sub-queues called lanes: one per priority, one per tenant, or a
+ * single lane for FIFO and LIFO. Enqueue, dequeue and removal take amortized constant time.
  */
 export interface WaitingQueue {
   /** The number of waiting requests, excluding removed ones. */
@@ -29,9 +29,9 @@ export interface WaitingQueue {
 interface Lane {
   places: number[];
   head: number;
-  /** The number of entries whose request has left. */
+  /** The number of entries in `handles` whose request has already left the queue. */
   gone: number;
-  /** For fair queueing: whether the lane is in `turns`. */
+  /** For fair queueing: whether the lane is in `activeLanes`. */
   hasTurn: boolean;
   readonly weight: number;
   /** The number of requests left in the lane's turn. A fraction carries over to the next turn. */

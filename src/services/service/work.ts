@@ -43,7 +43,8 @@ export function stopWork({ progress, options }: ServiceState, handle: number, ct
 }
 
 /**
- * Resamples the remaining service times if they are memoryless, so that runs with different seeds diverge immediately.
+ * Resamples the remaining service times if they are exponential, and therefore memoryless. Called when a run is
+ * reseeded, so that copies with different seeds diverge immediately.
  */
 export function resampleServiceTimes(state: ServiceState, ctx: Context): void {
   const { options, progress, jobs } = state;

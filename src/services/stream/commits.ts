@@ -27,7 +27,10 @@ export function setCommitTimer(group: ConsumerGroup, ctx: Context): void {
   ctx.setTimer("commit", group.options.commitInterval, group.index);
 }
 
-/** Persists a partition's position. Must be called whenever `done` changes without a commit. */
+/**
+ * Persists the group's processing position in a partition. Must be called whenever `processedUpTo` changes without a
+ * commit.
+ */
 export function persistPosition(
   state: StreamState,
   group: ConsumerGroup,

@@ -5,9 +5,10 @@ import type { PersistedGroup } from "./persisted-group.ts";
 import type { GroupOptions } from "./options.ts";
 
 /**
- * A consumer group and its offsets. Plain data. Partitions, members and deliveries are identified by index.
+ * A consumer group and its offsets. Plain data. Partitions, members and deliveries are identified by index, and the
+ * offset arrays are indexed by partition.
  *
- * Invariant for each partition: committed ≤ next, and done ≤ next ≤ the log's length.
+ * Invariant for each partition: `committed` ≤ `next`, and `processedUpTo` ≤ `next` ≤ the log's length.
  */
 export interface ConsumerGroup {
   readonly name: string;
@@ -22,7 +23,7 @@ export interface ConsumerGroup {
   /** The next offset to deliver. */
   readonly next: Float64Array;
   /**
-   * The highest value that `done` has reached. `done` itself moves back when a member dies. Every message before this
+   * The high-water mark of `processedUpTo`, which itself moves back when a member dies. Every message before this
    * offset was processed at least once or lost.
    */
   readonly settled: Float64Array;
@@ -54,11 +55,12 @@ export interface ConsumerGroup {
   lost: number;
   /**
    * Deliveries that were abandoned without a response, by request id. Their messages count as neither finished nor lost
-   * until the consumer responds or restarts, or a later delivery succeeds. They are still marked as having an outcome
-   * (see `settle`).
+   * until the consumer responds or restarts, or a later delivery succeeds. `settle` has already been called for them,
+   * so that they are not counted twice.
    *
-   * `member` is -1 if a crash of the stream may have lost the response. A later restart of the consumer then does not
-   * prove that the message was lost. `offset` is -1 if a crash removed the message from the log.
+   * - `member` is -1 if a crash of the stream may have lost the response. A later restart of the consumer then does not
+   *   prove that the message was lost.
+   * - `offset` is -1 if a crash removed the message from the log.
    */
   readonly unconfirmed: Map<number, Pick<Delivery, "partition" | "offset" | "member">>;
   /**
@@ -66,10 +68,12 @@ export interface ConsumerGroup {
    * has since been removed.
    */
   readonly unconfirmedIds: Map<string, number>;
-  /** See `isFinalResponse`. */
+  /** For each delivery that the network duplicated, by id, the copy that has failed so far. See `isFinalResponse`. */
   readonly failedCopies: Map<number, number>;
   rebalances: number;
-  /** Counts of deliveries that exceeded `maxPollInterval`, and of those that failed and were retried. */
+  /**
+   * `overdue` counts the deliveries that exceeded `maxPollInterval`, and `retried` those that failed and were retried.
+   */
   overdue: number;
   retried: number;
   /** Whether two messages of one partition have ever been in flight concurrently. */
@@ -99,7 +103,10 @@ export interface Delivery {
   request: ClientRequest | undefined;
   /** The time of the first send, in microseconds. */
   readonly sentUs: number;
-  /** The time from the first send to the next `poll` timer, in microseconds. */
+  /**
+   * The time from the first send until the pending `poll` timer fires, in microseconds. That timer retransmits the
+   * message or enforces `maxPollInterval`.
+   */
   waitUs: number;
   readonly partition: number;
   readonly offset: number;
@@ -154,8 +161,8 @@ export function createGroup(
 }
 
 /**
- * Creates a member. `startedUs` is the start time of its process, undefined if unknown, or null if it was not in the
- * group.
+ * Creates a member. `startedUs` is the persisted start time of its process. It is undefined if the start time is
+ * unknown, and null if the member was not in the group.
  */
 function createMember(node: NodeId, startedUs: number | null | undefined, ctx: Context): Member {
   return {

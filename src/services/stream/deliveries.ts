@@ -12,8 +12,8 @@ export function deliverAll(state: StreamState, group: ConsumerGroup, ctx: Contex
 }
 
 /**
- * Delivers as many of a partition's next messages as its owner can accept. Must be called after any event that may
- * change this.
+ * Delivers a partition's next messages to its owner, up to `maxPollRecords` in flight. Must be called after any event
+ * that may allow more deliveries.
  */
 export function deliver(state: StreamState, group: ConsumerGroup, partition: number, ctx: Context): void {
   const { owner, isStill, next, deliveries } = group;
@@ -79,9 +79,11 @@ export function send(state: StreamState, group: ConsumerGroup, handle: number, c
 const RETRANSMIT_TIMEOUT_US = 1_000_000;
 
 /**
- * Retransmits a message, because the message or its response may have been lost. The consumer processes it only once.
- * Returns false instead if `maxPollInterval` has elapsed. That limit does not apply to a consumer that has already left
- * the group, which is polled until it responds, restarts or loses its session.
+ * Retransmits a message, because the message or its response may have been lost. The consumer deduplicates
+ * retransmissions.
+ *
+ * If `maxPollInterval` has elapsed, returns false without retransmitting. The exception is a consumer that has already
+ * left the group: retransmissions to it continue until it responds, restarts or its session times out.
  */
 export function retransmit(group: ConsumerGroup, handle: number, ctx: Context): boolean {
   const { request, member, waitUs, isLate } = group.deliveries.at[handle]!;
@@ -99,7 +101,7 @@ export function retransmit(group: ConsumerGroup, handle: number, ctx: Context): 
   return true;
 }
 
-/** Sets the next `poll` timer of a delivery that has been in flight for `sinceUs`. */
+/** Sets the next `poll` timer of a delivery that has been in flight for `elapsedUs`. */
 function setPollTimer(group: ConsumerGroup, handle: number, ctx: Context, sinceUs = 0): void {
   const delivery = group.deliveries.at[handle]!;
   delivery.waitUs = Math.min(group.options.maxPollInterval, 2 * sinceUs + RETRANSMIT_TIMEOUT_US);
@@ -127,7 +129,10 @@ export function endDelivery(group: ConsumerGroup, handle: number, ctx: Context):
   return delivery;
 }
 
-/** Withdraws a partition's deliveries in flight. `isWorking` means that the member is alive and will respond late. */
+/**
+ * Withdraws a partition's deliveries in flight. If `isStillProcessing`, the member is alive and will still respond, so
+ * its deliveries are marked `isLate` instead of being removed.
+ */
 export function withdraw(group: ConsumerGroup, partition: number, isWorking: boolean, ctx: Context): void {
   const underWay = group.underWay.get(partition) ?? [];
   group.underWay.delete(partition);

@@ -4,8 +4,8 @@ import { deliveriesInFlight, type ConsumerGroup } from "./consumer-group.ts";
 import { countFrom, countLost, countAbandoned, retainedOffsets, type StreamState } from "./state.ts";
 
 /**
- * A measure of a stream. In `of`, `firsts` is the oldest retained offset of each partition, if the caller has already
- * computed it.
+ * A measure of a stream. The `firstOffsets` parameter of `of` is the oldest retained offset of each partition, if the
+ * caller has already computed it.
  */
 type Measured = Omit<Measure, "of"> & {
   of(state: StreamState, nowUs: number, firsts?: readonly number[]): number;

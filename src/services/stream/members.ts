@@ -124,8 +124,8 @@ function persistMember(state: StreamState, { name }: ConsumerGroup, member: Memb
  * Revokes a member's partitions and resets them to their committed offsets.
  *
  * @param restartedUs - If the member has restarted, the start time of its new process. Messages sent since then were
- *   addressed to the old process and never received, so they do not count as lost. Comparing times across nodes stands
- *   in for a real consumer's fetch, which tells the broker what the consumer has received.
+ *   addressed to the old process and never received, so they do not count as lost. This compares clocks across nodes,
+ *   which a real broker need not do: it learns from the consumer's fetch what the consumer has received.
  */
 function revokePartitions(
   state: StreamState,
@@ -141,7 +141,8 @@ function revokePartitions(
     const holder = first === undefined ? owner[partition] : deliveries.at[first]!.member;
     if (holder !== memberIndex) continue;
     const sent = (underWay.get(partition) ?? []).map((at) => deliveries.at[at]!);
-    // A restart aborts processing. With `commit: after`, the message is then redelivered, or lost if it expires.
+    // Mark the deliveries as unconfirmed, except after a restart with `commit: after`. A restart is known to have
+    // aborted processing, so such a message is redelivered, or lost if it expires.
     if (options.commit === "before" || restartedUs === Infinity)
       for (const delivery of sent) if (delivery.sentUs < restartedUs) abandon(group, delivery);
     const ignored = sent.find(({ sentUs }) => sentUs >= restartedUs);

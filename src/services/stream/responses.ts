@@ -24,7 +24,7 @@ export function onReply(state: StreamState, reply: ClientReply, ctx: Context): v
   }
   if (group.unconfirmed.has(reply.id)) onLateReply(group, reply);
   const delivery = group.deliveries.at[handle];
-  // Ignore responses to abandoned deliveries.
+  // Ignore a response if its delivery has been removed or resent with a new id.
   if (delivery?.request?.id !== reply.id) return;
   if (delivery.isLate) rejoin(state, group, endDelivery(group, handle, ctx).member, ctx);
   else if (reply.outcome === "ok") onProcessed(state, group, handle, ctx);

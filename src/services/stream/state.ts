@@ -27,7 +27,10 @@ export interface StreamState extends SyncedSteps<Waiting> {
 
 const EMPTY_DISK: Durable = { cells: {}, files: {} };
 
-/** Creates a stream from the logs and committed offsets on disk. `accounting` is from the last crash. */
+/**
+ * Creates a stream from the logs and committed offsets on disk. After a restart, `accounting` holds the statistics
+ * saved at the crash.
+ */
 export function createStream(
   options: StreamOptions,
   ctx: Context,
@@ -61,7 +64,8 @@ export function createStream(
       group.lost = accounting?.[index]!.lost ?? 0;
       for (const [id, delivery] of accounting?.[index]!.unconfirmed ?? []) {
         const isInLog = delivery.offset < logs[delivery.partition]!.messages.length;
-        // A durable stream has not acknowledged a message that is not on disk.
+        // Skip a message that the crash removed from a durable stream: it was not on disk, so it was never acknowledged
+        // to its producer.
         if (!isInLog && options.durable && own.commit === "after") continue;
         addUnconfirmed(group, id, isInLog ? delivery : { ...delivery, offset: -1 });
       }
@@ -163,7 +167,7 @@ export function retainedOffsets({ logs, options }: StreamState, nowUs: number): 
 }
 
 /**
- * Counts the retained messages at or after `offsets`. `firsts` holds the oldest retained offsets. Both arrays are
+ * Counts the retained messages at or after `offsets`. `firstOffsets` holds the oldest retained offsets. Both arrays are
  * indexed by partition.
  */
 export function countFrom(

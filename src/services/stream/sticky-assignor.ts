@@ -11,8 +11,8 @@ import {
  * Assigns partitions as evenly as possible and, as a secondary goal, keeps as many as possible with their previous
  * owners.
  *
- * An assignment is balanced if no partition can move from its owner to a subscriber of its topic that has at least two
- * partitions fewer.
+ * An assignment is balanced if no partition could move to another subscriber of its topic that owns at least two fewer
+ * partitions than the current owner.
  */
 export function assignSticky<Id extends string | number>(
   topics: Topics,

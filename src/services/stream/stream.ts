@@ -134,7 +134,8 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
       ...Object.fromEntries(
         state.groups.flatMap(({ name, options, owner, rebalances, overdue, retried, hadOverlap }) =>
           Object.entries({
-            // A short session timeout also makes heartbeats more frequent.
+            // A `sessionTimeout` below three heartbeat intervals has an effect even if it never expires, because it
+            // makes heartbeats more frequent.
             sessionTimeout:
               rebalances === 0 && options.sessionTimeout >= 3 * HEARTBEAT_US && "no consumer left the group",
             assignor: rebalances === 0 && owner.length === 1 && "one partition and no rebalance",
@@ -236,8 +237,8 @@ export const entry = createProgramEntry({
 });
 
 /**
- * Starts the consumer groups. Consumers other than spares are members until their session expires. A spare joins when
- * it responds to a heartbeat.
+ * Starts the consumer groups. Every consumer starts as a member and remains one until its session expires. The
+ * exception is an `initiallyDown` consumer, which joins when it responds to a heartbeat.
  */
 function start(state: StreamState, ctx: Context): StreamState {
   for (const group of state.groups) {

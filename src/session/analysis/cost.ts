@@ -33,7 +33,8 @@ type Interval = readonly [fromUs: number, endUs: number];
 
 /**
  * Measures the latency and availability of a run's operations. An operation counts as served if it succeeded or if a
- * `cas` reported a mismatch. During a partition, only responses that arrive before the partition heals count.
+ * `cas` reported a mismatch. For the availability during a partition, a response counts only if it arrives before the
+ * partition heals.
  */
 export function measureCost(operations: readonly Operation[], spans: readonly FaultSpan[]): Cost {
   const intervals = partitionIntervals(spans);

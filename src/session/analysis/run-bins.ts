@@ -15,7 +15,8 @@ export type Completion = Exclude<Outcome, "open">;
 const BATCH_SIZE = 8_192;
 
 /**
- * Binned data for a run's charts. Stores one number per operation and one per event, so quantiles and peaks are exact.
+ * Binned data for a run's charts. Retains every operation's latency and every event's change in the number of messages
+ * in flight, so quantiles and peaks are exact.
  */
 export class RunBins {
   readonly bins: TimeBins;

@@ -41,7 +41,9 @@ export class RunData {
   readonly samples: Samples | undefined;
   /** Timestamps that the nodes assigned to events, keyed by event. Empty unless the program demonstrates clocks. */
   readonly stamps = new Map<number, string>();
-  /** Raw notes and history entries, retained so that a branch with a common prefix can copy them. */
+  /**
+   * Raw trace annotations (notes) and history entries, retained so that a branch with a common prefix can copy them.
+   */
   readonly #notes: Note[] = [];
   readonly #history: RecordedEntry[] = [];
   /** Messages that were neither handled nor dropped when the run stopped. Empty until then. */
@@ -51,8 +53,8 @@ export class RunData {
   /** Median message latency, which sets the time scale of all views. */
   medianFlightUs = 5_000;
   /**
-   * Nodes that are the only replica of their system. Their roles do not come from an election, so their role changes
-   * are not key events.
+   * Nodes that are the only replica of their system. Such a node needs no election to become leader, so its role
+   * changes are not key events.
    */
   readonly #soleReplicas: ReadonlySet<number>;
   #measured = 0;
@@ -113,8 +115,8 @@ export class RunData {
   }
 
   /**
-   * Yields a prefix of this run in chunks, to be appended to a run with the same prefix. Violations are omitted because
-   * the engine resends them for that run.
+   * Yields a prefix of this run in chunks, so that a new branch with the same prefix can copy it. Violations are
+   * omitted because the engine sends them again for the new branch.
    */
   *prefixChunks(records: number, notes: number, history: number): Generator<RunChunk> {
     let noteEnd = 0;

@@ -1,8 +1,8 @@
 import { savedRunOf, type ExportInput } from "./export-input.ts";
 
 /**
- * The name of the header comment or field in which an export embeds the saved run, so that Lightcone can reopen it. The
- * name is recognized only near the start of the file, which distinguishes it from the same text inside a scenario.
+ * The name of the header comment or field in which an export embeds the saved run, so that Lightcone can reopen the
+ * run. The importer looks for this name only near the start of the file, so it ignores the same text inside a scenario.
  */
 export const EMBEDDED_RUN_KEY = "lightcone.run";
 

@@ -10,9 +10,9 @@ type ExportedCluster = Pick<
   "nodes" | "tagNames" | "nameOf" | "notes" | "history" | "violations" | "events" | "nowUs"
 >;
 
-/** The input to an export: the computed part of one run. */
+/** The input to an export: one run, as far as it has been simulated. */
 export interface ExportInput {
-  /** The cluster at the end of the computed part. */
+  /** The cluster's state after the last simulated event. */
   readonly cluster: ExportedCluster;
   /** The trace, recorded at level `full`. */
   readonly trace: Trace;

@@ -77,12 +77,15 @@ const FORMATS: Readonly<Record<ExportFormat, Format>> = {
   run: { ending: "run.json", mime: "application/json", write: runFile },
 };
 
-/** Target part size. It keeps the number of parts low while each part stays quick to generate. */
+/**
+ * Target size of each part in which a file is generated. It is large enough to keep the number of parts low, and small
+ * enough that one part is quick to generate.
+ */
 const PART_CHARACTERS = 1 << 20;
 
 /**
  * Exports a run in the given format. A million events take seconds, so this yields to the event loop between parts.
- * `facts` must be a snapshot if the run may advance in the meantime.
+ * `exportInput` must be a snapshot if the run may advance in the meantime.
  */
 export async function exportRun(format: ExportFormat, facts: ExportInput): Promise<ExportedFile> {
   const blobs: Blob[] = [];

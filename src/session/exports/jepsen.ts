@@ -19,9 +19,10 @@ import type { ExportInput } from "./export-input.ts";
  * Multiple systems are merged into one checkable history:
  *
  * - Key `x` of the system `store` becomes `store/x`.
- * - Calls to systems without a store are omitted, because their reads return nothing regardless of what was written.
- * - If an outbox forwards an update to another store that clients call, the update appears a second time, with a
- *   separate process and that store's key.
+ * - Calls to systems that have no data store are omitted, because their reads return nothing regardless of what was
+ *   written.
+ * - An outbox may forward an update to a second store that clients also call. The update then appears a second time,
+ *   with a separate process and the second store's key.
  */
 export function* jepsenLines(facts: ExportInput): Generator<string> {
   const { cluster, seed, engine, scenario } = facts;
@@ -58,7 +59,10 @@ function exportedClients(cluster: ExportInput["cluster"]): ReadonlySet<NodeId> {
   return hasNoStore(cluster) ? new Set() : clientsOfStores(cluster);
 }
 
-/** Maps each history index to copies of that entry for the stores that its update is forwarded to. */
+/**
+ * Copies the history entries of forwarded updates, once for each store that the update is forwarded to. Returns the
+ * copies keyed by the index of the original entry.
+ */
 function forwardedEntries(cluster: ExportInput["cluster"]): ReadonlyMap<number, readonly RecordedEntry[]> {
   const history = valuesOf(cluster.history);
   const first = history.reduce((max, { process }) => Math.max(max, process), 0) + 1;

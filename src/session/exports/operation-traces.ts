@@ -14,19 +14,22 @@ export interface TracedOperation extends Operation {
 }
 
 /**
- * The assignment of the simulator's event records to distributed traces (in the OpenTelemetry sense).
+ * Groups the simulator's event records into distributed traces (in the OpenTelemetry sense).
  *
- * An event that starts an operation is the root of a trace, which propagates through messages and disk completions. A
- * timer or disconnect starts a new trace, because otherwise every heartbeat of a leader would belong to the first
- * request that it handled. The exception is a timer or disconnect at the client while its operation is open, which is
- * that operation's own timeout or retry.
+ * - An event that starts a client operation is the root of a trace.
+ * - A trace propagates through messages and disk completions.
+ * - A timer or disconnect starts a new trace. Otherwise, all heartbeats of a leader would belong to the first request
+ *   that the leader handled.
+ * - As an exception, a client's timer or disconnect stays in the trace while the client's operation is open, because it
+ *   is that operation's timeout or retry.
  */
 export interface OperationTraces {
   readonly operations: readonly TracedOperation[];
   /** For each record, the root record of its trace. */
   readonly root: Uint32Array;
   /**
-   * For each record, the record of the message that was being handled. If there is none, the root record of its trace.
+   * For each record, the index of the nearest message record in its chain of causes, which may be the record itself. If
+   * its trace has no such message, the index of the trace's root record.
    */
   readonly parent: Uint32Array;
 }

@@ -105,7 +105,10 @@ function endsFlight({ trace }: ExportInput, index: number): boolean {
   return isMessage(trace.kind(index)) && trace.cause(index) !== NO_CAUSE;
 }
 
-/** Returns whether a message gets a flow. A message sent by a fault has no slice to start from. */
+/**
+ * Returns whether a message is drawn as a flow arrow. A message sent by a fault is not, because a fault has no slice
+ * for the arrow to start from.
+ */
 function isDrawn({ trace }: ExportInput, message: number): boolean {
   const cause = trace.cause(message);
   return cause !== NO_CAUSE && trace.kind(cause) !== EventKind.fault;
@@ -157,7 +160,10 @@ function* pendingSlices({ cluster, trace, pending }: ExportInput): Generator<Sli
   }
 }
 
-/** Wraps lines sorted by event in a function that yields the remaining lines up to a given event. */
+/**
+ * Takes lines sorted by event number and returns a reader. Each call to the reader yields the lines not yet read, up to
+ * and including the given event.
+ */
 function lookAhead(lines: Generator<SliceLine>): (event: number) => Generator<string> {
   let next = lines.next();
   return function* (event) {

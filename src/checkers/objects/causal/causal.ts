@@ -69,8 +69,9 @@ export function missingWrites(
 }
 
 /**
- * Returns a write in `version` that causally precedes the write `missing`, which the read should therefore have seen.
- * Returns -1 if the version derives from the initial value, or undefined if there is no such write.
+ * Returns a write in `version` that causally precedes the write `missing`. In that case, `missing` overwrote the
+ * version, so the read is stale. Returns -1 if the version derives from the initial value, which precedes every write.
+ * Returns undefined if there is no such write.
  */
 function findOverwritten(
   { layout, versions }: ObservedHistory,

@@ -78,8 +78,8 @@ export class CausalitySearch {
     if (this.#exhausted.has(name)) return false;
     for (const operation of next) {
       const least = this.#leastPast(operation);
-      // If the operation's smallest past explains its result, schedule it now. Deferring it can help only if its
-      // position in the global order matters, as for a write under causal convergence.
+      // If the operation's smallest causal past explains its result, schedule it now. Deferring the operation can help
+      // only if its position in the global order matters, as for a write under causal convergence.
       const isFree = this.#level !== "causal-convergence" || this.#isObserver[operation] === true;
       if (isFree && this.#explains(operation, least)) return this.#schedule(operation, least);
     }

@@ -34,8 +34,9 @@ export function findMonotonicWritesViolation(
 }
 
 /**
- * Given that the reader has already observed `write`, returns an earlier write by the same process to the same key that
- * `read` saw without also seeing `write`.
+ * Returns a write that `read` saw in place of the newer `write`, which the reader had already observed. The result is
+ * an earlier write by the same process to the same key. Returns undefined if there is none or if `read` also saw
+ * `write`.
  */
 function findEarlier(
   history: ObservedHistory,

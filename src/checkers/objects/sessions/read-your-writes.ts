@@ -37,9 +37,11 @@ function findOlderThanOwn(history: ObservedHistory, read: number): Violation | u
 }
 
 /**
- * Detects a read that returns a value that the process had already read and has since written over. A value's base is
- * the overwrite that it starts with. `firstReads` maps each base to the process's first read of a value with that base.
- * A value with the same base that lacks the process's later write predates that write.
+ * Detects a read that returns a value that the process had already read and has since written over.
+ *
+ * A value's base is the overwrite that it starts with. `firstReads` maps each base to the process's first read of a
+ * value with that base. If the process wrote after that first read, a value with the same base that lacks the write is
+ * stale.
  */
 function findReadBefore(
   history: ObservedHistory,
@@ -67,7 +69,8 @@ function findReadBefore(
 }
 
 /**
- * Returns the position (`rank`) of the reading process's last write before `read` among its writes to that key, or -1.
+ * Returns the `rank` of the reader's own last write to the key before `read`, or -1 if there is none. A rank is a
+ * write's position among its process's writes to the key.
  */
 function newestOwn({ layout }: ObservedHistory, read: number): number {
   return layout.rankWithin(layout.process[read]!, layout.key[read]!, layout.position[read]!);

@@ -105,8 +105,8 @@ export class ListFindings {
   }
 
   /**
-   * Records a read that contains one of a transaction's appends but does not have the transaction's previous append
-   * before it.
+   * Records a read that has one transaction's appends out of order: it contains `append`, but not preceded by the same
+   * transaction's previous append.
    */
   #addOwnOrder(key: number, append: number): void {
     const { keys, longest, values } = this.#orders.appends;

@@ -9,10 +9,10 @@ export const NONE = -1;
  * The version order of each list, as in Elle (§4 of the paper). A list shows every append before its last element, so
  * the longest read of a key gives the order of its versions. Unread appends come after all observed ones.
  *
- * A slot is an index into one array that holds the version orders of all keys. Each key has a contiguous range of
- * slots: one for the empty list, one for each element of its longest read, and one for each remaining append. An append
- * is assigned the first slot that holds its element. An element that was appended several times is attributed to the
- * last of those appends.
+ * One array holds the version orders of all keys, and an index into it is called a slot. Each key has a contiguous
+ * range of slots: one for the empty list, one for each element of its longest read, and one for each remaining append.
+ * An append is assigned the first slot that holds its element. An element that was appended several times is attributed
+ * to the last of those appends.
  */
 export class ListOrders {
   readonly appends: ListAppends;
@@ -175,7 +175,9 @@ function sortByKey({ keys, keyOf }: ListAppends): {
   return { starts, sorted };
 }
 
-/** The longest list read from a key: the first `length` entries of `elements`, which may be longer. */
+/**
+ * The longest list read from a key. It consists of the first `length` entries of `elements`; the array may have more.
+ */
 interface LongestRead {
   elements: readonly Value[];
   length: number;

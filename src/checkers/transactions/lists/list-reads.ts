@@ -8,8 +8,8 @@ import { identity } from "../steps.ts";
 type List = readonly Value[];
 
 /**
- * The list versions that transactions read, excluding their own appends, as slots of `ListOrders`. Each operation's
- * entries in `places` begin at `starts[operation]`.
+ * The list versions that transactions read, excluding their own appends. Each version is given as its slot (index) in
+ * `ListOrders`. Each operation's entries in `slots` begin at `starts[operation]`.
  */
 export interface ExternalReadSlots {
   readonly starts: Int32Array;
@@ -17,8 +17,8 @@ export interface ExternalReadSlots {
 }
 
 /**
- * The list that a transaction's next read of a key must return: the first `outer` elements of `base`, followed by its
- * own appends. `base` is unknown until the first read.
+ * The list that a transaction's next read of a key must return: the first `baseLength` elements of `base`, followed by
+ * the transaction's own appends. `base` is unknown until the first read.
  */
 class Expected {
   operation = NONE;
@@ -26,7 +26,7 @@ class Expected {
   outer = 0;
   own: Value[] = [];
   /**
-   * The longest `base` that the transaction has read so far, and the corresponding `outer`. A later read may be
+   * The longest `base` that the transaction has read so far, and the corresponding `baseLength`. A later read may be
    * shorter.
    */
   longestBase: List = [];

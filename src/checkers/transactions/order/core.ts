@@ -18,8 +18,9 @@ export function findCore(
   budget: Budget,
 ): Inference {
   /**
-   * Returns an unsatisfiable subset of the transactions, or undefined if none is found. The subset is reduced only as
-   * far as a cheap search allows.
+   * Returns an unsatisfiable subset of the given transactions, or undefined if none is found. Each round keeps only the
+   * transactions that the previous refutation involved, until the subset stops shrinking or the search reaches its step
+   * limit.
    */
   const refute = (some: readonly number[]): readonly number[] | undefined => {
     let refuted: readonly number[] | undefined;

@@ -69,7 +69,7 @@ const MAX_GLUE_LEVELS = 2;
  * 2v and 2v + 1, one for each alternative of a `Choice`, so `literal ^ 1` is a literal's negation.
  */
 export class Decisions {
-  /** The trail: the true literals, in assignment order. */
+  /** The true literals, in assignment order. */
   readonly taken: number[] = [];
   steps = 0;
   bytes = 0;
@@ -79,7 +79,7 @@ export class Decisions {
   readonly #watches: Clause[][] = [];
   readonly #marks: boolean[] = [];
   readonly #queue = new DecisionQueue();
-  /** The offset in `taken` at which each decision level starts. */
+  /** The offset in `trail` at which each decision level starts. */
   readonly #starts: number[] = [];
   #concluded = 0;
   #learned: Clause[] = [];
@@ -177,8 +177,8 @@ export class Decisions {
   }
 
   /**
-   * Tries to replace a watched literal that became false with another literal of the clause. If it does not, it returns
-   * false and leaves the false literal in second position.
+   * Tries to replace a watched literal that became false with another literal of the clause. Returns false if it made
+   * no replacement, in which case the false literal is left in second position.
    */
   #watchOther(clause: Clause, falseLiteral: number): boolean {
     const { literals } = clause;
@@ -199,8 +199,8 @@ export class Decisions {
   }
 
   /**
-   * Derives the learned clause, with the first unique implication point first, followed by the literals from earlier
-   * levels.
+   * Derives the learned clause. Its first literal is the negated first unique implication point (1-UIP), and the rest
+   * are from earlier decision levels.
    */
   #analyzeConflict(conflict: readonly number[], level: number): number[] {
     const earlier: number[] = [];

@@ -7,12 +7,12 @@ import type { InferredOrder, Pruning } from "./prune.ts";
 /** The maximum number of inferences to trace back. */
 const MAX_TRACED_INFERENCES = 2000;
 /**
- * For a block (a run of consecutive writers of one key) with more writers than this, the evidence includes only the
- * first and last.
+ * If a block (a chain of consecutive writes to one key) has more writers than this, the evidence includes only its
+ * first and last writer.
  */
 const MAX_BLOCK_WRITERS = 100;
 
-/** Returns the transactions from which pruning inferred that no order exists. */
+/** Returns the transactions involved in the contradiction by which pruning proved that no order exists. */
 export function findEvidence(
   inference: Inference,
   problem: OrderProblem,
@@ -64,7 +64,9 @@ class Evidence {
     return [edge, ...(this.#search(start, known.from(edge), known.length) ?? [])];
   }
 
-  /** Returns the path that justifies an inferred order: the opposite order would close a cycle with it. */
+  /**
+   * Returns the path that justifies an inferred order. Together with this path, the opposite order would form a cycle.
+   */
   #findPath({ before, after, edges }: InferredOrder): readonly number[] {
     for (const { writers } of [before, after])
       for (const writer of writers.length > MAX_BLOCK_WRITERS ? [writers[0]!, writers.at(-1)!] : writers)

@@ -27,7 +27,8 @@ export type OrderResult = "found" | "running" | readonly number[];
  */
 export function findOrder(inference: Inference, form: OrderForm, budget: Budget): OrderResult {
   if (form.time !== "none") return decide(inference, form, budget).answer;
-  // Try with session order first. It leaves far fewer orders, and most stores preserve it, or nearly so.
+  // Try with session order enforced first. That leaves far fewer orders to search, and most stores preserve session
+  // order or nearly do.
   const childBudget = budget.child(Math.floor((budget.maxSteps - budget.steps) / 2));
   const strong = decide(inference, { ...form, time: "sessions" }, childBudget);
   budget.absorb(childBudget);

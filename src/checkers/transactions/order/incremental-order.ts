@@ -5,7 +5,9 @@
 export class IncrementalOrder {
   /** Each node's position in the order. */
   readonly position: Int32Array;
-  /** The edge labels and the nodes of the cycle that the last rejected edge would have closed. */
+  /**
+   * The edge labels (`cycleLabels`) and the nodes (`cycle`) of the cycle that the last rejected edge would have closed.
+   */
   refused: readonly number[] = [];
   readonly cycle: number[] = [];
   steps = 0;
@@ -38,8 +40,8 @@ export class IncrementalOrder {
   }
 
   /**
-   * Adds an edge. If it would close a cycle, returns false and sets `refused` to the labels of the cycle's other edges.
-   * The label -1 marks an unlabeled edge and is omitted.
+   * Adds an edge. If it would close a cycle, returns false and sets `cycleLabels` to the labels of the cycle's other
+   * edges. The label -1 marks an unlabeled edge and is omitted.
    */
   add(from: number, to: number, label: number): boolean {
     if (this.position[from]! >= this.position[to]! && !this.#reorder(from, to)) return false;

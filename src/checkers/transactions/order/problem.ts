@@ -50,7 +50,10 @@ export interface OrderProblem {
   readonly known: EdgeList;
   /** The blocks of each key whose relative order must be chosen. */
   readonly blocks: readonly (readonly Block[])[];
-  /** For each gate node, the transaction that wrote the gate's version. Index 0 corresponds to node `layout.nodes`. */
+  /**
+   * For each gate (the intermediate node that follows all readers of a version), the transaction that wrote that
+   * version. Index 0 corresponds to node `layout.nodes`.
+   */
   readonly gateWriters: readonly number[];
 }
 
@@ -148,9 +151,12 @@ class Builder {
   }
 
   /**
-   * Adds edges from a version's writer to its readers, and returns a node that is ordered after all of them (the gate).
-   * With two or more readers, the gate is a new node. Otherwise, it is the only reader, or the writer if there is no
-   * reader.
+   * Adds edges from a version's writer to its readers. Returns the version's gate, a node that is ordered after all of
+   * them:
+   *
+   * - With two or more readers, the gate is a new node.
+   * - With one reader, it is that reader.
+   * - With no reader, it is the writer.
    */
   #addReaders(version: Version): number {
     const { begin, end, isSplit, nodes } = this.#form.layout;

@@ -23,8 +23,8 @@ export class Pruning {
   /** The inference that produced each added edge. */
   readonly conclusions: InferredOrder[] = [];
   /**
-   * If pruning found two blocks that can go in neither order, both of those orders. Undefined if the contradiction is
-   * instead a cycle formed by several inferences of the same round.
+   * If pruning found two blocks (chains of writes) that fit in neither order, holds both rejected orders. Undefined if
+   * the contradiction is instead a cycle formed by several inferences of the same round.
    */
   contradiction: readonly InferredOrder[] | undefined;
 

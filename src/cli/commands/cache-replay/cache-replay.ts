@@ -31,7 +31,7 @@ interface Row {
   readonly hits: readonly number[];
 }
 
-/** Maximum cache capacity. A cache of this size holds all keys of any trace that can be read. */
+/** Maximum cache capacity. It is large enough to hold every key of the largest trace that the command can read. */
 const MAX_CAPACITY = 100_000_000;
 const MAX_COLUMNS = 1_000;
 /** Number of capacities to replay by default. Each capacity is twice the previous one. */

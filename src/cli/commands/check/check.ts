@@ -100,7 +100,7 @@ export function defineCheck(command: Command, exit: (code: ExitCode) => void): v
     );
 }
 
-/** Checks one history. Resolves to undefined after a termination signal, unless a violation has already been found. */
+/** Checks one history. After a termination signal, resolves to undefined unless a violation has already been found. */
 type Checker = (file: string, question: HistoryCheckOptions) => Promise<CheckResult | undefined>;
 
 /** Calls `work` with a checker that runs in a worker thread, so that a termination signal can stop it at any point. */

@@ -59,7 +59,7 @@ export function describeFailure({ properties, why, atUs, data, isSmallest }: Fai
   ];
 }
 
-/** Formats the coverage of the search, which shows how much confidence to put in a search that found no failure. */
+/** Formats the coverage of the search, which helps the user decide how far to trust a search that found no failure. */
 function describeCoverage({ coverage, coincidences, states }: FuzzResult): string[] {
   const { faults, leaders, operations } = coverage;
   const counts = Object.entries(faults).sort(([, a], [, b]) => b - a);

@@ -75,10 +75,10 @@ interface RunOptions extends RunFlags, ExecutorFlags {
 
 /** Number of events between checks for a signal. */
 const SLICE_EVENTS = 4_000;
-/** Wall-clock limit for one slice of events, in milliseconds. */
+/** Wall-clock limit for simulating between two checks for a signal, in milliseconds. */
 const SLICE_MS = 50;
 
-/** The value of a result's `exceededLimit` field (the limit that ended the run) when a signal stopped the run. */
+/** The value of `RunResult.exceededLimit` when the run was stopped by a signal instead of a limit. */
 const INTERRUPTED = "interrupted";
 
 export function defineRun(command: Command, exit: (code: ExitCode) => void): void {
@@ -159,7 +159,8 @@ async function run(name: string, options: RunOptions, cancellation: Cancellation
     }),
   }));
   const { wallMs, outcome } = await complete(simulation, limits.shouldStop, cancellation);
-  // Track this separately, because `--time-limit` may stop an analysis without affecting any check or claim.
+  // Remember whether `--time-limit` expired during the evaluation. The verdict may not show it, because the analysis
+  // that was stopped may not affect any check or claim.
   let isStoppedEarly = false;
   const shouldStop = (): boolean => (isStoppedEarly ||= limits.shouldStop());
   const evaluationStartMs = performance.now();
@@ -458,8 +459,8 @@ export function formatStopCause(budget: string): string {
 }
 
 /**
- * Returns a hint to mark a violation as expected, if the run has an unexpected violation and all of its claims hold.
- * Marking it turns a reproduced outage into a regression test.
+ * Returns a hint that tells the user how to mark a violation as expected, which turns a reproduced outage into a
+ * regression test. The hint is shown only if the run has an unexpected violation and all of its claims hold.
  */
 function expectedViolationHint({ checks, claims }: RunResult): string[] {
   const violated = checks.find(({ verdict, expected }) => verdict === "invalid" && expected === undefined);

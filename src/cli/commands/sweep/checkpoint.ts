@@ -50,7 +50,7 @@ export class SweepCheckpoint {
     return ok(new SweepCheckpoint(out, head, before.value));
   }
 
-  /** The rows of the sweep that is being resumed. */
+  /** A reader for the rows that were stored before the sweep was resumed. Undefined for a new sweep. */
   get known(): RowsReader | undefined {
     return this.#before;
   }
@@ -79,8 +79,8 @@ export class SweepCheckpoint {
   }
 
   /**
-   * Writes all recorded rows as a table. After a signal, a table large enough to need several batches of rows is
-   * abandoned when the grace period ends.
+   * Writes all stored rows to the output file. If the table has several batches of rows and is still unfinished when
+   * the grace period after a signal ends, it is abandoned.
    *
    * @returns A message if the table was abandoned; undefined if it was written.
    * @throws DamagedRowsError if the checkpoint has lost rows. An existing table is then left unchanged.

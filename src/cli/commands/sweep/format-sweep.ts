@@ -123,8 +123,8 @@ function constantValue(name: string, cells: readonly CellResult[]): number | und
   const first = cells[0]!.metrics[name]!.value;
   const isSame = cells.every(({ metrics, runs }) => {
     const mean = metrics[name]!;
-    // A metric with request coverage or censored values does not count as constant, because those details need one row
-    // per combination.
+    // Do not treat the metric as constant if it reports how many requests it covers, or if some of its values are
+    // censored. Printing those details takes one table row per combination.
     return (
       mean.coverage === undefined &&
       mean.bounded === undefined &&

@@ -23,7 +23,7 @@ import { formatWallTime } from "../../output/format-number.ts";
 
 interface FormatContext {
   readonly scenario: Pick<Scenario, "title">;
-  /** Whether the parameter takes only integers. */
+  /** Whether the varied parameter takes only integers. */
   readonly isWhole: boolean;
   readonly ended: StopReason | undefined;
   readonly wallMs: number;

@@ -67,7 +67,7 @@ export class FieldReader implements Span {
   }
 
   /**
-   * Reads a record and sets `wanted` to the field in `column`, or to an empty span if there is none. Returns the number
+   * Reads a record and sets `target` to the field in `column`, or to an empty span if there is none. Returns the number
    * of fields, or 0 for a line that is empty or only `*`.
    */
   nextRecord(column: number, wanted: Span): number {

@@ -33,7 +33,10 @@ export const FIELD_ALIASES = {
   outcome: ["status", "outcome"],
 };
 
-/** The operations, by number, of the key-value model in MIT's 6.5840 course, which many exercises reuse. */
+/**
+ * The operations of the key-value model in MIT's 6.5840 course, indexed by their numeric code. Many exercises reuse
+ * this model.
+ */
 const COURSE_OPERATIONS = ["get", "put", "append"];
 
 /** Errors that indicate a missing key rather than a failure, and strings that mean no error. */
@@ -78,8 +81,8 @@ export function interpretPlainCall(
   if (value === undefined) return undefined;
   if (output === undefined) return { ...named, input: value, type: "info", output: null };
   const response = interpretOutput(f, value, output, { omitted, missing: isCourseInput(input) ? "" : null });
-  // If the request and the response are one object, reject a read that has no result field, which would otherwise
-  // appear to have read null.
+  // A recorder may use one object as both the request and the response. In that case, reject a read that has no result
+  // field, because it would otherwise appear to have read null.
   const hasResultField =
     input !== output ||
     !isRead(f) ||

@@ -27,8 +27,8 @@ export interface CallInterpretation {
 }
 
 /**
- * Returns an object's fields, keyed by lowercase name without `_` or `-`. Returns undefined if the value is not an
- * object.
+ * Returns an object's fields, keyed by their normalized names (lowercase, without `_` or `-`). Returns undefined if the
+ * value is not an object.
  */
 export function fieldsOf(value: Value | undefined): ReadonlyMap<string, Value> | undefined {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return undefined;

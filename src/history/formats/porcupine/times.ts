@@ -20,9 +20,10 @@ interface Times {
 const NEVER = 0x7fffffffffffffffn;
 
 /**
- * Converts operation times to nanoseconds. Epoch times are too large for a number, so they are made relative to the
- * first call in the file. `isUnitless` is true if some time has no known unit or is fractional, in which case the times
- * give only an order and no durations.
+ * Converts operation times to nanoseconds. Epoch timestamps are too large for a JavaScript number, so they are made
+ * relative to the first call in the file.
+ *
+ * `isUnitless` is true if any time has no known unit or is fractional. The times then define an order but no durations.
  */
 export function readTimes(fields: readonly TimeFields[]): { times: Times[]; isUnitless: boolean } {
   const isLarge = fields.some(({ call }) => typeof call?.value === "string" && /^\d+$/.test(call.value));

@@ -26,8 +26,8 @@ const RETURN = new RegExp(
 /** An operation's start or end time, as recorded in the file. */
 export interface TimestampField extends OtherField {
   /**
-   * Nanoseconds per unit, if the field name implies a unit through its suffix or by being Porcupine's `Call` or
-   * `Return`.
+   * Nanoseconds per unit. Set if the field name ends in a unit, such as `_ms`, or is Porcupine's `Call` or `Return`,
+   * which are in nanoseconds.
    */
   readonly unit?: number;
   /** Whether this is a hybrid logical clock time, for which only the order is meaningful. */

@@ -65,7 +65,10 @@ function parseSeparatedSessions(text: string): SessionHistory {
 export type SessionFormat = SessionText | SessionBinary;
 
 interface TextFormat {
-  /** Returns whether a text is in this format, given its first non-comment line and its beginning. */
+  /**
+   * Returns whether a file is in this format. `head` is the beginning of the file after any leading comments, and
+   * `line` is the first line of `head`.
+   */
   matches(line: string, head: string): boolean;
   read(text: string): SessionHistory;
 }

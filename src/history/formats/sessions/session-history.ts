@@ -42,9 +42,9 @@ export function withoutClock(completions: readonly LocatedEntry[]): LocatedEntry
 }
 
 /**
- * Normalizes reads of the initial value in formats that denote it by both 0 and null. Normally every key starts at 0.
- * If the file reads null from a key to which it also writes 0, it evidently distinguishes the two values, and every key
- * starts empty instead.
+ * Normalizes reads of an unwritten key, which some formats record as either 0 or null. By default, the initial value is
+ * 0. However, if a key is both written as 0 and read as null, the file distinguishes the two values, so the initial
+ * value is null.
  */
 export function withInitialZero({ transactions, notes }: SessionHistory): SessionHistory {
   const written = new Set<string>();

@@ -5,13 +5,13 @@ import type { ChainState } from "../state.ts";
 
 interface Ghost {
   /**
-   * The epoch of each update and the configuration in which it was first observed as acknowledged. Update i is at index
-   * i − 1.
+   * For each acknowledged update: its epoch, and the number of the configuration in which it was first seen to be
+   * acknowledged. Update i is at index i − 1.
    */
   readonly acknowledged: AppendList<{ readonly epoch: number; readonly inChain: number }>;
   /**
-   * For each node, the number of acknowledged updates checked against its log, and the log's truncation count at that
-   * time.
+   * Indexed by node. `compared` is the number of acknowledged updates already checked against the node's log. `cuts` is
+   * how often that log had been truncated at the time of the check.
    */
   readonly compared: number[];
   readonly cuts: number[];

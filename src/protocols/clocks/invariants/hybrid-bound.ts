@@ -9,8 +9,8 @@ interface Ghost {
 }
 
 /**
- * Bounds the hybrid clock. It follows that the error of `l` is at most the skew between the physical clocks, as long as
- * no clock is stepped.
+ * Checks that the hybrid clock's `l` component stays between its own node's physical clock and the fastest physical
+ * clock. This bounds the error of `l` by the skew between the physical clocks, as long as no clock is stepped.
  */
 export const hybridBound: Invariant<ClocksState, Ghost, ClocksState["options"]> = {
   name: "hybrid-bound",

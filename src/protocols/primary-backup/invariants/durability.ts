@@ -15,8 +15,8 @@ interface Ghost {
   /** Acknowledged entries. Entry i is at index i − 1. */
   readonly acknowledged: AppendList<Acknowledged>;
   /**
-   * For each node, the epoch in which it was last observed as primary, and the number of entries checked against its
-   * log since then.
+   * Indexed by node. `epoch` is the epoch in which the node was last seen as primary. `compared` is the number of
+   * acknowledged entries checked against its log in that epoch.
    */
   readonly epoch: number[];
   readonly compared: number[];

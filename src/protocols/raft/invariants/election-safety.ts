@@ -32,7 +32,10 @@ export const electionSafety: Invariant<RaftState, Ghost> = {
   },
 };
 
-/** Records the leader of a term. Terms are rarely won out of order, so few entries have to be moved. */
+/**
+ * Records the leader of a term, and re-appends any entries for later terms. This is cheap because terms are rarely won
+ * out of order.
+ */
 function record(leaders: AppendList<number>, term: number, node: number): void {
   const later = valuesOf(leaders, term + 1);
   truncate(leaders, term);

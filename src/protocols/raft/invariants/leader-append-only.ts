@@ -3,8 +3,10 @@ import { lastIndex } from "../log.ts";
 import type { RaftState } from "../state.ts";
 
 /**
- * For each node, the term that it leads, its log's truncation count when it was first observed as leader, and its
- * latest log length.
+ * Per node:
+ * - `term`: the last term in which the node was observed as leader.
+ * - `truncations`: its log's truncation count when it was first observed as leader of that term.
+ * - `length`: its log length at the previous check.
  */
 interface Ghost {
   readonly term: number[];

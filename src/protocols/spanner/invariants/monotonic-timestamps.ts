@@ -2,7 +2,10 @@ import { PersistentMap } from "../../../base/index.ts";
 import type { Invariant } from "../../../runtime/index.ts";
 import type { SpannerState } from "../state.ts";
 
-/** The timestamp of the newest version observed, by node and key, and the last commit checked on each node. */
+/**
+ * `newest` holds the timestamp of the newest version observed, by node and key. `seen` holds the ID of the last commit
+ * checked on each node.
+ */
 interface Ghost {
   readonly newest: PersistentMap<string, number>[];
   readonly seen: number[];

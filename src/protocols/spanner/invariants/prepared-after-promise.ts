@@ -2,8 +2,8 @@ import type { Invariant } from "../../../runtime/index.ts";
 import type { SpannerState } from "../state.ts";
 
 /**
- * For each node, the highest read timestamp that it has admitted and the last prepare timestamp that it had assigned at
- * that point.
+ * Per node, as of the previous check: the highest read timestamp that it had admitted (`promised`), and its
+ * `shard.lastTimestamp` (`lastAssigned`).
  */
 interface Ghost {
   readonly promised: number[];

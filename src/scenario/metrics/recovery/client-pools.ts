@@ -7,9 +7,11 @@ import type { Cluster, NodeId } from "../../../runtime/index.ts";
 import { mergeSeries, type ClientGroupEvidence, type RequestSeries } from "../../../metrics/index.ts";
 
 /**
- * Merges each set of similar client groups into a pool, which is named after its first group in the scenario.
+ * Merges each set of similar client groups (see `findSimilarGroups`) into one pool, named after the group that comes
+ * first in the scenario.
  *
- * @param cluster - The run whose faults determine which groups are similar. The requests may come from its control run.
+ * @param cluster - The run whose faults determine which groups are similar. The requests in `groups` may come from its
+ *   control run instead.
  */
 export function poolGroups(cluster: Cluster, groups: readonly ClientGroupEvidence[]): ClientGroupEvidence[] {
   if (groups.length === 0) return [];

@@ -59,14 +59,12 @@ const MAX_FAILURE_DIFFERENCE = 0.1;
 /** The maximum failure rate at which clients count as healthy in the control run. */
 const MAX_HEALTHY_FAILURES = 0.1;
 
-/**
- * The extra time that a control run continues past the compared time span. The duration of one request is added to it.
- */
+/** How long a control run continues past the compared time span, in addition to the duration of one request. */
 export const CONTROL_MARGIN_US = 2_000_000;
 
 /**
- * A finished run, with a cache (`copies`) of the additional runs that check its verdict. The independent subgraphs of
- * its call graph share the cache.
+ * A finished run, with a cache of the control runs and continuations that check its recovery verdict. All independent
+ * subgraphs of the call graph share the cache.
  */
 export interface CheckedRun {
   readonly cluster: Cluster;
@@ -76,15 +74,15 @@ export interface CheckedRun {
 
 export interface Comparison {
   /**
-   * Whether the system is equally degraded without its faults. For example, it may have pauses that the baseline period
-   * was too short to include.
+   * Whether the system is equally degraded without its faults. This can happen if it has periodic pauses and the
+   * baseline period was too short to include one.
    */
   readonly isAsDegraded: boolean;
   /** Whether the signals of the control run are within their limits throughout the observation. */
   readonly isHealthy?: boolean;
   /**
-   * A clause that describes a persistent symptom of the control run. If `isAsDegraded` is true, the clause describes
-   * the failure rate, and is set only if that rate is high.
+   * A clause that describes a persistent symptom of the control run. If `isAsDegraded` is true, the only symptom
+   * reported is a high failure rate.
    */
   readonly symptom?: string | undefined;
   /** If `isAsDegraded`, a description of a backlog that grows both with the faults and in the control run. */
@@ -92,8 +90,8 @@ export interface Comparison {
   /** Whether the backlog in `overload` was already growing in the control run when the last fault ended. */
   readonly isAlwaysOverloaded?: boolean;
   /**
-   * Whether, in addition to `isAlwaysOverloaded`, the backlog never emptied in the control run after startup. If it did
-   * empty, a later event such as a pause triggered the overload.
+   * Whether `isAlwaysOverloaded` is true and the control run's backlog also never emptied after startup. If the backlog
+   * did empty, the overload was triggered by a later event, such as a pause.
    */
   readonly isOverloadedFromStart?: boolean;
 }
@@ -126,8 +124,8 @@ export function compareWithControl(run: CheckedRun, evidence: RecoveryEvidence):
   const z = recovery.kind === "not-recovered" ? 3 : 0;
   const isSecondary = ({ signal, owner }: Symptom): boolean =>
     signal === "errors" || (signal === "queue" ? owners.size > 0 : signal === "latency" && owners.has(owner));
-  // Detect growth that only the run with faults has. Comparing values would miss it, because a gauge that has only
-  // begun to rise is still close to its value in the control run.
+  // Detect a backlog or other gauge that grows only in the run with faults. Comparing the two runs' values would miss
+  // it, because a gauge that has just started to rise is still close to its control value.
   const isOwnGrowth =
     findAbnormalSignals(evidence).some(({ state }) => state === "growing") &&
     findAbnormalSignals(control).every(({ state }) => state === "unclear") &&
@@ -190,8 +188,8 @@ function hasLostGoodput({ groups, faultEndUs, endUs }: RecoveryEvidence, control
 }
 
 /**
- * Adds control-run data about peaks that no fault causes: long latency tails and busy periods. Returns the same
- * evidence object if no control run is needed, and a `Stop` if the control run does not finish.
+ * Adds control-run data to the evidence, so that random latency tails and busy periods are not blamed on a fault.
+ * Returns the same evidence object if no control run is needed, and a `Stop` if the control run does not finish.
  */
 export function withRandomPeaks(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
   const withTails = withLongTails(run, evidence);
@@ -200,12 +198,12 @@ export function withRandomPeaks(run: CheckedRun, evidence: RecoveryEvidence): Re
 }
 
 /**
- * Adds a control run to the evidence if random busy periods can distort the recovery time. Also adds the time span in
- * which the two runs match, although the signals are not yet back at their baselines. Returns a `Stop` if the control
- * run does not finish.
+ * Adds a control run to the evidence if random busy periods can distort the recovery time. Returns a `Stop` if the
+ * control run does not finish.
  *
- * A queue near capacity has busy periods that a short baseline does not show. The two runs use the same random numbers,
- * so they have the same busy periods once the fault's backlog has drained.
+ * A queue near capacity has random busy periods that a short baseline does not show. The two runs use the same random
+ * numbers, so they have the same busy periods once the fault's backlog has drained. `matchesControlUs` records the time
+ * span in which the runs match, even though the signals are not back at their baselines.
  */
 function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
   const { faultEndUs, endUs, isDisturbed, isLasting, isWithoutEffect } = evidence;
@@ -226,7 +224,7 @@ function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryE
   };
   const differsFrom = (fromUs: number): boolean => {
     const span = [fromUs, toUs, MATCH_FACTOR, 0] as const;
-    // A blocked client sends nothing, so only its earlier request shows the difference.
+    // A blocked closed-loop client sends no new requests, so also compare the earlier request that it is blocked on.
     const blockedUs = oldestStartUs(closedLoop.groups, fromUs);
     return (
       isEverWorse(evidence, control, ...span) ||
@@ -236,7 +234,7 @@ function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryE
   };
   const bins = Math.floor((normalUs - startUs) / REQUEST_BIN_US);
   const differing = countLeading(bins, (index) => differsFrom(startUs + index * REQUEST_BIN_US));
-  // Windows without a sample do not show that the backlogs match.
+  // Move the match forward to the next backlog sample. Without a sample, nothing shows that the backlogs match.
   const matchUs = observedAtUs(evidence, startUs + differing * REQUEST_BIN_US);
   const fromUs = lull !== undefined && matchUs <= lull.toUs ? Math.min(matchUs, lull.fromUs) : matchUs;
   // An outage must be reported even if it also occurs without the faults.
@@ -252,9 +250,9 @@ function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryE
 }
 
 /**
- * Adds an uncertainty range to a recovery time whose last failures may be random. They may be random if the system
- * fails at the same rate without the faults or after its recovery, which a short baseline can miss. Returns a `Stop` if
- * the control run does not finish.
+ * Adds an uncertainty range to a recovery time if the last failures before the recovery may be unrelated to the faults.
+ * That is the case if requests fail at the same rate in the control run or after the recovery. A short baseline can
+ * miss such background failures. Returns a `Stop` if the control run does not finish.
  */
 export function withRandomFailures(
   run: CheckedRun,
@@ -280,8 +278,8 @@ export function withRandomFailures(
   if (earlierUs(() => MAX_HEALTHY_FAILURES) === undefined) return recovery;
   const control = controlEvidence(run, evidence);
   if ("advice" in control) return control;
-  // Also use the failure rate after the recovery, because the control run lacks any permanent fault or change. Under
-  // such a fault, assume at least one failure, since a few successes do not prove a rate of zero.
+  // The control run omits permanent faults and changes, so also use this run's failure rate after the recovery. Under a
+  // permanent fault, assume at least one failure, because a few successes do not prove a failure rate of zero.
   const rates = [
     failureRates(control, faultEndUs, 0),
     failureRates(evidence, lastRecoveryUs ?? normalUs, Number(evidence.isLasting)),
@@ -293,8 +291,8 @@ export function withRandomFailures(
 }
 
 /**
- * Returns a function that computes the failure rate of a client group's operation since `fromUs`. The function returns
- * the rate of the whole group instead if that is higher.
+ * Returns a function that computes the failure rate since `fromUs` for a client group and operation. The result is the
+ * higher of the operation's rate and the whole group's rate.
  *
  * @param minFailures - The minimum number of failures to assume for a group.
  */
@@ -319,8 +317,8 @@ function failureRates(
 }
 
 /**
- * Returns a lull: a time span soon after the fault in which all signals are normal, before they exceed their limits
- * again ahead of `normalUs`.
+ * Returns a lull: a time span soon after the fault in which all signals are temporarily normal. They exceed their
+ * limits again later, before the final recovery at `normalUs`.
  */
 function findLull(
   evidence: RecoveryEvidence,
@@ -335,7 +333,7 @@ function findLull(
 }
 
 /**
- * Adds the latency tails of the control run to the evidence if isolated slow requests may decide the verdict or the
+ * Adds the control run's latency tails to the evidence if a few isolated slow requests could change the verdict or the
  * recovery time. Returns a `Stop` if the control run does not finish.
  */
 function withLongTails(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
@@ -379,8 +377,9 @@ function hasCensoredBaseline(evidence: RecoveryEvidence): boolean {
 }
 
 /**
- * Copies the control-run latencies from the evidence of the original run (`initial`) to that of its continuation
- * (`latest`). The continuation gets its own control run if the original run is too short to judge either of these:
+ * Copies the control-run latencies from the evidence of the original run (`initial`) to the evidence of its
+ * continuation (`latest`). The continuation gets its own control run if the original run is too short to evaluate
+ * either of these:
  *
  * - a censored baseline, in which mostly the fast requests completed
  * - a series of slow requests
@@ -396,7 +395,7 @@ export function withLaterLatencies(
     ...initial,
     ...(tails && { longTails: new Map([...(initial.longTails ?? []), ...tails]) }),
   });
-  // Under a permanent fault, `harmComparedWithControl` checks the end of the continuation.
+  // Skip this under a permanent fault, because `harmComparedWithControl` then checks the end of the continuation.
   const compared = latest.isLasting ? inherited : withNormalLatencies(run, inherited);
   return "advice" in compared ? inherited : compared;
 }
@@ -473,7 +472,7 @@ export function differsFromControl(
   // If all clients are already blocked, a fault shows only in the requests that started before it.
   const fromUs = Math.min(first.fromUs, oldestStartUs(evidence.groups, first.fromUs) + WINDOW_US);
   for (const toUs of [first.toUs + WINDOW_US, evidence.endUs]) {
-    // A stalled request would count as unsuccessful in a control run that ends before it completes.
+    // Run the control until the stalled requests have completed. Otherwise, it would count them as unsuccessful.
     const completedUs = Math.max(toUs, lastCompletionUs(evidence.groups, toUs));
     const endUs = Math.min(evidence.endUs, completedUs + marginUs);
     const signals = signalsOf(control, run, { ...evidence, endUs });
@@ -570,7 +569,7 @@ interface Symptom {
    *
    * - `failures`: the failure rate, counting requests in flight as failed.
    * - `errors`: the failure rate among completed requests only.
-   * - `queue`: a queue whose delay is visible to clients.
+   * - `queue`: a gauge of a synchronous system, whose queueing delay is visible to clients.
    */
   readonly signal: "failures" | "errors" | "latency" | "queue" | "other";
   /** The requests or the system that the symptom describes. */
@@ -618,7 +617,8 @@ export function isEverWorse(
         const [a, b] = [sumBins(byStart, us, endUs), other && sumBins(other, us, endUs)];
         if (exceeds(a.requests - a.succeeded, b === undefined ? 0 : b.requests - b.succeeded)) return true;
         if (other === undefined || a.succeeded === 0) continue;
-        // At a low rate, the requests of closed-loop clients fall into different windows in the two runs.
+        // At a low rate, a closed-loop client's requests can fall into different windows in the two runs. If the
+        // control's window has no successes, use the nearest ones.
         const reference = b!.succeeded > 0 ? b! : nearestSuccesses(other, (us + endUs) / 2);
         if (exceeds(a.latencyUs * reference.succeeded, reference.latencyUs * a.succeeded)) return true;
       }
@@ -672,7 +672,8 @@ function symptomsOf(evidence: RecoveryEvidence): Symptoms {
       const totals = sumBins(byStart, fromUs, Infinity);
       const { requests, succeeded, failed, latencyUs } = totals;
       const perRequest = (count: number): number => count / Math.max(1, requests);
-      // The number of requests that are merely in flight at the end is a Poisson count.
+      // Some requests are always in flight at the end. Their number is Poisson distributed, so its standard error is
+      // its square root.
       const inFlightError = perRequest(Math.sqrt(requests - succeeded - failed));
       add("failures", "failures", perRequest(requests - succeeded), FAILURE_NOISE, inFlightError);
       add("errors", "errors", failed / Math.max(1, succeeded + failed));

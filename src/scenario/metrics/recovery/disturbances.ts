@@ -34,8 +34,8 @@ export const FAULT_END_NOTES: ReadonlySet<string> = new Set(["fault-end", "statu
 /** The minimum time between a load change and the first fault for the two to count as separate. */
 export const MIN_BASELINE_US = 2_000_000;
 /**
- * A load increase that starts early is a warm-up that defines the normal load. "Early" means within this fraction of
- * the time before the first fault.
+ * A load increase is a warm-up, which defines the normal load, if it starts within this fraction of the time before the
+ * first fault.
  */
 const EARLY_FRACTION = 1 / 4;
 
@@ -59,11 +59,11 @@ export interface Disturbance {
   /** Undefined for a `rate` curve. */
   readonly fault?: Fault;
   /**
-   * The faults that reproduce this disturbance alone in a control run. Set if the disturbance is only part of a
-   * `faults` entry, or if another entry cancels its entry.
+   * The faults that reproduce only this disturbance in a control run. Set if the original `faults` entry cannot be
+   * used, because the disturbance covers only part of it or another entry cancels it.
    */
   readonly plan?: readonly PlannedFault[];
-  /** The target nodes of an admin command. */
+  /** For an admin command, the nodes in its `target`. */
   readonly about?: readonly number[];
   /** The affected nodes. Empty if the disturbance names none. */
   readonly nodes: readonly number[];
@@ -118,8 +118,8 @@ export function withoutDisturbances(
     const entry = `${atUs} ${JSON.stringify(fault)}`;
     return !entries.has(entry) && !replaced.has(entry);
   };
-  // If a `load` fault is part of the warm-up, its end is a separate disturbance. To exclude that end, drop the fault's
-  // `for`.
+  // A `load` fault that is part of the warm-up is not a disturbance, but its end is. To exclude that end, remove the
+  // fault's `for`.
   const withoutEnd = (planned: PlannedFault): PlannedFault => {
     const { atUs, fault } = planned;
     if (fault.do !== "load" || fault.forUs === undefined) return planned;
@@ -205,7 +205,8 @@ function derive(cluster: Cluster): Derived {
   const settings = new Map(started.filter(isSetting).map((note) => [note.value, note]));
   const firstFaultUs = faults.find((one) => one.hadEffect)?.fromUs ?? Infinity;
   const isOnTop = overBackground(cluster, steps);
-  // A burst that is the only load on its system is the workload itself, so there is no normal state to return to.
+  // Ignore a burst that is the only load on its system. Such a burst is the workload itself, so there is no normal
+  // state to recover to.
   const changes = settingChanges(steps, firstFaultUs).flatMap((excursions) =>
     fromExcursions(excursions, settings.get(excursions[0]!.step.id ?? -1), cluster).filter(
       (one) =>
@@ -243,8 +244,8 @@ function stopsSpares({ fault, timeUs }: Note, { nodes }: Cluster): boolean {
 }
 
 /**
- * Returns a permanent disturbance for each `restart` that starts spare nodes, since that reconfigures the system. Skips
- * a `restart` that also ends a crash in `faults`.
+ * Returns a permanent disturbance for each `restart` fault that starts spare nodes, since adding nodes reconfigures the
+ * system. Skips a `restart` that also ends one of the crashes in `faults`.
  */
 function spareStarts(
   periods: readonly FaultPeriod[],
@@ -285,7 +286,10 @@ export function scheduledFaults({
     });
 }
 
-/** Returns whether a later fault has a kind and direction that can end a permanent disturbance. */
+/**
+ * Returns whether the fault `later` can undo a permanent disturbance, as a `restart` undoes a crash or a speedup undoes
+ * a slowdown.
+ */
 export function canUndo(later: Fault, { kind, fault }: Disturbance, cluster: Cluster): boolean {
   if (kind === "load" || kind === "reconfigure") return later.do === kind;
   if (kind === "crash" || kind === "pause") return later.do === (kind === "crash" ? "restart" : "resume");
@@ -348,7 +352,10 @@ function loadWindows(cluster: Cluster): Disturbance[] {
   });
 }
 
-/** Returns a client's `until` or, if it has reached its operation limit, the time of its group's last request. */
+/**
+ * Returns the time at which a client stops sending. This is its `until` or, if it has reached its operation limit, the
+ * time of its group's last request.
+ */
 function loadEndUs(node: Node, cluster: Cluster): number {
   const { untilUs = Infinity } = loadOf(node)!;
   if ((node.state as ClientState | undefined)?.drawn !== (node.spec.options as ClientOptions).limit)
@@ -404,7 +411,7 @@ function fromPeriod(period: FaultPeriod, cluster: Cluster): Disturbance {
     fault,
     ...(plan && { plan }),
     ...(fault.do === "admin" && { about: ids(targets.map(([, about]) => about)) }),
-    // The last group of an isolation contains all other replicas.
+    // The last group of an `isolate` fault holds the replicas that were not isolated, so leave it out.
     nodes: fault.do === "isolate" ? groups!.slice(0, -1).flat() : targets.length > 0 ? affected : nodes,
     hadEffect: !isAlwaysHidden && entries.some((one) => hadEffect(one.note, cluster)),
     fromUs,
@@ -500,7 +507,10 @@ function isUnapplied({ unapplied }: Node, id: number | undefined, setting?: stri
   return unapplied.some((one) => one.id === id && one.change?.setting === setting);
 }
 
-/** Returns the steps of each client's rate. The latest active `load` fault overrides earlier ones and the curve. */
+/**
+ * Returns the steps of each client's request rate. The latest active `load` fault overrides earlier `load` faults and
+ * the client's `rate` curve.
+ */
 function loadSteps({ nodes }: Cluster, notes: readonly Note[], endsUs: ReadonlyMap<number, number>): Step[] {
   type Source = Ramp & { readonly id?: number };
   const loads = new Map<number, Source[]>();
@@ -511,7 +521,7 @@ function loadSteps({ nodes }: Cluster, notes: readonly Note[], endsUs: ReadonlyM
     const load = { id, fromUs: timeUs, toUs: timeUs + fault.rampUs, perUs: fault.perUs / clients.length };
     for (const node of clients) addToGroup(loads, node, load);
   }
-  // The same rate can be divided among clients in several ways, with different rounding errors.
+  // Round, so that equal rates compare equal even if they were divided among the clients in different ways.
   const round = (perUs: number): number => Number(perUs.toPrecision(12));
   return nodes.flatMap((node) => {
     const events = [...rampsOf(node), ...(loads.get(node.id) ?? [])]
@@ -547,8 +557,8 @@ function loadSteps({ nodes }: Cluster, notes: readonly Note[], endsUs: ReadonlyM
 }
 
 /**
- * A departure of a setting from its previous value (`before`): the step that changed it, and the step that reverted it,
- * if any.
+ * A period in which a setting differs from its previous value (`before`). It starts with `step` and ends with `undo`,
+ * if the change is reverted.
  */
 interface Excursion {
   readonly step: Step;
@@ -595,11 +605,10 @@ function settingChanges(steps: readonly Step[], firstFaultUs: number): Excursion
 }
 
 /**
- * Returns whether a step ends an excursion. For a reconfiguration, any new value does. For a rate that has risen, any
- * drop does.
+ * Returns whether a step ends an excursion. Any new value ends a reconfiguration, and any drop ends a rise in the rate.
  *
- * If the step does not restore the original value, the remaining difference becomes a new excursion. A return to nearly
- * the original value therefore gives the same times as an exact return.
+ * If the step does not restore the original value, the remaining difference becomes a new excursion. So returning to
+ * nearly the original value gives the same start and end times as returning to it exactly.
  *
  * @param firstStepUs - The start of the first step after the initial load.
  */
@@ -612,9 +621,9 @@ function isUndoneBy(
   if (typeof value !== "number") return value !== step.value;
   if (!isRise({ step, before })) return value >= (before as number);
   const isInitial = step.fromUs < MIN_BASELINE_US;
-  // If the rise was a warm-up, shedding load after a fault does not undo it, since that would turn the warm-up into a
-  // burst. There are two exceptions: a late rise that is exactly reversed, for example by its `for`, and a rise on
-  // clients that have no other load.
+  // Lowering the rate after a fault does not undo a warm-up, since the warm-up would then count as a burst. Exceptions:
+  // - The rise was not early and is reversed exactly, for example by its `for`.
+  // - The rise is reversed by its own end, and its clients have no other load.
   const isEarly = isInitial || step.fromUs <= EARLY_FRACTION * firstFaultUs;
   if (
     isWarmUp(step.toUs, fromUs, firstFaultUs) ||
@@ -631,8 +640,8 @@ function isRise({ step, before }: Pick<Excursion, "step" | "before">): boolean {
 }
 
 /**
- * Converts the excursions that have one cause into disturbances. Nodes whose excursions end at the same time share a
- * disturbance.
+ * Converts the excursions that share a `Step.cause` into disturbances. Nodes whose excursions end at the same time
+ * share a disturbance.
  */
 function fromExcursions(
   excursions: readonly Excursion[],

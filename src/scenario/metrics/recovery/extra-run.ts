@@ -10,7 +10,9 @@ export interface ExtraRunOptions {
   readonly budget?: RunLimits;
   /** Polled every few thousand events. Returning true stops the additional run. */
   readonly shouldStop?: (() => boolean) | undefined;
-  /** The name of the limit that `shouldStop` enforces, if the user did not set that limit. */
+  /**
+   * The name of the limit that `shouldStop` enforces, for messages. Set only for a limit that the user did not choose.
+   */
   readonly limitName?: string | undefined;
   /** Called every few thousand events with the name of the additional run and its virtual end time. */
   readonly onProgress?: ((name: string, cluster: Cluster, untilUs: number) => void) | undefined;

@@ -21,9 +21,15 @@ export type Target = readonly [node: number, other?: number];
 /** A time span in which a fault is active on a set of targets. */
 export interface FaultPeriod {
   readonly note: Note;
-  /** The note's fault. If that fault partly cancels an earlier slowdown, this is the slowdown that remains. */
+  /**
+   * The fault of `note`. If that fault is a speedup that partly cancels an earlier slowdown, this is the remaining
+   * slowdown instead.
+   */
   readonly fault: Fault;
-  /** Empty if the fault can only start and end as a whole. */
+  /**
+   * The affected nodes or links. Empty if they are not tracked individually, because the fault starts and ends on all
+   * of them together.
+   */
   readonly targets: readonly Target[];
   readonly fromUs: number;
   /** Infinity if the fault never ends. */
@@ -47,14 +53,19 @@ interface Release {
   readonly endUs: number;
 }
 
-/** The effect of one `faults` entry on one target (a node or link), from its start until it is removed. */
+/**
+ * The effect of one `faults` entry on one target (a node or link). The fault "holds" the target from its start until it
+ * is removed.
+ */
 interface Hold {
   readonly note: Note;
   readonly fault: Fault;
   readonly target: Target | undefined;
   /** The time at which the fault's `for`, a repair or a restart ends the hold, or Infinity if it never ends. */
   readonly endUs: number;
-  /** The original holds, if other holds extend this one or were merged into it. */
+  /**
+   * The original holds with their own end times. Set if overlapping faults were merged into this hold or extended it.
+   */
   readonly joined?: readonly Release[];
 }
 
@@ -80,8 +91,8 @@ export function faultPeriods(
   endsUs: ReadonlyMap<number, number>,
 ): FaultPeriod[] {
   const endOf = findEnds(cluster, notes);
-  // Only a speedup can undo a slowdown on a subset of its links. Without one, skip per-link state, which is expensive
-  // in a large cluster.
+  // Track `slow-link` faults per link only if the run has a speedup (a factor below 1), since nothing else can undo a
+  // slowdown on just some of its links. Per-link state is expensive in a large cluster.
   const tracksLinks = faults.some(
     ({ fault: note }) => note!.fault.do === "slow-link" && note!.fault.factor < 1,
   );
@@ -150,8 +161,8 @@ function isSaturating(fault: Fault): boolean {
 }
 
 /**
- * Link faults that delay a message or its duplicate, which can then arrive after a restart. A crash masks them only if
- * it is permanent.
+ * The link faults that delay a message or its duplicate. A temporary crash does not mask them, because the message can
+ * still arrive after the restart.
  */
 const DELAYING: ReadonlySet<Fault["do"]> = new Set(["slow-link", "duplicate", "reorder"]);
 
@@ -165,10 +176,10 @@ const HIDDEN_BY: Partial<Record<Fault["do"], readonly Fault["do"][]>> = Object.f
 
 /**
  * Shortens each period that ends while other faults mask it on all of its targets, such as a pause that ends while its
- * node is crashed. The period then ends when the masking began.
+ * node is crashed. The shortened period ends when the masking began.
  *
- * Control runs also use the shortened fault. Otherwise, in a control run without the masking faults, the original fault
- * would take their place and make them look harmless.
+ * Control runs also use the shortened fault. Otherwise, a control run without the crash would still have the full
+ * pause, which would make the crash look harmless.
  */
 function endWhenHidden(periods: readonly FaultPeriod[], cluster: Cluster): FaultPeriod[] {
   const linksIn = cachedLinks(cluster);
@@ -210,15 +221,15 @@ function endWhenHidden(periods: readonly FaultPeriod[], cluster: Cluster): Fault
 }
 
 /**
- * Merges overlapping holds of a saturating fault (see `isSaturating`), such as two crashes of one node. All holds must
- * be of one kind and ordered by start time.
+ * Merges overlapping faults whose effects do not add up (see `isSaturating`), such as two crashes of one node. All
+ * holds must be of one fault kind and ordered by start time.
  *
- * - A hold is extended for as long as other holds cover its node or all of its links, because its own end changes
- *   nothing.
- * - A hold absorbs the holds that start on exactly the same target while it is active.
+ * - A hold is extended while other holds keep its node, or all of its links, in the same state. Its own end changes
+ *   nothing in that case.
+ * - A hold absorbs later holds that start on exactly the same target while it is active.
  *
- * @param repairsUs - The times of repairs. A hold that starts at such a time starts after the repair, so it extends
- *   nothing.
+ * @param repairsUs - The times of repairs, such as `restart` or `heal`. A hold that starts at one of these times starts
+ *   after the repair, so it extends no earlier hold.
  */
 function joinOverlapping(
   holds: readonly Hold[],
@@ -227,8 +238,8 @@ function joinOverlapping(
 ): readonly Hold[] {
   if (holds.length < 2) return holds;
   const linksIn = cachedLinks(cluster);
-  // Finds holds in `others` that together cover a hold, and returns the one that ends first. Returns undefined if the
-  // hold is not covered.
+  // Checks whether the holds in `others` together affect the node or all links of a hold. If so, returns the covering
+  // hold that ends first. Otherwise, returns undefined.
   const findCover = (others: readonly Hold[], { note, target }: Hold): Hold | undefined => {
     if (target !== undefined) return others[0];
     const links = linksIn(note);
@@ -277,8 +288,8 @@ function joinOverlapping(
 }
 
 /**
- * Returns a memoized function that maps a network fault to its links. The result is undefined for a `majority-ring`,
- * whose links are always the same.
+ * Returns a memoized function that maps a network fault to its links. It returns undefined for a `majority-ring`
+ * partition. All such partitions cut the same links.
  */
 export function cachedLinks({ nodes: { length } }: Cluster): (note: Note) => LinkSet | undefined {
   const known = new Map<Note, LinkSet | undefined>();
@@ -319,7 +330,8 @@ function findEnds(
   { nodes }: Cluster,
   notes: readonly Note[],
 ): (note: Note, target: Target | undefined) => number {
-  // The note indexes of each event. Timestamps cannot order simultaneous events.
+  // Maps each status change or admin command to the indexes of its notes. Use indexes, because timestamps cannot order
+  // simultaneous events.
   const events = new Map<string, number[]>();
   const indexes = new Map<Note, number>();
   notes.forEach((note, index) => {
@@ -348,7 +360,10 @@ function findEnds(
   };
 }
 
-/** Reports each time span in which a hold is active on its target. All holds must be of one kind and on one target. */
+/**
+ * Replays the starts and ends of the holds, and calls `report` for each time span in which one is in effect. All holds
+ * must be of one fault kind and on one target.
+ */
 function replay(
   holds: readonly Hold[],
   cluster: Cluster,
@@ -368,7 +383,8 @@ function replay(
       const fault = current.get(note);
       if (fault === held.fault || (fault !== undefined && valueOf(fault) === valueOf(held.fault))) continue;
       open.delete(note);
-      // If a fault and its inverse end together, neither remains active.
+      // If a fault and its inverse end at the same time, one is briefly active alone. Do not report that zero-length
+      // period.
       if (fromUs < timeUs || fromUs === note.timeUs) report(held, fromUs, timeUs);
     }
     for (const one of state) if (!open.has(one.note)) open.set(one.note, { hold: one, fromUs: timeUs });

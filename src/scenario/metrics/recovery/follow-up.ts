@@ -37,8 +37,8 @@ export interface FollowUp {
   readonly groupsAtEnd: readonly ClientGroupEvidence[];
   readonly groups: readonly ClientGroupEvidence[];
   /**
-   * A description of a backlog that keeps growing. `backlog` and `trend` are extrapolations, so they never make the
-   * condition of a search false.
+   * A description of a backlog that keeps growing. `backlog` and `trend` are extrapolations, so they can make a search
+   * condition unknown, but never false.
    */
   readonly backlog?: string | undefined;
   /**
@@ -61,13 +61,13 @@ const SAMPLES = 64;
 /** A backlog of at least this fraction of all requests may be due to overload, even if it is short. */
 const NOTABLE_BACKLOG = 0.01;
 /**
- * A follow-up is not extended beyond this many requests. By then, a backlog of `NOTABLE_BACKLOG` is long enough for its
- * growth to be detected.
+ * A follow-up is not extended once it has this many requests. At that size, a backlog of the fraction `NOTABLE_BACKLOG`
+ * is large enough to detect its growth.
  */
 const MAX_EXTENDED_REQUESTS = 10_000;
 /**
- * The minimum number of requests for `findSlowGrowth`. Over this many requests, a backlog that is merely random also
- * shrinks occasionally.
+ * The minimum number of requests for `findSlowGrowth`. With this many requests, a backlog that only fluctuates randomly
+ * shrinks at some point, so it is not mistaken for growth.
  */
 const MIN_REQUESTS_FOR_SLOW_GROWTH = 400;
 
@@ -191,9 +191,9 @@ function continuedView(run: RunView, cluster: Cluster): RunView {
 const drains = new WeakMap<RunView, RunView>();
 
 /**
- * Continues a follow-up until its work is done, to distinguish slow requests from lost ones. Open-loop clients stop
- * sending, and no fault starts or ends. Periodic timers and closed-loop clients never stop, so the number of events is
- * limited.
+ * Continues a follow-up until its pending work is done, to distinguish slow requests from lost ones. Open-loop clients
+ * stop sending, and no fault starts or ends. An event limit ends the run, because periodic timers and closed-loop
+ * clients never stop.
  */
 export function drain(view: RunView): RunView {
   if (drains.has(view)) return drains.get(view)!;
@@ -214,9 +214,9 @@ function maxEventsAfter({ events }: Cluster): number {
 }
 
 /**
- * Returns whether the named nodes fare worse after the end of the original run (`untilUs`) in its continuation. For
- * servers, this means that their backlog grows. For clients, it means worse results than during the run. If `of` is
- * undefined, considers all clients.
+ * Returns whether the nodes in `of` do worse in the continuation than in the original run, which ended at `untilUs`.
+ * Servers do worse if their backlog grows. Clients do worse if their latency or fraction of unserved requests rises. If
+ * `of` is undefined, considers all clients.
  */
 function affects(cluster: Cluster, of: readonly string[] | undefined, untilUs: number): boolean {
   const names =
@@ -234,8 +234,8 @@ function affects(cluster: Cluster, of: readonly string[] | undefined, untilUs: n
     .some(({ byStart }) => {
       const during = summarizeRequests(sumBins(byStart, 0, untilUs));
       const after = summarizeRequests(sumBins(byStart, endUs / 2, 0.75 * endUs));
-      // The number of additional requests that are waiting, by Little's law. It reveals a queue even if a long service
-      // time hides the queue's effect on latency.
+      // Estimate the number of additional waiting requests with Little's law. This reveals a queue even if the queueing
+      // delay is small compared with the service time.
       const waiting = ((after.meanUs - during.meanUs) * after.requests) / (endUs / 4);
       return (
         after.unserved > 2 * during.unserved + 0.01 || after.meanUs > (waiting >= 1 ? 1.1 : 2) * during.meanUs

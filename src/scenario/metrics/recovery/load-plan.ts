@@ -33,8 +33,8 @@ export function loadPlansOf(cluster: Cluster): readonly ClientLoadPlan[] {
 
 function loadPlanOf(node: Node): ClientLoadPlan {
   const { fromUs = 0, untilUs, rate, mix } = loadOf(node) ?? {};
-  // The request rate is unknown if the workload has updates or its own sequence of steps, because each of these may
-  // consist of several requests.
+  // Leave the request rate unknown if the workload has `update` operations or its own sequence of steps. One update or
+  // step may consist of several requests.
   return {
     calls: node.spec.calls,
     priorRate: (node.spec.options as ClientOptions | undefined)?.priorRate,

@@ -110,8 +110,8 @@ export function findSubgraphs(nodes: readonly Node[]): Set<string>[] {
     }
     subgraphs.push(names);
   }
-  // A subgraph without load has no requests to evaluate. If there is one, treat the whole scenario as a single
-  // subgraph.
+  // A subgraph without a client that generates load has no requests to evaluate. If any such subgraph exists, treat the
+  // whole scenario as a single subgraph.
   const loaded = nodes
     .filter(
       ({ isReplica, spec }) => !isReplica && (spec.options as ClientOptions | undefined)?.load !== undefined,

@@ -110,8 +110,8 @@ export function recoveryEvidence(
 }
 
 /**
- * Returns the longest interval between two disturbances as the baseline, if it is healthy and longer than the time
- * before the first disturbance.
+ * Returns the longest gap between two disturbances, to use as the baseline. Returns undefined unless the system is
+ * healthy in that gap and the gap is longer than the time before the first disturbance.
  */
 function laterBaseline(
   cluster: Cluster,
@@ -131,7 +131,8 @@ function laterBaseline(
   const before = endUs === 0 ? undefined : evidenceBefore(endUs);
   const normalUs = before && normalSince(before);
   if (normalUs === undefined) return undefined;
-  // A baseline counts requests by completion time, so it must exclude those that the incident delayed.
+  // A baseline counts requests by completion time, so start it after the requests that the earlier incident delayed
+  // have completed.
   const startUs = Math.max(normalUs, lastCompletionUs(before!.groups, normalUs));
   if (endUs - startUs <= minUs) return undefined;
   return {
@@ -154,8 +155,8 @@ function settledLoadUs({ nodes }: Cluster, names: ReadonlySet<string>, faultStar
 /**
  * Returns the evidence and the disturbances that it covers. The baseline is the time before the first fault.
  *
- * `relief` holds the warm-up load changes if one of them lowers a rate. Lowering a rate can end an overload, so these
- * changes get a recovery time even though they precede the baseline.
+ * `relief` normally is empty. If a load change during the warm-up lowers a rate, it holds all warm-up changes. Lowering
+ * a rate can end an overload, so these changes get a recovery time even though they precede the baseline.
  */
 function collectEvidence(
   cluster: Cluster,
@@ -177,8 +178,8 @@ function collectEvidence(
   const hasUnusedFault = noted.some(
     (one) => !one.hadEffect && (one.isLasting || one.toUs > toUs) && applies(one),
   );
-  // A fault that has had no effect but is still active may have an effect later. Its subgraph is untested, even if
-  // faults in other subgraphs had an effect.
+  // A fault that is still active but has had no effect may have one later. The recovery of its subgraph then counts as
+  // untested, even if faults in other subgraphs had an effect.
   const isUntested = effective.length === 0 || (hasUnusedFault && !effective.some(applies));
   const all = isUntested ? noted.filter((one) => effective.length === 0 || applies(one)) : effective;
   const disturbances = withoutWarmUps(all.filter(applies));
@@ -193,7 +194,7 @@ function collectEvidence(
   const lowersRate = warmUps.some(({ addedRates = [] }) => addedRates.some(({ perUs }) => perUs < 0));
   const relief = lowersRate && fromUs === undefined ? warmUps : [];
   const isBystander = everywhere.size > 0 && disturbances.length === 0;
-  // Even a harmless warm-up changes the baseline.
+  // The baseline must start after all warm-ups, even those in `ignored`.
   const own = started.filter((one) => one.hadEffect && applies(one));
   const afterWarmUp = new Set(withoutWarmUps(own));
   const harmlessWarmUps = own.filter(
@@ -302,8 +303,8 @@ function repeatingFault(
 }
 
 /**
- * Describes a repeating entry of `faults` that can undo one of the evidence's permanent faults when it repeats after
- * the end of the run.
+ * Describes a repeating `faults` entry whose next repetition, after the end of the run, could undo a fault that the
+ * evidence treats as permanent.
  */
 export function repeatingUndo(cluster: Cluster, evidence: RecoveryEvidence): string | undefined {
   const lasting = lastingIn(cluster, evidence);
@@ -331,7 +332,10 @@ function appliesTo({ nodes }: Disturbance, cluster: Cluster, names: ReadonlySet<
   return nodes.length === 0 || nodes.some((id) => isIn(cluster.nodes[id]!, names));
 }
 
-/** Returns the time at which the evidence's faults end in a continuation of its run, which may undo them. */
+/**
+ * Returns the time at which the evidence's faults end when its run is continued. A fault that looked permanent may be
+ * undone in the continuation.
+ */
 export function faultEndIn(continuation: Cluster, { names, startsUs }: RecoveryEvidence): number {
   const starts = new Set(startsUs);
   return latest(
@@ -446,8 +450,8 @@ function withoutWarmUps(all: readonly Disturbance[]): Disturbance[] {
     ({ kind, fromUs }) => kind === "restart" && (otherUs === Infinity || 2 * fromUs > otherUs),
   );
   const firstUs = Math.min(otherUs, earliest(lateStarts));
-  // If the first disturbance is a reconfiguration, it may be the response to an earlier load surge. In that case, a
-  // load change is a warm-up only if it starts at time 0.
+  // If the first disturbance is a reconfiguration, it may be the response to an earlier load surge, which must not
+  // count as a warm-up. In that case, a load change is a warm-up only if it starts at time 0.
   const isFirstReconfiguration = all.some((one) => isReconfiguration(one) && one.fromUs === firstUs);
   const isWarmUp = ({ kind, fromUs, toUs }: Disturbance): boolean =>
     firstUs < Infinity &&
@@ -578,8 +582,8 @@ export function clientGroups(
       .filter((node) => isSending(node, toUs) && !hasRateEnded(node, toUs, cluster))
       .map(({ spec }) => spec.group ?? ""),
   );
-  // A surge (a client group that starts on top of existing load) does not count as having stopped. Its end is the end
-  // of a load change, from which the system has to recover.
+  // A surge (a client group that starts on top of existing load) does not count as stopped when it ends. Its end is a
+  // load change that the system has to recover from.
   const surging = new Set(surgesOf(cluster).flatMap((one) => one.nodes));
   const timed = new Set(
     nodes
@@ -597,7 +601,7 @@ export function clientGroups(
   const stoppedUs = (name: string, operations: ClientGroupEvidence["operations"]): number => {
     const untilUs = loadEndsUs.get(name);
     if (untilUs === undefined || sending.has(name)) return Infinity;
-    // If `until` has not passed, the clients have reached their operation limit.
+    // The group is no longer sending. If its `until` has not passed, it stopped because it reached its operation limit.
     return untilUs <= toUs
       ? untilUs
       : Math.max(...Array.from(operations.values(), ({ byStart }) => byStart.timesUs.at(-1) ?? 0));
@@ -621,7 +625,10 @@ export function clientGroups(
   }));
 }
 
-/** Returns whether a client has a timeout in its initial or current options. A client without a policy always does. */
+/**
+ * Returns whether a client has a timeout in its initial or current options. A client without a `policy` always has a
+ * timeout.
+ */
 function canTimeOut({ spec, state }: Node): boolean {
   return [spec, state ?? spec].some((holder) => {
     const { policy } = (holder as { options: { policy?: CallPolicy } }).options;
@@ -683,12 +690,15 @@ function sampleTimes({ samples }: Cluster): number[] {
   return valuesOf(samples.taken).map(({ timeUs }) => timeUs);
 }
 
-/** The messages that one queue, stream or write-behind cache has discarded or rejected. See `Measure.fate`. */
+/**
+ * The messages that one queue, stream or write-behind cache has discarded or rejected. `Measure` defines the possible
+ * outcomes.
+ */
 export interface Discards {
   readonly name: string;
   /**
    * The number of discarded messages. With several consumer groups, this is the count of the group that lost the most,
-   * which is a lower bound on the distinct messages.
+   * which is a lower bound on the number of distinct messages lost.
    */
   readonly discarded: number;
   /** The nonzero components of `discarded`. */
@@ -745,9 +755,11 @@ export function discardsOf(view: RunView): Discards[] {
 }
 
 /**
- * Finds the replicas that end the run paused while others in their system are up. Maps each to the index of the first
- * sample in its pause. As with a crashed replica, the requests that it holds matter only to their callers, so they are
- * not a backlog. Queues and streams are excluded, because no caller waits for their messages.
+ * Finds the replicas that end the run paused while other replicas of their system are up. Maps each to the index of the
+ * first sample in its pause.
+ *
+ * The requests that such a replica holds do not count as a backlog, because they matter only to their callers, as after
+ * a crash. Queues and streams are excluded, because no caller waits for their messages.
  */
 function abandonedReplicas(cluster: Cluster): Map<number, number> {
   const { nodes, notes } = cluster;
@@ -835,8 +847,8 @@ function collectSystemEvidence(
       );
     }
     const sums = system[role === "in-flight" ? "inFlight" : role];
-    // If a backlog gauge counts the requests that a pause holds up, also add the requests that wait for the CPU, as the
-    // `queued` measure does.
+    // Some backlog gauges include the requests that wait for a paused node. For those gauges, also add the requests
+    // that wait for the CPU, to match the `queued` measure.
     const atCpu = ({ cpuQueues }: Pick<Sample, "cpuQueues">): number =>
       role === "backlog" && whilePaused === "requests" ? (cpuQueues.get(node) ?? 0) : 0;
     const pausedRow =
@@ -856,8 +868,9 @@ function collectSystemEvidence(
   for (const system of byName.values()) {
     const { backlog, inFlight, isAsync } = system;
     const pairs = [backlog, inFlight].map((sums) => [sums, offGridSums.get(sums) ?? sums] as const);
-    // Work moves between the backlog and in-flight gauges, so both must be sampled at the same times. The in-flight
-    // gauge is tested for aliasing only in an asynchronous system, since only there does it have a limit.
+    // Check for aliasing: periodic work that the regular sample times misrepresent. Work moves between the backlog and
+    // in-flight gauges, so switch both to off-grid samples together. Check the in-flight gauge only in an asynchronous
+    // system, since the analysis sets no limit on it elsewhere.
     if (isAliased(...pairs[0]!) || (isAsync && isAliased(...pairs[1]!))) {
       for (const pair of pairs) useOffGrid(...pair);
       byName.set(system.name, { ...system, isOffGrid: true });
@@ -871,8 +884,8 @@ function collectSystemEvidence(
 }
 
 /**
- * Replaces the regular samples with off-grid samples, which are taken between the regular times to avoid aliasing.
- * Replaces them for the whole run, so that the baseline stays comparable. Preserves the last sample, because verdicts
+ * Overwrites the regular samples with off-grid samples, which are taken between the regular times to avoid aliasing.
+ * All samples are replaced, so that the baseline stays comparable. The exception is the last sample, because verdicts
  * quote it with its time.
  */
 function useOffGrid(regular: number[], offGrid: readonly number[]): void {
@@ -913,8 +926,9 @@ function replicationOf(
 }
 
 /**
- * Returns the running replicas that lack updates and are partitioned from the most up-to-date replica. Returns them
- * only if they are a minority and the store uses consensus, because such a store is designed to work without them.
+ * Returns the running replicas that lack updates and are partitioned from the most up-to-date replica. The result is
+ * empty unless those replicas are a minority and the store uses consensus. Such a store is designed to work without
+ * them.
  */
 function cutOffMinority(
   { nodes, network }: Pick<Cluster, "nodes" | "network">,
@@ -959,7 +973,8 @@ export function unmeasuredReplication(cluster: Cluster): string[] {
           "cut off and behind",
         ),
       ];
-    // The nodes of a store may be shards or may only forward requests.
+    // Report replication lag only if some key has several copies. The nodes of a store may instead be shards, or may
+    // only forward requests.
     const copies = copiesOf(cluster, new Set(replicas.map(({ id }) => id)));
     const isShared = (key: string): boolean => copiesWith(copies, key).length > 1;
     return copies.some(({ contents }) => Array.from(contents.keys()).some(isShared))
@@ -978,8 +993,8 @@ type Waits = SystemEvidence["waits"][number][];
 /** Returns the wait times over the run for each resource that is busy in the last sample or had a long wait earlier. */
 function waitsByNode(taken: readonly Sample[], nodes: readonly Node[]): Map<number, Waits> {
   const byNode = new Map<number, Waits>();
-  // Each item of queued work is a pending event. Report busy resources only if the number of pending events has grown
-  // substantially, because a few slow items are normal queueing.
+  // Report busy resources only if the simulator's number of pending events has grown substantially. Each item of queued
+  // work is one such event, and a few slow items are normal queueing.
   const last = taken.at(-1);
   const hasMany = taken.some(
     ({ pendingEvents }) => last!.pendingEvents - pendingEvents >= MIN_REPORTED_BACKLOG,
@@ -999,8 +1014,8 @@ function waitsByNode(taken: readonly Sample[], nodes: readonly Node[]): Map<numb
     for (const { node, resource, waitUs } of waits)
       series.get(`${node} ${resource}`)?.fill(waitUs, row, row + 1);
   });
-  // Pausing a node removes the work from its CPU until it resumes. So if a long wait vanishes between two samples and
-  // later returns at the same length, treat it as continuous.
+  // While a node is paused, its CPU shows no waiting work. If a long wait disappears and later returns at about the
+  // same length, fill in the gap.
   for (const waitsUs of series.values()) {
     let busyRow = 0;
     waitsUs.forEach((waitUs, row) => {
@@ -1014,8 +1029,9 @@ function waitsByNode(taken: readonly Sample[], nodes: readonly Node[]): Map<numb
 }
 
 /**
- * Describes a reaction that the system began long ago and has not completed, such as an election timeout, an ejection,
- * a lease, a cold start or an open circuit breaker. Until it completes, the run cannot show that the system stays down.
+ * Describes a long-running mechanism that has not completed yet, such as an election timeout, an ejection, a lease, a
+ * cold start or an open circuit breaker. The system may still recover when it completes, so the run cannot show that
+ * the system stays down.
  */
 export function pendingReaction(
   cluster: Cluster,
@@ -1027,7 +1043,8 @@ export function pendingReaction(
   // TTL of a queued message, may be only a symptom.
   const cooldown = pendingCooldown(cluster, observedUs, names);
   if (cooldown !== undefined) return cooldown;
-  // An old timeout is normal under overload. It matters only if the fault may have lost its request.
+  // A request timeout that has been pending for long is normal under overload. It matters only if the request started
+  // before the fault ended, since the fault may then have lost it.
   const timer = pendingTimer(
     cluster,
     names,
@@ -1098,8 +1115,8 @@ function describeCooldown(node: Node, { name, durationUs }: Cooldown): string {
 }
 
 /**
- * Describes a countdown (a node's progress toward a reaction, such as an ejection or a failover) that has advanced
- * between the states `earlier` and `later`.
+ * Describes a countdown that has advanced between the cluster states `earlier` and `later`. A countdown is a node's
+ * progress toward an action such as an ejection or a failover.
  */
 export function runningCountdown(
   earlier: Cluster,
@@ -1110,7 +1127,8 @@ export function runningCountdown(
     const before = countdownsAt(earlier, id);
     const running = countdownsAt(later, id).find((countdown, index) => {
       if ("elapsedUs" in countdown) return countdown.elapsedUs > later.nowUs / 4;
-      // Ignore a count whose window is at most half of the run. It has reached its steady state and only fluctuates.
+      // Ignore a countdown over a sliding window that spans at most half of the run. It has reached its steady state
+      // and only fluctuates.
       const { remaining, windowUs = Infinity } = countdown;
       const old = before[index];
       const wasRemaining = old !== undefined && "remaining" in old ? old.remaining : 0;
@@ -1132,8 +1150,8 @@ function countdownsAt(cluster: Cluster, id: number): readonly Countdown[] {
 export const MAY_BE_UNRELATED = "(which may be unrelated)";
 
 /**
- * Describes the next pending timer of each name that satisfies `matches`. Returns undefined if there is none. The first
- * argument of `matches` is the time at which the timer was set.
+ * Describes the pending timers that satisfy `matches`, listing only the earliest for each timer name. Returns undefined
+ * if there is none. The first argument of `matches` is the time at which the timer was set.
  */
 export function pendingTimer(
   { kernel: { queue }, nodes, tagNames }: Cluster,
@@ -1169,7 +1187,10 @@ function formatEarliest(timeUs: number): string {
   return `${Math.floor(timeUs / 100_000) / 10}s`;
 }
 
-/** Describes a load that ends after the run. Blocked closed-loop clients never finish their load. */
+/**
+ * Describes a client whose load is finite but ends only after the run. Ignores blocked closed-loop clients, which never
+ * finish their load.
+ */
 function endingLoad(
   { nodes, spec }: Cluster,
   names: ReadonlySet<string>,
@@ -1177,7 +1198,8 @@ function endingLoad(
   faultEndUs: number,
 ): string | undefined {
   const ending = nodesIn(nodes, names).filter((node) => isLoadEnding(node, spec.untilUs));
-  // A group's load can end only if more of its clients have load remaining than are blocked.
+  // A group's load can end only if at least one client with requests left to send is not blocked. Start each count at
+  // minus the number of blocked clients.
   const unblocked = new Map<string, number>();
   for (const { name, operations, closedLoopClients } of groups) {
     const blocked = Array.from(operations.values()).reduce(
@@ -1204,8 +1226,8 @@ export function laterRateChange({ nodes }: Cluster, { names, endUs }: RecoveryEv
 }
 
 /**
- * Describes a finite reserve that a node has partly consumed between `fromUs` and the end of a finished run, such as a
- * retry budget or capacity that stuck calls hold.
+ * Describes a limited resource that a node has partly used up between `fromUs` and the end of a finished run. Examples
+ * are a retry budget, and concurrency slots that stuck calls occupy.
  */
 export function spentReserve(cluster: Cluster, fromUs = 0, names?: ReadonlySet<string>): string | undefined {
   for (const { name, program, state } of nodesIn(cluster.nodes, names)) {
@@ -1286,7 +1308,10 @@ function totalDelayUs(latent: ReturnType<typeof latentCooldowns>): number {
   return Array.from(bySystem.values()).reduce((sum, us) => sum + us, 0);
 }
 
-/** Describes cached data that will expire and has not been refetched in the second half of the observation. */
+/**
+ * Describes cached data that may still hide a fault or load change: it will expire, but has not been refetched in the
+ * second half of the observation.
+ */
 function unexpiredData(
   { nodes, spec }: Cluster,
   names: ReadonlySet<string>,
@@ -1355,7 +1380,7 @@ function maskOf(
       // Only a later fault can restart the client.
       ...(scheduledFaults(cluster).length === 0 && { advice: KEEP_SENDING }),
     };
-  // No caller has a fallback, so a system that is down goes unnoticed only while it is rarely needed.
+  // Callers have no fallback, so clients can miss the outage of a system only because their requests rarely need it.
   const outages = findOutages(cluster.nodes, names, groups);
   const outageOf = (node: Node) => outages.get(node.spec.group ?? "");
   const reached = nodes.flatMap((node) => (node.isReplica ? [] : (outageOf(node) ?? [])));

@@ -41,9 +41,10 @@ const RECOVERY_NOISE_US = 500_000;
 
 /**
  * Returns the evidence of a recovered run without its harmless faults, meaning those that make no signal significantly
- * worse. A harmless fault would otherwise shorten the baseline, relax the limits or determine where an incident ends. A
- * fault that improves a degraded system (a mitigation) is kept, because it may be the only fault in its incident.
- * Returns a `Stop` if a control run does not finish.
+ * worse. Left in, a harmless fault could shorten the baseline, relax the limits or determine where an incident ends.
+ *
+ * A fault that improves a degraded system (a mitigation) is not removed, because it may be the only fault in its
+ * incident. Returns a `Stop` if a control run does not finish.
  */
 export function withoutHarmlessFaults(run: CheckedRun, evidence: RecoveryEvidence): RecoveryEvidence | Stop {
   const { names, intervals, endUs } = evidence;
@@ -97,8 +98,8 @@ export function withLongestRecovery(
   const incidents = findIncidents(evidence, lastUs);
   const observeFrom = ({ stage, normalUs }: Incident, faultEndUs: number): number | undefined => {
     if (faultEndUs === evidence.faultEndUs) return lastUs;
-    // Do not use the evidence of the whole run if a permanent change follows the incident, because that change relaxes
-    // the limits for a normal signal.
+    // Do not use the whole run's evidence if a permanent fault or load change follows the incident. Under a permanent
+    // change, the limits within which a signal counts as normal are looser.
     const hasSameLimits =
       stage.hasLastingFault === evidence.hasLastingFault &&
       stage.isLoadChanged === evidence.isLoadChanged &&
@@ -169,8 +170,9 @@ export function withLongestRecovery(
 }
 
 /**
- * Returns the first set of stragglers (requests that remain in flight long after the recovery) with a request still in
- * flight at the end of the run. Falls back to the first set.
+ * Picks the group of stragglers to report. Stragglers are requests that remain in flight long after the recovery.
+ * Prefers the first group that still has a request in flight at the end of the run, and otherwise returns the first
+ * group.
  */
 export function worstStragglers(all: readonly Recovered["stragglers"][]): Recovered["stragglers"] {
   return all.find((one) => one !== undefined && one.inFlight > 0) ?? all.find((one) => one !== undefined);
@@ -215,8 +217,8 @@ function findCauses(
   const isMitigated = isWorse(none) && isDegradedAfter(none, faults);
   if (!isCaused && !isMitigated) return [];
   const groups = groupRepetitions(faults);
-  // Measure a mitigation from its start, even if it is undone later. Do the same for a dip in the load that is tested
-  // together with a surge.
+  // Choose the time to measure each fault from. `withoutUndo` measures a change from when it takes effect, even if it
+  // is undone later. Use it for a mitigation, and for a dip in the load that is tested together with a surge.
   const timed = new Set(faults.filter((one) => one.withoutUndo === undefined).map(({ key }) => key));
   const origins = faults.map((one) =>
     !isCaused || (!one.isReconfiguration && timed.has(one.key)) ? (one.withoutUndo ?? one) : one,
@@ -250,9 +252,11 @@ function findCauses(
 }
 
 /**
- * Adds to `causes` the faults that are still active when those causes end and that significantly prolong the recovery.
- * An example is a database crash that outlasts a cache purge. Faults are tested in order of end time. Each test omits
- * the faults that end later, because they could prolong the recovery in its place.
+ * Adds to `causes` the faults that outlast them and significantly prolong the recovery, such as a database crash that
+ * outlasts a cache purge.
+ *
+ * Faults are tested in order of end time. Each test omits the faults that end later, because those could prolong the
+ * recovery just as much and hide the effect of the tested fault.
  *
  * @param later - The faults after the incident.
  */
@@ -270,7 +274,7 @@ function withSustainingFaults(
     (a, b) => a.at(-1)!.toUs - b.at(-1)!.toUs,
   );
   // The control runs also omit the faults that were harmless or had no effect in this run. Such a fault may only have
-  // been redundant, and could take the place of the tested fault.
+  // been redundant, and could cause the same damage once the tested fault is removed.
   const omitted = disturbancesOf(run.cluster, evidence.endUs).filter(({ key }) =>
     evidence.intervals.every((one) => one.key !== key),
   );
@@ -309,7 +313,10 @@ function withSustainingFaults(
   return counted();
 }
 
-/** Returns the incident's evidence with the end time that a control run needs in order to show the state at `toUs`. */
+/**
+ * Returns the incident's evidence, with `endUs` set far enough past `toUs` for a control run to complete the requests
+ * that are in flight at `toUs`.
+ */
 function controlWindow({ endUs }: RecoveryEvidence, { stage }: Incident, toUs: number): RecoveryEvidence {
   return { ...stage, endUs: Math.min(endUs, toUs + CONTROL_MARGIN_US + typicalMaxDurationUs(stage)) };
 }

@@ -257,8 +257,7 @@ function analyzeFrom(view: RunView, fromUs: number, toUs: number): Recovery | un
     const last = analyze(view, undefined, toUs);
     if (last?.kind !== "recovered") return last;
   }
-  // If the first fault did no harm, the recovery time depends only on a degradation before that fault, such as a cold
-  // start.
+  // If the first fault did no harm, measure only the degradation before that fault, such as a cold start.
   if (recovery.recoveryTimeUs === 0 && startUs > fromUs) {
     const earlier = analyze(view, fromUs, startUs - 1);
     if (earlier?.kind === "inconclusive") {
@@ -278,7 +277,7 @@ function analyzeFrom(view: RunView, fromUs: number, toUs: number): Recovery | un
   };
 }
 
-/** A run whose verdict is being checked, with the start of the time span, if any. */
+/** A run whose recovery verdict is being checked. `fromUs` is the metric's `from` clause, if it has one. */
 interface Analysis extends CheckedRun {
   readonly view: RunView;
   readonly fromUs: number | undefined;
@@ -304,8 +303,8 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
         (firstName(a) < firstName(b) ? -1 : 1),
     );
   /**
-   * Returns whether a subgraph has nothing to recover from while another subgraph does. Such a subgraph is left out of
-   * the recovery time and the reported impact.
+   * Returns whether to leave a subgraph out of the recovery time and the reported impact. This applies if it has
+   * nothing to recover from while another subgraph does.
    */
   const isExempt = (one: RecoveryEvidence): boolean =>
     !isAffected(one) && (!one.isDisturbed || isAffected(subgraphs[0]!));
@@ -318,12 +317,12 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
       add(withdrawUnchecked(subgraph, analyzeRecovery(subgraph), compared));
       continue;
     }
-    // A time span with `from` also measures a degradation that no fault causes, so it does not count as recovered just
-    // because it matches the control run from the start.
+    // A metric with `from` also measures degradation that no fault causes. The control run has that degradation too, so
+    // matching the control run from the start of the span does not count as a recovery.
     const isExplicit = fromUs !== undefined && compared.matchesControlUs?.[0] === fromUs;
     const evidence = isExplicit ? withLatencies(subgraph, compared) : compared;
     const signals = analyzeRecovery(evidence);
-    // The run has not recovered while a subgraph without a fault is degraded.
+    // Skip a subgraph without a fault unless it is degraded. If it is, the run has not recovered.
     if (!evidence.isDisturbed && !staysDegraded(run, evidence, signals)) continue;
     const verdict = withRecoveryTime(run, evidence, checkVerdict(run, evidence, signals));
     if (verdict.kind === "not-recovered") {
@@ -356,8 +355,8 @@ function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recov
   const lastRecoveryUs = Math.max(...recovered.map((one) => one.lastRecoveryUs ?? normalUsOf(one)));
   const counted = subgraphs.filter((one) => !isExempt(one));
   const intervals = counted.flatMap((subgraph) => subgraph.intervals);
-  // To decide whether clients were idle during the faults, leave out load changes and client pauses, which may be the
-  // cause of that idleness.
+  // Find the faults to use for deciding whether clients were idle during the faults. Leave out load changes and client
+  // pauses if possible, because they may be why the clients were idle.
   const withoutLoad = intervals.filter((one) => !one.isLoad);
   const faults =
     [withoutLoad.filter((one) => !one.isClientPause), withoutLoad].find(({ length }) => length > 0) ??
@@ -434,8 +433,8 @@ function staysDegraded(run: Analysis, evidence: RecoveryEvidence, signals: Recov
 }
 
 /**
- * Adds bounds to a recovery time that is uncertain because of coarse samples, busy periods or random failures. A
- * baseline that is too low makes the verdict inconclusive instead.
+ * Adds bounds to a recovery time that is uncertain because of coarse samples, busy periods or random failures. If the
+ * baseline is too low to measure the recovery against, returns an inconclusive verdict instead.
  */
 function withUncertainty(run: Analysis, evidence: RecoveryEvidence, verdict: Recovered): Recovery {
   const needsBaseline = verdict.recoveryTimeUs > 0 || verdict.slowdown !== undefined;
@@ -500,7 +499,7 @@ function withRecoveryTime(run: Analysis, evidence: RecoveryEvidence, verdict: Re
         needsLongerRun: false,
       },
     );
-  // Without a recovery time, no fault stands out, so the verdict refers to the last one.
+  // If the recovery time is 0, no particular fault caused it, so report the last fault.
   if (lookahead === undefined)
     return now.recoveryTimeUs === 0 ? { ...now, faultEndUs: verdict.faultEndUs } : now;
   const later = withLongestRecovery(
@@ -558,9 +557,9 @@ function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recove
         { text: "Remove that cause to get a healthy baseline", needsLongerRun: false },
       );
   }
-  // For a plateau (a symptom without a trend), the lookahead only improves the advice, so experiments with many runs
-  // skip it to save time. They still need it if the load has ended, because only the lookahead can then show whether a
-  // longer run helps.
+  // A plateau is a symptom that neither improves nor worsens. For a plateau, the lookahead only improves the advice, so
+  // experiments (`sampling: "recovery"`) skip it to save time. Exception: once the load has ended, only the lookahead
+  // can show whether a longer run helps.
   const isPlateau =
     signals.kind === "inconclusive" &&
     signals.plateau !== undefined &&
@@ -602,7 +601,8 @@ function awaitPendingAction(run: Analysis, evidence: RecoveryEvidence, signals: 
         needsLongerRun: true,
       },
     );
-  // An action that completed during the continuation is not the reason why the verdict is undecided.
+  // If the pending action completed during the continuation, it no longer explains why the verdict is undecided. Report
+  // the continuation's reason instead.
   return later.needsLongerRun && latest.pendingAction !== undefined
     ? signals
     : {
@@ -702,8 +702,9 @@ const MAX_HEALTHY_FAILURES = 0.02;
  *
  * - "Recovered" is final if the system is idle.
  * - "Not recovered" is final if new requests sustain the overload and no adaptive mechanism, such as a circuit breaker,
- *   can reduce it. It is never final while a node is stopped or the network is impaired, because a failover can still
- *   end the overload.
+ *   can reduce it.
+ * - "Not recovered" is never final while a node is stopped or the network is impaired, because a failover can still end
+ *   the overload.
  */
 function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, cluster: Cluster): boolean {
   const { systems, isLasting, pendingAction } = evidence;
@@ -734,8 +735,8 @@ function mayChange({ kind }: Recovery, evidence: RecoveryEvidence, cluster: Clus
 }
 
 /**
- * Returns whether a time is in or after the last quarter of the observation, where peaks can be mistaken for random
- * ones.
+ * Returns whether a time is in or after the last quarter of the observation. A peak that late can be mistaken for a
+ * random peak.
  */
 function isLate(timeUs: number, { faultEndUs, endUs }: RecoveryEvidence): boolean {
   return timeUs > endUs - (endUs - faultEndUs) / 4;
@@ -763,8 +764,8 @@ function hasLongCalls(cluster: Cluster, { names, groups, faultEndUs, endUs }: Re
 }
 
 /**
- * A backlog must grow by more than this multiple of the square root of its throughput. Smaller growth can be a random
- * walk with a downward drift.
+ * `isCollapsing` requires a backlog to grow by more than this many standard deviations, estimated as the square root of
+ * the number of requests. Smaller growth can be random fluctuation in a backlog that is really draining.
  */
 const MIN_GROWTH_DEVIATIONS = 10;
 
@@ -848,15 +849,21 @@ interface Continuation {
   readonly cluster: Cluster;
   readonly latest: RecoveryEvidence;
   readonly later: Recovery;
-  /** A description of a reaction, such as an ejection or a failover, that a node is still approaching at the end. */
+  /**
+   * A description of an action, such as an ejection or a failover, that a node is still counting down to at the end of
+   * the continuation.
+   */
   readonly countdown?: string | undefined;
   /** Set if the continuation stopped before it could confirm or reverse the verdict. */
   readonly stop?: Stop;
 }
 
 /**
- * Continues a copy of a run past its end. Stops when the verdict is reversed, when the system collapses and reaches the
- * event limit (see `RUNAWAY_FACTOR`), or at the last of `LOOKAHEAD_FACTORS`.
+ * Continues a copy of a run past its end, until one of these happens:
+ *
+ * - The verdict is reversed.
+ * - The system has not recovered and reaches the event limit (see `RUNAWAY_FACTOR`).
+ * - The run reaches the last of `LOOKAHEAD_FACTORS`.
  */
 function continueRun(run: Analysis, initial: RecoveryEvidence, recovery: Recovery): Continuation {
   const { events, spec } = run.cluster;
@@ -901,8 +908,8 @@ function continueRun(run: Analysis, initial: RecoveryEvidence, recovery: Recover
 }
 
 /**
- * Returns the verdict of a continued run. If that verdict casts doubt on the original "recovered", it is recomputed
- * without the peaks that also occur in a control run.
+ * Returns the verdict of a continued run. If the original verdict is "recovered" but the continuation is inconclusive
+ * or has a longer recovery time, recomputes it without the peaks that also occur in a control run.
  */
 function withoutRandomPeaks(
   run: Analysis,
@@ -918,8 +925,10 @@ function withoutRandomPeaks(
 
 /**
  * Checks a verdict by continuing the run past its end. Slow processes, such as a leak, a pending wave of retries or a
- * draining retry budget, can reverse a verdict before they show in the signals. A verdict that is reversed becomes
- * inconclusive. A verdict that was already inconclusive stays so, and states whether a longer run helps.
+ * draining retry budget, may not show in the signals until later.
+ *
+ * - If the continuation reverses the verdict, the result is inconclusive.
+ * - An inconclusive verdict stays inconclusive, but now states whether a longer run helps.
  */
 function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery): Recovery {
   const continuation = continueRun(run, initial, recovery);
@@ -942,9 +951,9 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     const unconfirmed = latest.isLoadChanged ? undefined : unconfirmedRequests(latest);
     if (unconfirmed !== undefined && (stoppedEarly || latest.hasUnusedFault || latest.hasLastingFault))
       return inconclusive(initial, `${unconfirmed}, even if the run continues to ${horizon}`);
-    // A pending timer can be a reaction to the fault that outlasts the lookahead, so its effect is untested. Examples
-    // are a wave of retries in backoff, and a timeout that the fault prevents from being reset. Only timers set at the
-    // start of the run are certainly unrelated.
+    // A timer that the fault triggered may fire only after the lookahead, so its effect is untested. Examples are a
+    // wave of retries in backoff, and a timeout that the fault prevents from being reset. Ignore timers set at the very
+    // start of the run, which cannot be due to the fault.
     const timer = pendingTimer(
       cluster,
       initial.names,
@@ -953,8 +962,8 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     );
     if (timer !== undefined)
       return inconclusive(initial, `all signals are normal, but ${timer} ${MAY_BE_UNRELATED}`);
-    // Stuck calls reduce capacity, and an overload of a few percent can take longer to show than any lookahead. So the
-    // remaining capacity must have headroom.
+    // Stuck calls reduce capacity, and an overload of a few percent can take longer to show than any lookahead. To be
+    // safe, withdraw the verdict if there is also a standing backlog, which indicates a lack of headroom.
     const stuck = stuckCalls(cluster, latest);
     const standing = stuck && findStandingBacklog(latest);
     if (standing !== undefined)
@@ -994,8 +1003,8 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
         initial,
         `if the run continues to ${horizon}, a signal is outside its limits until ${formatInstant(normalUsOf(later))}`,
       );
-    // If the baseline is small, the continuation has a better estimate of normal latency, so a smaller difference is
-    // significant.
+    // If the baseline has few requests, the continuation estimates normal latency better than the original run. In that
+    // case, tolerate a smaller difference between their recovery times.
     const shorterUs = Math.min(nowUs, laterUs);
     const toleratedUs = hasUnclassifiedSlowRequests(initial)
       ? RECOVERY_TIME_SLACK_US / 2
@@ -1011,7 +1020,8 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
       };
   }
   const blocked = new Set(recovery.kind === "not-recovered" ? blockedByOutage(initial) : []);
-  // Clients that fail until their load ends leave nothing to observe, which does not indicate recovery.
+  // If clients keep failing until their load ends, the continuation has no more failures to observe. That is not a
+  // recovery.
   const hasEndedInFailure = latest.groups.some((group) => blocked.has(group.name) && endsInFailure(group));
   if (
     blocked.size > 0 &&
@@ -1057,14 +1067,14 @@ function lookAhead(run: Analysis, initial: RecoveryEvidence, recovery: Recovery)
     text.includes(", but "),
   );
   const continued = `${now}${isReversal && !hasContrast ? ", but" : ";"} if the run continues to ${horizon}`;
-  // The continued run is not itself checked by a lookahead, so a real run of that length may get a different verdict.
-  // Report only its signals. They are conclusive, so advise a longer run even if the clients have finished.
+  // Report only the continuation's signals, not a verdict: a real run of that length would get its own lookahead, which
+  // may change the verdict. The signals are conclusive, so advise a longer run even if the clients have finished.
   const runLonger = { text: "Increase run.until", needsLongerRun: true };
   if (later.kind === "not-recovered")
     return inconclusive(initial, `${continued}, ${later.reason}`, runLonger);
   if (later.kind === "recovered") {
-    // The symptom has not necessarily ended. A longer observation can accept a signal level that the shorter one
-    // rejects, or can sample a rare symptom less often.
+    // Do not claim that the symptom has ended. A longer observation may just tolerate a signal level that the shorter
+    // one rejects, or contain a rare symptom less often.
     const outcome =
       normalUsOf(later) >= initial.endUs
         ? `the signals are within their limits from ${formatInstant(normalUsOf(later))} until then`

@@ -66,7 +66,7 @@ function whyIncomplete({ cluster, replicas }: RunView): string | undefined {
   return whyUninspected(cluster, stores);
 }
 
-/** Names the stores that `updates-undelivered` leaves out, for some or all clients. */
+/** Names the stores that `updates-undelivered` leaves out because the writes of some or all clients can bypass them. */
 function describeBypassedStores({ cluster, replicas }: RunView): string {
   const names = entrySystemsOf(cluster).flatMap((front) => {
     const reached = reachedByEveryWrite(front, cluster);

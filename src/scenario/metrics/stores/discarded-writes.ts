@@ -121,9 +121,11 @@ function traceStores({ cluster, notes, operations }: RunView): StoreTrace[] {
 }
 
 /**
- * Finds writes that a last-write-wins store wrongly dropped: each lost to a write that had been acknowledged before it
- * was invoked. A write is `doubtful` if the store gave it several timestamps, because it may have won with a different
- * timestamp. Excludes writes that may still be redelivered.
+ * Finds the writes that a last-write-wins store wrongly dropped. Write A is wrongly dropped if it lost to a write B
+ * that was acknowledged before A was invoked.
+ *
+ * A write is `doubtful` if the store executed it several times, because it may have won with another timestamp.
+ * Excludes writes that may still be redelivered.
  */
 function findLosers(
   { cluster, notes, operations }: RunView,

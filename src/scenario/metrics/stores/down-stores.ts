@@ -24,8 +24,8 @@ export function describeUnloggedStore(replicas: readonly Node[]): string | undef
 }
 
 /**
- * Wraps a count metric that inspects stores. If `whyUninspected` reports a store that cannot be inspected, a count of 0
- * becomes unknown.
+ * Wraps a count metric that inspects stores. The wrapped metric is unknown instead of 0 if `whyUninspected` reports a
+ * store that cannot be inspected.
  */
 export function unknownIfUninspected(
   whyUninspected: (view: RunView) => string | undefined,

@@ -170,8 +170,8 @@ function perSystemCountMetric(
 }
 
 /**
- * Defines a metric for the longest time from the loss of a leader until `endUs`, among the systems that needed an
- * election.
+ * Defines a metric for the time from the loss of a leader until the event whose time `endUs` returns. With several
+ * systems, the metric is the longest such time among the systems that needed an election.
  */
 function timeToLeader(
   name: string,
@@ -244,8 +244,8 @@ function timeToLeader(
 }
 
 /**
- * Returns the last wait for a leader that follows a fault in the view's time span. If no wait follows a fault, returns
- * the first wait.
+ * Returns the last leaderless period in the view's time span that follows a fault. If none follows a fault, returns the
+ * first one.
  */
 function lastWait(view: SystemView): LeaderWait | undefined {
   const { cluster, whole = view, replicas, fromUs, untilUs } = view;
@@ -258,7 +258,10 @@ function lastWait(view: SystemView): LeaderWait | undefined {
   return waits.findLast(({ followsFault }) => followsFault) ?? waits[0];
 }
 
-/** Returns the nodes that record `leader-heard` for a node's system: its own members, or else its monitors. */
+/**
+ * Returns the nodes that record a `leader-heard` note when the given node's system has a new leader. These are the
+ * system's own replicas or, if they record no such notes, its external monitors.
+ */
 function leaderObserversOf({ cluster }: RunView, { spec: { group } }: Node): Node[] {
   const observers = cluster.nodes.filter(
     ({ program }) => program.display.notes?.includes("leader-heard") === true,

@@ -18,7 +18,7 @@ import { cachedLinks, isBlocking } from "../recovery/fault-periods.ts";
 
 export interface LeaderWait {
   readonly sinceUs: number;
-  /** The start of the earliest fault that impaired the leader before `sinceUs` without disabling it, if any. */
+  /** The start of the earliest fault that impaired the leader before `sinceUs` (see `IMPAIRING`), if any. */
   readonly impairedUs?: number | undefined;
   /** The `elected` note that ends the wait. Undefined if the wait has not ended. */
   readonly election?: Note;
@@ -107,12 +107,13 @@ export function findLeaderWaits(
   /** The faults that may cause the next election by impairing the leader, by ID and in time order. */
   const impairments = new Map<number, { timeUs: number; isOver: boolean }>();
   /**
-   * The time at which the leader was stopped or partitioned while no election was in progress. Faults that impaired the
-   * leader before this time are not the cause of the next election.
+   * The time at which the leader was stopped or partitioned, if no election was in progress then. Faults that only
+   * impaired the leader before this time did not cause the next election.
    */
   let disabledUs: number | undefined;
   /**
-   * The leader, if it was already being challenged: it could reach a candidate at the last time that it had a majority.
+   * Set to the leader if an election against it was already in progress the last time that it had a majority. That is,
+   * one of the replicas that it could reach was a candidate.
    */
   let challenged: NodeId | undefined;
   /**
@@ -121,7 +122,8 @@ export function findLeaderWaits(
    */
   const takeoverRequestedUs = new Map<NodeId, number>();
   /**
-   * The time at which each leader had become a candidate. Programs may record `elected` before or after the new role.
+   * For each node in a leading role, the time at which it became a candidate. Needed because a program may record
+   * `elected` after the role change, which removes the node from `candidates`.
    */
   const candidacies = new Map<NodeId, number | undefined>();
   const onElected = (election: Note): void => {
@@ -146,8 +148,8 @@ export function findLeaderWaits(
     if (hadLeader && stopped.has(leader!) && challenged === undefined) disabledUs ??= timeUs;
     leader = latest < 0 || stopped.has(latest) ? undefined : latest;
     if (leader === undefined) {
-      // A leader without a majority may have kept serving until now, so the wait starts now. If an election was already
-      // in progress, keep the earlier start.
+      // The old leader may have kept serving until now, even without a majority, so the wait starts now. If an election
+      // was already in progress, keep the earlier start.
       sinceUs = hadLeader && !isContested ? timeUs : (sinceUs ?? timeUs);
       return;
     }
@@ -158,8 +160,8 @@ export function findLeaderWaits(
       if (sinceUs === undefined && challenged === undefined) disabledUs = timeUs;
       sinceUs ??= timeUs;
     } else {
-      // The leader has its majority back. If the election began before the leader was paused or partitioned, the wait
-      // does not start at that interruption.
+      // The leader can reach a majority again. If it was already being challenged before it was paused or partitioned,
+      // that interruption did not start the wait, so reset `sinceUs`.
       if (leader === challenged && disabledUs === undefined) sinceUs = undefined;
       challenged = reached.some((node) => candidates.has(node)) ? leader : undefined;
       if (challenged === undefined) {
@@ -187,8 +189,8 @@ export function findLeaderWaits(
       isChanged ||= links !== undefined;
     } else if (kind === "fault-end") {
       followsFault ||= ownFaults.has(value);
-      // An election in progress can outlast the fault that caused it, so keep the fault as a possible cause. The
-      // exception is a partition that only separated the candidates from a working leader.
+      // An election in progress can outlast the fault that caused it, so keep the ended fault as a possible cause.
+      // Forget the fault if the leader is still working and either no node is a candidate or the fault was a partition.
       if (sinceUs === undefined && (cuts.has(value) || candidates.size === 0)) impairments.delete(value);
       else if (impairments.has(value)) impairments.get(value)!.isOver = true;
       isChanged = cuts.delete(value) || isChanged;
@@ -214,8 +216,8 @@ export function findLeaderWaits(
       isChanged = false;
     }
   }
-  // Report an unfinished wait only if there is no leader, or the leader is contested or partitioned. A leader whose
-  // followers have crashed, or that was elected without a majority, is not being replaced.
+  // Report an unfinished wait only if there is no leader, or the leader is contested or partitioned. A leader can also
+  // lack a majority because its followers crashed or it was elected without one, but then it is not being replaced.
   const isCutOff =
     sinceUs > electedUs &&
     leader !== undefined &&

@@ -210,9 +210,11 @@ function findUnapplied(cluster: Cluster, copies: readonly Copy[]): ReadonlySet<n
 }
 
 /**
- * A function that counts the lost updates of one key. `held` has each replica's final value. `pendingEntry` is the
- * index of the history entry that acknowledges the key's last pending update. It is -1 if no update is pending, and
- * Infinity if that update has no response yet.
+ * A function that counts the lost updates of one key.
+ *
+ * @param finalValues - The final value at each replica.
+ * @param pendingEntry - The index of the history entry that acknowledges the key's last pending update. It is -1 if no
+ *   update is pending, and Infinity if that update has no response yet.
  */
 type Rule = (updates: readonly Operation[], held: readonly ReplicaValue[], pendingEntry: number) => number;
 
@@ -239,9 +241,11 @@ function lostWrites(
 }
 
 /**
- * Returns the acknowledged writes that began after the writes of all replicas' final values had completed. If several
- * operations wrote the same value, the last one counts. Returns no writes if a final value may come from an
- * indeterminate write, because no write is certainly later than that.
+ * Returns the acknowledged writes that no replica reflects. A write is lost if it began after every write that produced
+ * a replica's final value had completed. If several writes have the same value, the last one counts as its producer.
+ *
+ * Returns no writes if a final value may come from an indeterminate write, because that write could have taken effect
+ * at any later time.
  */
 function findLostWrites(
   writes: readonly Operation[],

@@ -70,8 +70,8 @@ export function leaderAt(notes: readonly Note[], timeUs: number): RoleChange | u
 }
 
 /**
- * The replica of a store that has been leader in the highest term. This may be a backup that promoted itself without
- * any other replica following it.
+ * The replica of a store that has been leader in the highest term. It may be a backup that promoted itself and has no
+ * followers.
  */
 interface LatestLeader {
   readonly node: NodeId;

@@ -40,9 +40,11 @@ export const freshReads: Metric = {
 };
 
 /**
- * Returns the stale reads among the operations of one key. A read of v is stale if some write was invoked after v's
- * write completed, and completed before the read was invoked. Among the writes completed by a given time, only the last
- * one invoked matters, so a running maximum is enough.
+ * Returns the stale reads among the operations of one key. A read that returns the value of write A is stale if some
+ * write B was invoked after A completed, and B completed before the read was invoked.
+ *
+ * Of the writes that completed before the read, only the one invoked last needs checking, so a running maximum is
+ * enough.
  *
  * @param overwrites - Selects the writes that can make a read stale. Default: all writes.
  */

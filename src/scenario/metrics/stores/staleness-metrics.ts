@@ -47,7 +47,8 @@ function summary(
 }
 
 /**
- * Measures the staleness of the view's register reads. Their values may have been written by any client at any time.
+ * Measures the staleness of the view's register reads. Writes outside the view, by any client at any time, are taken
+ * into account.
  */
 export function measureWindow(view: RunView): readonly Staleness[] {
   if (whyUnmeasured(view) !== undefined) return [];
@@ -63,7 +64,10 @@ export function whyUnmeasured({ cluster, operations, whole }: RunView): string |
 
 const measured = new WeakMap<readonly Operation[], readonly Staleness[]>();
 
-/** Updates to a set, counter or text, whose value does not identify the update that produced it. */
+/**
+ * The operations that update a set, counter or text. The value of such an object does not identify a single update, so
+ * staleness is not measured for it.
+ */
 const MERGED_UPDATES: ReadonlySet<string> = new Set(["add", "remove", "insert", "delete"]);
 
 /** Measures staleness once per run and caches the result for all statistics. */

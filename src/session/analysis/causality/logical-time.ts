@@ -12,8 +12,8 @@ const MAX_CACHED_VECTORS = 20_000;
  * b if and only if a's vector is less than b's, which implies that a's Lamport timestamp is also less. Dropped messages
  * and external faults are not node events and have no timestamps.
  *
- * Lamport timestamps are computed incrementally as the trace grows. Vectors are derived on demand from the per-node
- * bounds of the causal past, which are cached.
+ * Lamport timestamps are computed incrementally as the trace grows. An event's vector is derived on demand from each
+ * node's last record in the event's causal past. Those records are cached per event.
  */
 export class LogicalTime {
   readonly #nodes: number;

@@ -20,8 +20,8 @@ interface Lane {
 const MAX_STEPS = 60_000;
 
 /**
- * Finds when each node diverges between two runs: at its first event that differs in time, kind, peer or name. A node
- * can remain identical long after the runs diverge, until the difference propagates to it.
+ * Finds when each node diverges between two runs: at its first event that differs in time, kind, peer, or message or
+ * timer name. A node can remain identical long after the runs diverge, until the difference propagates to it.
  */
 export class LaneDivergence {
   readonly #lanes: Lane[];

@@ -2,8 +2,9 @@ import { countLeading } from "../../../base/index.ts";
 import { copyIntoLarger } from "../trace/columns.ts";
 
 /**
- * Key events of one kind, ordered by event. Uses typed arrays because a run with a million events has hundreds of
- * thousands of key events. The meaning of `value` depends on the kind.
+ * The key events of one kind, ordered by trace record. Uses typed arrays because a run with a million events has
+ * hundreds of thousands of key events. Depending on the kind, `value` is a text ID, a committed log index or an
+ * operation index.
  */
 export class KeyEventLane {
   length = 0;

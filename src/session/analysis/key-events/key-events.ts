@@ -30,8 +30,8 @@ export const KEY_EVENT_KINDS = [
 export type KeyEventKind = (typeof KEY_EVENT_KINDS)[number];
 
 /**
- * Kinds of key events that are narrated. Commits and operation completions are too frequent to narrate, but playback
- * can still stop at them.
+ * Kinds of key events that the UI describes in text during playback. Commits and operation completions are too frequent
+ * for that, but playback can still stop at them.
  */
 export const NARRATED_KINDS: readonly KeyEventKind[] = ["leader", "role", "annotation", "fault", "violation"];
 
@@ -113,7 +113,7 @@ export class KeyEventIndex {
     return kinds.reduce((sum, kind) => sum + this.#lanes[kind].before(event + 1), 0);
   }
 
-  /** Returns the key event of a kind with the given zero-based rank. */
+  /** Returns the key event at zero-based position `rank` among those of its kind. */
   at(kind: KeyEventKind, rank: number): KeyEvent | undefined {
     const lane = this.#lanes[kind];
     if (rank < 0 || rank >= lane.length) return undefined;

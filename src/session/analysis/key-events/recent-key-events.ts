@@ -1,7 +1,10 @@
 import { MAJOR_EVENT_KINDS, type KeyEvent, type KeyEventKind, type KeyEventIndex } from "./key-events.ts";
 
 const MAX_LINES = 8;
-/** Operation completions and program announcements are narrated only if there are at most this many of that kind. */
+/**
+ * Operation completions and program announcements are listed among the recent key events only if the run has at most
+ * this many of that kind.
+ */
 const MAX_NARRATED_PER_KIND = 60;
 
 /** Returns the kinds of key events to narrate for a run. */

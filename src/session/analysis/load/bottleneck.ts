@@ -13,16 +13,17 @@ export interface ThroughputLimit {
 const ESTIMATE_INTERVAL_US = 1_000_000;
 
 /**
- * A service that completes less than this fraction of its requests is holding back load, so its dependencies see too
- * few calls per request.
+ * A service that completes less than this fraction of its requests is holding back load. Measurements behind it would
+ * then underestimate the calls per request to its dependencies.
  */
 const MIN_COMPLETION_RATIO = 0.9;
 
 /**
- * Estimates the maximum throughput of a system and its dependencies, given the faults and slot counts at sample `row`.
+ * Estimates the maximum throughput of a system and its dependencies, given the faults and concurrency limits in effect
+ * at sample `row`.
  *
- * The result is in requests to `system`. For example, a dependency that only one request in ten calls supports ten
- * times its own capacity.
+ * The result is in requests per second to `system`. For example, if only one request in ten calls a dependency, that
+ * dependency allows a throughput of ten times its own capacity.
  *
  * @returns Undefined if a dependency has no estimate, if load comes from more than one source, or if the bottleneck may
  *   be something other than concurrency slots.
@@ -46,8 +47,8 @@ export function estimateThroughputLimit(
     const upstream = reached.filter(({ name }) => name !== service && callers.has(name));
     const measured = measurements(load, system, service, upstream, windows);
     if (measured.length === 0) return undefined;
-    // Prefer the capacity measured over the whole period between faults. The service's label in the topology view shows
-    // that value, and the two should agree.
+    // Prefer the capacity measured over the whole interval between two fault boundaries (see `periodCapacity`). The
+    // service's label in the topology view shows that value, and the two should agree.
     const capacity = load.periodCapacity(service, row);
     const estimates = measured
       .map((one) => (capacity ?? one.capacity) / one.callsPerRequest)
@@ -113,7 +114,8 @@ function measurements(
     const [offered, systemOffered] = [rate(service, "offered"), rate(system, "offered")];
     const capacity = load.slotCapacity(service, row, meanUs);
     if (capacity === undefined || offered === 0 || systemOffered === 0) continue;
-    // Only a service can hold back load. A cache always forwards the requests that it cannot answer itself.
+    // Check only upstream services. A cache does not hold back load, because it forwards every request that it cannot
+    // serve itself.
     const isHeldBack = upstream.some(
       ({ name, kind }) =>
         kind === "service" && rate(name, "served") < MIN_COMPLETION_RATIO * rate(name, "offered"),

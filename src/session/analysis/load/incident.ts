@@ -47,8 +47,8 @@ export interface OverloadOnset {
 }
 
 /**
- * Finds the first row in (from, to] from which each symptom lasts for `MIN_SUSTAINED_SAMPLES`. Symptoms that are already
- * present at `from` are ignored.
+ * For each overload symptom, finds the first row in (from, to] at which it begins and then lasts for
+ * `MIN_SUSTAINED_SAMPLES` samples. Symptoms that are already present at `from` are ignored.
  */
 export function findOverloadOnset(load: RunLoad, service: string, from: number, to: number): OverloadOnset {
   const series = load.series(service);

@@ -254,15 +254,18 @@ export class RunLoad {
     return nodes.every((node) => this.#info.nodes[node]!.hasNoTimeout !== true);
   }
 
-  /** Returns a counter's per-second rate over the `meanUs` ending at a row, or undefined if it is not measured. */
+  /**
+   * Returns a counter's per-second rate, averaged over a window of `meanUs` microseconds that ends at a row. Returns
+   * undefined if the group has no such counter.
+   */
   rate(group: string, measure: string, row: number, meanUs = RATE_WINDOW_US): number | undefined {
     const series = this.#series.get(group);
     return series?.at(measure, row) === undefined ? undefined : this.#ratesAt(row, meanUs)(series, measure);
   }
 
   /**
-   * Returns a function that computes any group's rates over the `meanUs` ending at a row. An unmeasured counter has
-   * rate 0.
+   * Returns a function that computes any group's per-second rates, averaged over a window of `meanUs` microseconds that
+   * ends at a row. A counter that the group lacks has rate 0.
    */
   #ratesAt(
     row: number,
@@ -318,7 +321,10 @@ export class RunLoad {
     };
   }
 
-  /** Like `ServiceLoad.capacity`, but assumes that downstream latency does not change with load. */
+  /**
+   * Like `ServiceLoad.capacity`, but also gives an estimate for an unsaturated service that calls other systems. It
+   * assumes that their latency does not change with load.
+   */
   slotCapacity(group: string, row: number, meanUs: number): number | undefined {
     return this.#capacity(group, row, meanUs, true);
   }
@@ -343,7 +349,7 @@ export class RunLoad {
     };
   }
 
-  /** Returns the mean of a gauge over the `RATE_WINDOW_US` ending at a row. */
+  /** Returns the mean of a gauge over a window of `RATE_WINDOW_US` that ends at a row. */
   meanOf(group: string, measure: string, row: number): number {
     const from = Math.max(0, this.rowAt(this.timeAt(row) - RATE_WINDOW_US) + 1);
     let total = 0;
@@ -351,7 +357,10 @@ export class RunLoad {
     return row < from ? 0 : total / (row - from + 1);
   }
 
-  /** Returns a gauge's maximum at any single node over the `spanUs` ending at a row, including between samples. */
+  /**
+   * Returns a gauge's maximum at any single node over a window of `spanUs` microseconds that ends at a row. Includes
+   * peaks between samples.
+   */
   peakOf(measure: ChartedGauge, nodes: readonly number[], row: number, spanUs: number): number {
     // The peak that the engine tracks for an interval excludes events at the very end of that interval. The sample
     // itself includes them, so start from its value.
@@ -414,7 +423,8 @@ export class RunLoad {
    * Returns whether one replica gets more work per concurrency slot than the others. Unless traffic is rebalanced, that
    * replica saturates before the service reaches its total capacity.
    *
-   * Checks both the last `RATE_WINDOW_US` before `row` and the whole period between faults that contains `row`.
+   * Checks two intervals: the last `RATE_WINDOW_US` before `row`, and the whole period around `row` in which no fault
+   * starts or ends.
    */
   isUnevenlyLoaded(group: string, row: number): boolean {
     const { nodes } = this.group(group)!;
@@ -487,10 +497,12 @@ export class RunLoad {
    * Estimates a service's capacity in requests per second: its number of concurrency slots times the completions per
    * second that one busy slot achieves.
    *
-   * - The estimate from `periodCapacity` is used if there is one.
-   * - Otherwise, the estimate comes from a window that ends at `row` and is initially `meanUs` long. Requests in
-   *   progress at the window's edges distort the rate, so the window doubles until they are negligible.
-   * - If that estimate is inconsistent with the completions in the initial window, the result is undefined.
+   * The estimate from `periodCapacity` is preferred. Without one, the estimate is measured in a window that ends at
+   * `row`:
+   *
+   * - The window starts out `meanUs` microseconds long. Requests in progress at its edges distort the rate, so it
+   *   doubles until they are negligible.
+   * - If the resulting rate is inconsistent with the completions in the initial window, there is no estimate.
    * - Replicas that are paused at `row` are excluded, as is any time that the others spent paused.
    *
    * If `extrapolates` is false or the service has a bottleneck other than its slots, there is an estimate only while
@@ -537,8 +549,8 @@ export class RunLoad {
   }
 
   /**
-   * Returns a service's capacity, measured over the whole period between faults that contains sample `row`. This has
-   * far less sampling error than a short window.
+   * Returns a service's capacity, measured over the whole period around sample `row` in which no fault starts or ends.
+   * This has far less sampling error than a short window.
    *
    * Returns undefined in these cases:
    *

@@ -10,7 +10,8 @@ export interface ServicePoint {
   readonly capacity: number | undefined;
   readonly done: number;
   /**
-   * Goodput: the part of `done` that a client was still waiting for. Undefined if other systems also call the service.
+   * Goodput: the rate of completions that a client was still waiting for. Undefined if other systems also call the
+   * service.
    */
   readonly inTime: number | undefined;
   readonly waiting: number;
@@ -34,7 +35,7 @@ export function clientsOf(load: RunLoad, service: string): readonly CallGroup[] 
   return load.callersOf(service).filter(({ kind }) => kind === "clients");
 }
 
-/** Returns a service's metrics over the `meanUs` ending at a sample row. */
+/** Returns a service's metrics, averaged over a window of `meanUs` microseconds that ends at a sample row. */
 export function servicePoint(load: RunLoad, service: string, row: number, meanUs: number): ServicePoint {
   const groups = clientsOf(load, service);
   const now = load.service(service, row, meanUs);

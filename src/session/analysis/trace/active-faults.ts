@@ -2,7 +2,7 @@ import type { FaultSpan } from "../../api.ts";
 
 /** The faults of a run so far. */
 export interface FaultSpans {
-  /** The descriptions omit the planned duration because a repair can end a fault early. */
+  /** One span per fault. Their descriptions omit the planned duration, because a repair can end a fault early. */
   spans: readonly FaultSpan[];
   /** Fault descriptions, keyed by event. */
   readonly texts: Map<number, string>;

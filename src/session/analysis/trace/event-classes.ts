@@ -13,8 +13,9 @@ export interface EventClass {
 }
 
 /**
- * Minimum number of records per block, that is, between two stored rows of counts. A block also has at least
- * `RECORDS_PER_COUNT` records per class, which keeps the index small relative to the trace.
+ * Minimum number of records between two stored rows of cumulative counts. The records between two rows are called a
+ * block. A block also has at least `RECORDS_PER_COUNT` records for every class, which keeps the index small relative to
+ * the trace.
  */
 const MIN_BLOCK_LENGTH = 256;
 const RECORDS_PER_COUNT = 2;

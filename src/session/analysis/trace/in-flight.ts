@@ -23,8 +23,8 @@ export interface Flight {
 }
 
 /**
- * Messages in flight or queued at their receiver. `all` is the total count, and `newest` has the most recently sent
- * ones in send order.
+ * The messages that are in flight or queued at their receiver. `all` is their total count. `newest` lists the most
+ * recently sent ones, in send order.
  */
 export interface Flights {
   readonly all: number;

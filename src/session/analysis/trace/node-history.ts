@@ -3,7 +3,10 @@ import type { Note } from "../../../runtime/index.ts";
 
 export type NodeStatus = "up" | "down" | "paused";
 
-/** A node's role, term, and status from a given event onward, derived from the run's notes. */
+/**
+ * A node's role, term, and status from a given event until its next change. Derived from the run's trace annotations
+ * (notes).
+ */
 export interface NodePhase {
   readonly event: number;
   readonly timeUs: number;

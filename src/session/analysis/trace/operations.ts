@@ -51,7 +51,7 @@ export interface Operation {
 export class Operations {
   readonly all: Operation[] = [];
   readonly #byNode = new Map<number, Operation[]>();
-  /** Clients with more than one process. */
+  /** Clients that have used more than one process ID in the history. */
   readonly #several = new Set<number>();
   readonly #open = new Map<number, Operation>();
   /** Indexed by history entry. Undefined for a completion without a matching invocation. */

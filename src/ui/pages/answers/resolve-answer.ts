@@ -16,7 +16,8 @@ export interface ResolvedAnswer {
 }
 
 export function resolveAnswer({ lesson, choice, question: own }: GivenAnswer): ResolvedAnswer {
-  // If the answer includes its own question, `lesson` is a title, even if it equals the name of a lesson.
+  // An answer that carries its own question does not belong to a built-in lesson. Its `lesson` is then only a title and
+  // must not be looked up, even if a built-in lesson has that name.
   const exercise = own === undefined ? findExercise(lesson.replace(/^mistake\//, "")) : undefined;
   const scenario = own === undefined ? findScenario(lesson) : undefined;
   const question = own ?? exercise?.question ?? details[lesson]?.predict;

@@ -52,8 +52,8 @@ async function decodeAnswers(text: string): Promise<Result<Answers, string>> {
 
 /**
  * Finds every submission code in a longer text, such as a chat log. An email client may have wrapped a code over
- * several lines, and the code's last line looks like any other word. Each code is therefore returned as a list of
- * candidates, shortest first.
+ * several lines, and it is unclear at which line the code ends. Each code is therefore returned as a list of
+ * candidates: the first line, the first two lines joined, and so on.
  */
 export function findSubmissionCodes(text: string): readonly (readonly string[])[] {
   return Array.from(text.matchAll(/LCA1-[\w-]*(?:\s*\n[>\s]*(?!LCA1-)[\w-]+(?=\s|$))*/g), ([found]) => {

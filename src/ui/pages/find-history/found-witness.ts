@@ -6,8 +6,8 @@ import type { Operation } from "../../../session/index.ts";
 type FoundHistory = Extract<HistorySearchResult, { kind: "found" }>;
 
 /**
- * Converts a generated history to the format used to draw a witness (the operations that prove a violation). The
- * history comes from no run, so its processes stand in for clients.
+ * Converts a generated history to the format used to draw a witness (the operations that prove a violation). A
+ * generated history has no client nodes, so its process numbers are used as node IDs.
  */
 export function toPageWitness(found: FoundHistory, wantsArrows: boolean): ResolvedWitness {
   const operations = found.operations.map((one): Operation => ({

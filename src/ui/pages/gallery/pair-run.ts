@@ -5,8 +5,8 @@ import type { Pair } from "./pairs.ts";
 export const PAIR = { shown: 1, compared: 2 } as const;
 
 /**
- * Builds a run with one named branch per side. `second` is the scenario text of the second side, which equals the first
- * if both sides use the same scenario.
+ * Builds a run with one named branch for each side of a comparison. `second` is the scenario text of the second side.
+ * It equals the first side's text if both sides use the same scenario.
  */
 export function pairRun({ sides }: Pair, { file, text }: ScenarioSource, second: string): SavedRun {
   const [a, b] = sides;

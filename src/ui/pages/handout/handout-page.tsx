@@ -80,8 +80,8 @@ function sheetsOf(of: string): readonly { readonly name: string; readonly entry?
 }
 
 /**
- * Computes the main result of each sheet's run when answers are requested. Returns undefined until all results are
- * available.
+ * Computes the main result of each handout sheet's run, if the handout includes answers. Returns undefined until all
+ * results are available.
  */
 function useSummaries(
   sheets: ReturnType<typeof sheetsOf>,
@@ -111,7 +111,10 @@ interface SheetProps {
   readonly onReady: () => void;
 }
 
-/** Renders one lesson. The summary and the lesson text reveal the answer, so they are hidden whenever the answer is. */
+/**
+ * Renders one lesson. The scenario's summary and the lesson text would reveal the answer to the lesson's question, so
+ * they are shown only if answers are included or there is no question.
+ */
 function Sheet({ entry, hasAnswers, summary, onReady }: SheetProps): ReactNode {
   const { predict } = entry;
   const showsText = hasAnswers || predict === undefined;

@@ -6,7 +6,10 @@ import { useIsPhone } from "../../shared/browser/use-media.ts";
 
 interface Props {
   readonly question: HistoryCheckOptions;
-  /** The latest report. The history's operations determine which levels are available. */
+  /**
+   * The latest report. Its kind of history (objects or transactions) determines which consistency levels the form
+   * offers.
+   */
   readonly report: CheckReport | undefined;
   readonly onChange: (question: HistoryCheckOptions) => void;
 }

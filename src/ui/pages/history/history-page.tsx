@@ -7,7 +7,10 @@ import { CheckResultPage } from "./check-result-page.tsx";
 import { openedHistory } from "../../views/file-import/opened-history.ts";
 import "./history.css";
 
-/** Default check options. Checking all levels shows the weakest level that is violated. */
+/**
+ * Default check options. All consistency levels are checked, so that the report shows the weakest level that is
+ * violated.
+ */
 const DEFAULT_OPTIONS = { level: "all" } as const;
 
 /** Shown after a reload if the history did not fit in the URL. */

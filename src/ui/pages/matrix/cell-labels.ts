@@ -6,8 +6,8 @@ import type { MatrixCell } from "../../../experiments/index.ts";
 /** Short labels for the results in a cell. */
 export interface CellLabels {
   /**
-   * The strongest consistency model that the run satisfied. If several models are incomparable, the label names the
-   * first and counts the rest, as in "PRAM + 1".
+   * The strongest consistency model that the run satisfied. If there are several and none implies another, the label
+   * names the first and counts the rest, as in "PRAM + 1".
    */
   readonly strongest: string;
   /** Shading intensity, from 0 (no model satisfied) to 1 (linearizable). The labels convey the same information. */

@@ -52,7 +52,7 @@ export async function openRoute(route: RunRoute, isCanceled: () => boolean): Pro
   };
   const hide = opening.position?.view.hide ?? view.hide;
   const hidesLesson = hide?.includes("lesson") === true;
-  // Load the question before the run so that the run cannot reveal the answer.
+  // Load the lesson's question before the run. Otherwise, the run could reveal the answer before the question appears.
   const isMainUnmodified = entry !== undefined && !isEmbedded && hasOriginalSettings(run, entry);
   const isUnmodified = isMainUnmodified && !("saved" in run && run.saved.branches.length > 0);
   const predict = isUnmodified ? await readPrediction(entry).catch(() => undefined) : undefined;
@@ -73,7 +73,8 @@ export async function openRoute(route: RunRoute, isCanceled: () => boolean): Pro
   if (!isOpen || isCanceled()) return false;
   setRunOrigin(opening);
   const { info } = runNow();
-  // An embedded frame shows no lesson, and an invisible question must not pause the run.
+  // An embedded frame shows no lesson, so clear the lesson. Otherwise, the run would pause for a question that the user
+  // cannot see.
   if (isEmbedded) beginLesson(undefined, undefined, undefined);
   else if (info?.hasOwnQuestion === true)
     openLesson(info.isLessonDetached === true ? { ...opening, entry: undefined } : opening, info.predict);
@@ -96,7 +97,8 @@ export async function openRoute(route: RunRoute, isCanceled: () => boolean): Pro
     ? await import("../../run/link/position.ts").catch(notifyPositionLoadFailed)
     : undefined;
   if (isCanceled()) return false;
-  // The position and fingerprint apply only to the run as opened. The user may edit it before the simulation finishes.
+  // The link's position and fingerprint apply only to the branch that was opened. The user may switch to an edited
+  // branch before the simulation finishes.
   const isReplaced = (): boolean => isCanceled() || runNow().info?.branch !== info?.branch;
   if (place !== undefined) await positionModule?.restorePosition(place, isReplaced);
   else if (predict === undefined && "saved" in run && run.saved.fingerprint !== undefined)

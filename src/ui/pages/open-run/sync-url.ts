@@ -28,8 +28,9 @@ const MIN_EDIT_INTERVAL_MS = 300;
  * Keeps the URL in sync with the UI so that reloading, navigating back, or copying the URL restores the current state.
  * Also autosaves edits in the browser.
  *
- * Edits are written immediately, and the position in the run once the UI is idle. During playback, only the time and
- * the user's prediction are recorded.
+ * - Edits are written to the URL immediately.
+ * - The position in the run is written once the UI is idle.
+ * - During playback, only the time and the user's prediction are recorded, in the browser's history entry.
  *
  * @returns A function that stops syncing.
  */

@@ -69,8 +69,8 @@ export function RunPage({ route, visit }: Props): ReactNode {
   const isDiagramOpen = useIsDiagramOpen();
   const isLesson = useLesson(hasLesson);
   const isAwaitingPrediction = useQuestion();
-  // Keep an unanswered question visible after playback has passed it, because projector mode has no button to reopen
-  // the lesson.
+  // In projector mode, keep an unanswered question visible after playback has passed the time at which it is asked.
+  // That mode has no button to reopen the lesson.
   const isOverdue = usePlayhead((state) => state.timeUs > state.gateUs) && isProjector;
   const showsIntro = useLesson((state) => state.opening !== undefined) && !failedToOpen;
   const hasSpace = hasRun && !isNarrow && !isProjector && !isAwaitingPrediction;

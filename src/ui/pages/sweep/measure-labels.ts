@@ -24,7 +24,7 @@ export function measureTitle(measure: Measure, units: Units): string {
 /** Formats a value compactly and without its unit: `189`, `1.25`, `12,400`. */
 export function formatMeasureNumber(value: number, measure: Measure, units: Units): string {
   if (isProportionMeasure(measure, units)) {
-    // Reserve 100 and 0 for exactly all runs and no runs.
+    // Show 100 only if it is exactly all runs, and 0 only if it is no runs.
     if (value >= 0.995 && value < 1) return ">99";
     return value > 0 && value < 0.005 ? "<1" : String(toPercent(value, 0));
   }
@@ -42,7 +42,7 @@ export function formatMeasureValue(value: number, measure: Measure, units: Units
 /**
  * Formats a combination's estimate and confidence interval as a sentence without a final period.
  *
- * @param all - Number of completed runs of the combination.
+ * @param totalRuns - Number of completed runs of the combination.
  */
 export function formatCellEstimate(
   estimate: CellEstimate,

@@ -11,8 +11,8 @@ import type { Coverage } from "../../../metrics/index.ts";
 export type Measure = SweepColumns["results"][number];
 
 /**
- * Estimate of a measure for one combination. `value` is absent if no run produced one, and the interval is absent if
- * only one run did.
+ * Estimate of a measure for one parameter combination. `value` is absent if no run produced a value. `low` and `high`
+ * are absent if only one run did.
  */
 export interface CellEstimate {
   readonly value?: number;
@@ -44,8 +44,8 @@ export function isPartial(summary: CellSummary, measure: Measure): boolean {
 }
 
 /**
- * Returns a sort key for finding the worst combination: the fraction of runs without a value (as in `worstFirst`), then
- * the mean.
+ * Returns a sort key for finding the worst combination. Combinations are compared first by the fraction of runs without
+ * a value, which ranks worst (see `worstFirst`), and then by their mean.
  */
 function badnessOf(summary: CellSummary, measure: Measure): readonly [without: number, mean: number] {
   const { value, runs = 0, tooFew } = getCellEstimate(summary, measure);

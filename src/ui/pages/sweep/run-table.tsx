@@ -170,8 +170,8 @@ function RunValue({
   if (measure.kind === "claim") {
     const verdict = row.claims[measure.name] as CheckResult["verdict"] | undefined;
     if (verdict === undefined) return "–";
-    // A claim's description assumes the original settings, which a sweep varies, so report only whether its condition
-    // is met.
+    // A claim's description assumes the scenario's original settings, which a sweep changes. The label therefore says
+    // only whether the claim's condition is met.
     const label = { valid: "met", invalid: "not met" }[verdict as string];
     return <VerdictMark verdict={verdict} {...(label === undefined ? {} : { label })} />;
   }

@@ -21,7 +21,7 @@ export function sweepCommand(
   return ["npx lightcone sweep", shellQuote(file), ...flags].join(" ");
 }
 
-/** Returns the record that lets `lightcone rerun` repeat a downloaded sweep. */
+/** Returns the provenance record stored in a downloaded sweep, which lets `lightcone rerun` repeat the sweep. */
 export function sweepRecord(
   source: SweepSource,
   input: SweepInput,

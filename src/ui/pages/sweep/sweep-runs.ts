@@ -54,7 +54,7 @@ export class SweepRuns {
     return this.points.length * this.seeds;
   }
 
-  /** Returns the remaining jobs of each round that has any. */
+  /** Returns the jobs that have no result yet, grouped by round (see `ROUNDS`). Completed rounds are omitted. */
   missing(): SweepJob[][] {
     return ROUNDS.map((end, round) =>
       this.points.flatMap((set, cell) => {

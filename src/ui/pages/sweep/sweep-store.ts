@@ -17,7 +17,7 @@ interface Schema extends DBSchema {
 const MAX_CACHED_SWEEPS = 5;
 
 /**
- * Loads cached results, so that they survive a reload. `sweep` identifies all inputs except the number of seeds, so
+ * Loads cached results, so that they survive a reload. `sweep` is a hash of all inputs except the number of seeds, so
  * rows are reused when `seeds` changes. Returns no rows if storage is unavailable.
  */
 export async function loadCachedRows(sweep: string, seeds: number): Promise<readonly SweepRow[]> {

@@ -8,7 +8,7 @@ import type { SweepScenario } from "./use-sweep-scenario.ts";
 /** The inputs needed to open one run of a sweep. */
 export interface SweepRunContext {
   readonly document: SweepScenario;
-  /** The scenario, extended with everything that the sweep measures. */
+  /** The scenario with the sweep's additional metrics added. */
   readonly source: SweepSource;
 }
 
@@ -22,7 +22,7 @@ interface RunOpener {
 const DEBOUNCE_MS = 200;
 
 /**
- * Computes the time at which to open each run.
+ * Finds the most relevant time in each of the given runs, and returns a function that opens a run at that time.
  *
  * @param measureName - Name of the displayed measure.
  */

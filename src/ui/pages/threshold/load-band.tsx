@@ -71,7 +71,7 @@ interface MarksProps extends Pick<Props, "question" | "scale" | "top"> {
   readonly capacity: Capacity;
 }
 
-/** Minimum distance between axis labels, in pixels. It leaves room for a short suffix such as ", this run". */
+/** Minimum distance between axis labels, in pixels. It leaves space for a short suffix such as ", this run". */
 const NUMBER_WIDTH = 64;
 
 function Marks({ question: { load }, point, scale, top, capacity }: MarksProps): ReactNode {

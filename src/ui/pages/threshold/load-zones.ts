@@ -4,10 +4,11 @@ import type { ThresholdSearchState } from "./search-threshold.ts";
 /**
  * A range of loads with the same outcome.
  *
- * - `safe`: the load is confirmed to be safe.
- * - `unconfirmed`: most runs recover, but no safe load is known yet.
- * - `risky`: most runs recover, but the load is not confirmed to be safe.
- * - `fragile`: the system works until a fault occurs and then does not recover.
+ * - `unknown`: the runs say nothing about these loads.
+ * - `safe`: the system recovers, and the load is statistically confirmed to be safe.
+ * - `unconfirmed`: most runs recover, but the search has not confirmed any load as safe.
+ * - `risky`: most runs recover, but the load is outside the range that was confirmed to be safe.
+ * - `fragile`: the system works until a fault occurs and then does not recover (a metastable failure).
  * - `nearCapacity`: the system does not recover and may fail even without a fault.
  * - `overCapacity`: the load exceeds the system's capacity.
  */
@@ -18,8 +19,8 @@ export interface LoadZone {
 }
 
 /**
- * Divides the loads from 0 to `top` into zones, in ascending order. Untested loads are classified by assuming only that
- * a higher load never makes recovery more likely.
+ * Divides the loads from 0 to `top` into zones, in ascending order. To classify loads that were not tested, it assumes
+ * only that a higher load never makes recovery more likely.
  */
 export function loadZones(
   { vary: [, range] }: Pick<LoadSearchPlan, "vary">,
@@ -28,8 +29,8 @@ export function loadZones(
 ): readonly LoadZone[] {
   const end = Math.min(top, capacity.high);
   /**
-   * Splits the loads at which the system does not recover into three zones: below, between, and above the capacity
-   * bounds.
+   * Splits the loads at which the system does not recover into three zones. The dividers are the lower and upper bounds
+   * of the measured capacity.
    */
   const failing = (from: number): readonly LoadZone[] => {
     const sustained = Math.max(from, Math.min(end, capacity.low));

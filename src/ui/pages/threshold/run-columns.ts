@@ -4,7 +4,10 @@ import type { ThresholdRun } from "./search-threshold.ts";
 export interface RunColumn {
   readonly at: number;
   readonly runs: readonly ThresholdRun[];
-  /** Number of recovered runs (`held`) and conclusive runs (`decided`). 0 ≤ held ≤ decided. */
+  /**
+   * Number of runs that recovered (`recovered`) and of runs with a known outcome (`conclusive`). 0 ≤ recovered ≤
+   * conclusive.
+   */
   readonly held: number;
   readonly decided: number;
 }

@@ -18,7 +18,9 @@ export const NO_MITIGATION = "";
 /** Cached mitigation runs, keyed by settings and seed. */
 export type MitigationCache = Map<string, MitigationRun>;
 
-/** Runs each mitigation that the scenario's lesson or the following lesson describes. */
+/**
+ * Runs each mitigation that is described in the scenario's lesson or in the next lesson, and a baseline without one.
+ */
 export async function runMitigations(
   pool: WorkerPool,
   own: RunSource,

@@ -46,7 +46,10 @@ export interface ThresholdSearchState {
   /** Present once the search has finished. */
   readonly warnings?: readonly string[];
   readonly skippedFaultRuns?: SkippedFaultRuns | undefined;
-  /** Measured last, and only if the system does not recover at high loads. */
+  /**
+   * The system's capacity without faults. It is measured after the search, and only if the system does not recover at
+   * high loads.
+   */
   readonly capacity?: Capacity;
 }
 
@@ -125,7 +128,8 @@ function cachingExecutor(
   return {
     concurrency: executor.concurrency,
     async run(jobs) {
-      // Handle the leading jobs that are either all cached or all missing. The runner submits the others again.
+      // Handle only the longest prefix of jobs that are all cached or all uncached. The experiment runner resubmits the
+      // remaining jobs.
       const isCached = cache.has(keyOf(jobs[0]!));
       const end = jobs.findIndex((job) => cache.has(keyOf(job)) !== isCached);
       const leading = end < 0 ? jobs : jobs.slice(0, end);

@@ -43,7 +43,7 @@ export function formatTestedLoad(load: number): string {
  * Summarizes a threshold search for display.
  *
  * @param result - Undefined until the first round of runs is complete.
- * @param isSettled - Whether the search has finished.
+ * @param isFinished - Whether the search has finished.
  */
 export function summarizeThreshold(
   question: Pick<LoadSearchPlan, "vary" | "untilUs">,

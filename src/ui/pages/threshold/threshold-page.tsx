@@ -75,7 +75,7 @@ function ThresholdResults({ urlParams, search }: ThresholdResultsProps): ReactNo
   if (from === undefined || question === undefined || soFar === undefined)
     return <p className="threshold-result">No result yet.</p>;
   const { sentence, more, caveat, next } = summarizeThreshold(question, soFar.result, soFar.isSettled);
-  // Do not suggest a longer duration if runs stopped early because they exceeded `run.limits`, since it would not help.
+  // If runs stopped early because they exceeded `run.limits`, a longer duration would not help, so do not suggest one.
   const isOverBudget = soFar.result?.kind === "undecided" && soFar.runs.some((run) => run.hasStoppedEarly);
   const [parameter, range] = question.vary;
   const open = ({ at, seed, extendedTo }: ThresholdRun): void =>

@@ -17,8 +17,8 @@ export function formatEventLabel(info: RunInfo, { columns, faults }: RunData, ev
 }
 
 /**
- * Prefix of the trace notes for manual operations that the scenario lists among its faults. They are recorded with the
- * event kind `fault`, but are not displayed as faults.
+ * Prefix of the trace notes for manual operations, which are client operations written in the scenario's `faults` list.
+ * They are recorded with the event kind `fault`, but are not displayed as faults.
  */
 const OPERATION = /^operation /;
 

@@ -35,7 +35,8 @@ export const spokenName = (name: string, shown: string): string =>
   shown === name ? name : `${name.slice(0, name.length - shown.length)} ${shown}`;
 
 /**
- * Returns whether the clients call more than one system, in which case the history does not describe a single object.
+ * Returns whether the clients call more than one system. If so, the history mixes operations on different systems and
+ * does not describe a single object.
  */
 export const callsMultipleSystems = (nodes: readonly NodeInfo[]): boolean =>
   new Set(nodes.flatMap(({ calls }) => calls ?? [])).size > 1;

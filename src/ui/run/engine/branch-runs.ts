@@ -5,7 +5,7 @@ export interface BranchRun extends BranchSnapshot {
   readonly branch: number;
 }
 
-/** The part of a branch's data that a run store exposes. */
+/** The part of a branch's data that is copied into a run store (`useRun` or `useCompared`). */
 export interface BranchSnapshot {
   readonly data: RunData;
   readonly computedUs: number;
@@ -16,8 +16,8 @@ export interface BranchSnapshot {
 }
 
 /**
- * Maximum number of records across all cached branches. Each takes 19 bytes in the columns and about as much in the
- * indexes.
+ * Maximum number of trace records across all cached branches. A record takes 19 bytes in the typed-array columns and
+ * about as much again in the lookup indexes.
  */
 const MAX_CACHED_RECORDS = 4_000_000;
 

@@ -33,8 +33,8 @@ export function isCurrent(mine: number): boolean {
 }
 
 /**
- * Runs `open` and makes `queryEngine` wait until it has finished. `open` may replace the engine's scenario and then
- * call `nextGeneration`, so in the meantime the UI and the engine can have different scenarios.
+ * Runs `open` and makes `queryEngine` wait until it has finished. The engine switches to the new scenario before the UI
+ * calls `nextGeneration`, so a query sent in between could reach the wrong scenario.
  */
 export function whileOpening<T>(open: () => Promise<T>): Promise<T> {
   const mine = open().finally(() => {
@@ -56,8 +56,8 @@ export async function queryEngine<T>(request: EngineRequest<T>): Promise<T | und
 }
 
 /**
- * Sends a request to the engine regardless of which scenario is open. Always settles. Resolves to undefined if the
- * engine fails to start, is stopped, throws, or dies. Every case except a deliberate stop also ends the run in the UI.
+ * Sends a request to the engine regardless of which scenario is open. Never rejects. Resolves to undefined if the
+ * engine fails to start, throws, dies, or is stopped. In the first three cases, the UI also ends the run.
  */
 export async function sendToEngine<T>(request: EngineRequest<T>): Promise<T | undefined> {
   if (hasFailed) return undefined;

@@ -17,8 +17,8 @@ interface Store {
 }
 
 /**
- * Returns a function that fetches the frame at the playhead for one run store. Only one request is in flight at a time,
- * and further calls are coalesced.
+ * Returns a function that fetches the frame (the cluster's state) at the playhead into one run store. Only one request
+ * is in flight at a time, and further calls are coalesced.
  *
  * @param eventOf - Returns this run's event at the playhead, or undefined if there is none yet.
  */
@@ -68,8 +68,8 @@ async function updateFrame(
   if (store.getState().info !== info) return true;
   if (frame === undefined) return false;
   const isCurrent = eventOf() === event;
-  // A late response for an earlier position is still marked stale, so that the indicator does not flicker while the
-  // worker is slow.
+  // If the response was slow and the playhead has since moved, keep the frame marked as stale. Otherwise, the indicator
+  // would flicker while the worker is slow.
   show(frame, !isCurrent && performance.now() - requestedMs >= STALE_AFTER_MS);
   if (isCurrent) return false;
   const waitMs = playheadNow().isPlaying ? MIN_FRAME_INTERVAL_MS - (performance.now() - requestedMs) : 0;

@@ -15,9 +15,11 @@ import { frameLoop } from "./frames.ts";
 import { queryEngine, currentGeneration, isCurrent } from "./connection.ts";
 
 /**
- * Advances the engine until the displayed run and then the compared run are complete, and fetches frames at the
- * playhead. Each response is stored with its branch, even if that branch is no longer displayed. Responses for a
- * previous scenario are discarded using `isCurrent`.
+ * The simulation loop. It advances the engine until the displayed run is complete, and then does the same for the
+ * compared run. It also fetches frames at the playhead.
+ *
+ * Each response is stored with its branch, even if that branch is no longer displayed. Responses for a previous
+ * scenario are discarded using `isCurrent`.
  */
 
 /** Time slice for which the engine simulates before handling other requests. */

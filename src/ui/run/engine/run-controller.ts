@@ -166,8 +166,7 @@ export async function removeBranch(branch: number): Promise<void> {
   if (info === undefined || parent === undefined) return;
   const removed = withDescendants(branch, info.branches);
   const compared = useCompared.getState().info?.branch ?? -1;
-  // End the comparison if the compared branch is being removed. Also end it if the UI is about to switch to `parent`
-  // and `parent` is the compared branch.
+  // End the comparison if the compared branch is being removed, or if it is about to become the displayed branch.
   if (removed.has(compared) || (removed.has(info.branch) && compared === parent)) compareWith(undefined);
   const generation = currentGeneration();
   if (removed.has(info.branch)) await showBranch(parent);
@@ -307,7 +306,7 @@ function showRun(info: RunInfo, run: BranchRun): void {
   useRun.setState({ phase: "ready", info, ...toBranchSnapshot(run), version: version + 1, errors: [] });
 }
 
-/** Drops a selection that exists only in the previous run. */
+/** Clears the selection if the selected item does not exist in the new run. */
 function dropLostSelection({ nodes }: RunInfo, keepRecords: number): void {
   const now = selectionNow();
   const isLost =

@@ -10,7 +10,8 @@ import { toReadable } from "./to-readable.ts";
 import { linkHash } from "./write-link.ts";
 
 /**
- * Captures the open run and the user's position. Returns undefined if no run is open or the playhead is still moving.
+ * Captures the open run and the user's position. Returns undefined if no run is open, the playhead is waiting for the
+ * simulation, or the playhead moves during the capture.
  */
 export async function captureLinkState(): Promise<LinkState | undefined> {
   const { entry, lesson } = currentRunOrigin();

@@ -3,8 +3,8 @@ import type { SavedRun } from "../../../session/index.ts";
 import type { LinkState, RunPosition } from "./link-state.ts";
 
 /**
- * The JSON payload of a link. A gallery scenario is referenced by name: `text` is omitted, and its hash detects whether
- * the gallery's copy has changed. See `read-link.ts` for decoding.
+ * The JSON payload of a link. A gallery scenario is referenced by name: `text` is omitted, and `textHash` detects
+ * whether the gallery's copy has changed since. See `read-link.ts` for decoding.
  */
 export interface LinkJson {
   readonly link: typeof LINK_VERSION;

@@ -26,7 +26,10 @@ function renamePosition(json: JsonObject): JsonObject {
   return { ...migratePageState(json), link: 2 };
 }
 
-/** Applies the renames of version 2 to a link, or to the `page` of a run file, which has no version. */
+/**
+ * Applies the version 2 renames (`place` to `position`, `view.path` to `view.course`). The input is a link payload or
+ * the unversioned `page` field of a run file.
+ */
 export function migratePageState(json: JsonObject): JsonObject {
   const { place, ...rest } = json;
   if (!isRecord(place)) return json;

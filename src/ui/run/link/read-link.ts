@@ -30,7 +30,7 @@ export async function readLink(packed: string, findText: FindText): Promise<Resu
   return readState(json, "This link", findText);
 }
 
-/** Migrates and validates a link payload. `what` is the subject of error messages, such as `This link`. */
+/** Migrates and validates a link payload. `subject` starts each error message, as in `This link`. */
 export async function readState(
   json: unknown,
   what: string,

@@ -20,7 +20,7 @@ export interface ReadableUrlContext {
   readonly beginsAtStart?: boolean;
 }
 
-/** Extracts the teaching options from a URL: the course, the UI sections hidden from students, and the class. */
+/** Extracts the teaching options from a URL: the course, the UI sections hidden from students, and the class code. */
 export function classOptionsOf(
   urlParams: Partial<RunUrlParams>,
 ): Pick<SavedViewState, "course" | "hide" | "group"> {

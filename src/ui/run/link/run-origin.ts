@@ -10,7 +10,10 @@ export interface OpenRequest {
   readonly run: { readonly source: ScenarioSource } | { readonly saved: SavedRun };
   /** The initial position in the run. */
   readonly position?: RunPosition;
-  /** The URL's parameters, which give the position once the node names are known. */
+  /**
+   * The URL's parameters. They refer to nodes by name, so they are converted to a position only after the run has
+   * opened.
+   */
   readonly urlParams?: RunUrlParams;
   readonly entry: GalleryHead | undefined;
   readonly lesson: string | undefined;

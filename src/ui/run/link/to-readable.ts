@@ -7,7 +7,8 @@ import { classOptionsOf, versionOf, type ReadableUrlContext } from "./readable.t
 /**
  * Returns the human-readable URL parameters for a state, or undefined if the state requires a packed link.
  *
- * @param isLast - Whether the event is the last one at its time. If so, the URL omits the event number.
+ * @param isLast - Whether the position's event is the last event at its timestamp. If so, the time alone identifies it
+ *   and the URL omits the event number.
  */
 export function toReadable(
   { run, position }: LinkState,

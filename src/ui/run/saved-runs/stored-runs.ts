@@ -34,7 +34,10 @@ export function storeNamedRun(
   });
 }
 
-/** Autosaves a run, overwriting the run with ID `before` unless that run has a name. Resolves to the ID. */
+/**
+ * Autosaves a run and resolves to its ID. Overwrites the earlier autosave `previousId`, unless the user has since given
+ * that run a name.
+ */
 export function storeUnnamedRun(state: LinkState, before?: string): Promise<Result<string, string>> {
   return withRunDatabase(async (db) => {
     const transaction = beginTransaction(db);

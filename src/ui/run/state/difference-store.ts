@@ -26,8 +26,8 @@ export function sharedEvents(): number {
 }
 
 /**
- * Maps a position in the main run to an event in the compared run: by index within their common prefix, and by time
- * after it.
+ * Maps a position in the main run to an event in the compared run. Within the runs' common prefix, the event index is
+ * the same. After the runs diverge, the result is the last event at the same time.
  */
 export function comparedEventAt(event: number, timeUs: number): number {
   const columns = useCompared.getState().data?.columns;

@@ -17,8 +17,8 @@ interface LessonState {
    */
   readonly isUngraded: boolean;
   /**
-   * Introductory line shown above the topology view. Until the question is answered or skipped, the page shows only
-   * this line and the topology view.
+   * The lesson's introductory line, shown above the topology view. Until the question is answered or skipped, the page
+   * shows only this line and the topology view.
    */
   readonly opening: string | undefined;
   /** Whether the lesson editor is open. */
@@ -26,8 +26,8 @@ interface LessonState {
   /** Whether the user requested the explanation before the run revealed the answer. */
   readonly isRevealedEarly: boolean;
   /**
-   * Whether the scenario no longer refers to this lesson. The lesson and its question are hidden but retained so that
-   * undo can restore them.
+   * Whether an edit has replaced the scenario with one that this lesson was not written for. The lesson and its
+   * question are then hidden, but retained so that undo can restore them.
    */
   readonly isDetached: boolean;
 }
@@ -58,7 +58,10 @@ function setDetached(isDetached: boolean): void {
   setGate(isWithheld(lesson) ? askedAtUs(lesson.predict!) : Infinity);
 }
 
-/** Opens the lesson editor. The text of a hidden lesson becomes editable again, without its question. */
+/**
+ * Opens the lesson editor. If the lesson was detached (see `isDetached`), its text becomes editable again, but its
+ * question is dropped.
+ */
 export function startWriting(): void {
   useLesson.setState({ status: "ready", isWriting: true, isDetached: false, predict: undefined });
 }

@@ -1,25 +1,28 @@
 /**
- * Wall-clock duration of a typical message's transit during playback near a key event.
+ * Wall-clock time that a typical message takes to arrive during playback near a key event.
  *
- * Automatic pacing slows down near key events and passes idle periods in a few seconds, regardless of their length.
- * Distances are measured in median message latencies, so each scenario has its own time scale. The more key events a
- * run has, the less time each one gets.
+ * Automatic pacing works as follows:
+ *
+ * - Playback slows down near key events.
+ * - An idle period passes in a few seconds, regardless of its length.
+ * - The distance to a key event is measured in median message latencies, so each scenario has its own time scale.
+ * - The more key events a run has, the less playback time each one gets.
  */
 const FLIGHT_SECONDS = 0.33;
 /** Length of the slow zones before and after a key event, in median message latencies. */
 const LEAD = 6;
 const TRAIL = 12;
 /**
- * Wall-clock playback time for the interval between two key events. `QUIET_SECONDS` is the time for its idle part, and
- * `STRETCH_SECONDS` is the maximum for the whole interval.
+ * Wall-clock playback time between two consecutive key events. `IDLE_SECONDS` is the time for the idle part, and
+ * `MAX_INTERVAL_SECONDS` is the maximum for the whole interval.
  */
 const QUIET_SECONDS = 3;
 const STRETCH_SECONDS = 15;
-/** Wall-clock time in which the playback speed changes by a factor of e when approaching or leaving a key event. */
+/** Time constant of the exponential speed ramp before and after a key event, in wall-clock seconds. */
 const RAMP_SECONDS = 0.4;
 const MIN_IDLE_SPEEDUP = 16;
 
-/** Times of the previous and next slowdown points, or ±Infinity if there is none. */
+/** Times of the previous and next key events at which playback slows down, or ±Infinity if there is none. */
 export interface Around {
   readonly lastUs: number;
   readonly nextUs: number;

@@ -105,7 +105,7 @@ export function setPace(pace: Playhead["pace"]): void {
   usePlayhead.setState({ pace });
 }
 
-/** Resets the playhead for a newly opened run, to its start or to `wantedUs`. */
+/** Resets the playhead for a newly opened run, to its start or to `targetUs`. */
 export function resetPlayhead(wantedUs = 0): void {
   const timeUs = withinRun(wantedUs);
   const { isPlaying, pace, speed, gateUs } = playheadNow();
@@ -124,8 +124,8 @@ export function resetPlayhead(wantedUs = 0): void {
 }
 
 /**
- * Marks the playhead's event as provisional, because the trace has changed from record `keepRecords` onward. The
- * playhead moves to `wantedUs`, clamped to the run's duration.
+ * Marks the playhead's event as provisional, because an edit or branch switch has changed the trace from record
+ * `keepRecords` onward. The playhead moves to `targetUs`, clamped to the run's duration.
  */
 export function unsettle(keepRecords: number, wantedUs: number): void {
   const timeUs = withinRun(wantedUs);
@@ -180,8 +180,8 @@ function tick(elapsedMs: number): void {
 }
 
 /**
- * Returns the automatic playback speed. Runs with services never slow down, because they show rates instead of
- * individual requests.
+ * Returns the automatic playback speed. Runs with services never slow down at key events, because their views show
+ * rates instead of individual requests.
  */
 function paceOf({ keyEvents, samples, medianFlightUs }: RunData, timeUs: number): number {
   const { toUs, seconds } = currentSegment();

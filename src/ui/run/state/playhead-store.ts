@@ -3,9 +3,11 @@ import { createSided } from "./sided-store.ts";
 export type Direction = 1 | -1;
 
 /**
- * The playback position. `event` is the last event that has occurred, and `timeUs` lies between it and the next one.
- * Simultaneous events are stepped individually, so `event` is more precise than `timeUs`. Results after `seenUs` have
- * not been played yet and are hidden.
+ * The playback position.
+ *
+ * - `event` is the last event that has occurred, and `timeUs` lies between that event and the next.
+ * - Simultaneous events are stepped individually, so `event` is more precise than `timeUs`.
+ * - `seenUs` and `seenEvent` mark the furthest point played. The UI hides everything after that point.
  */
 export interface Playhead {
   readonly timeUs: number;
@@ -19,7 +21,10 @@ export interface Playhead {
   readonly speed: number;
   /** `auto` slows playback around notable events; `fixed` keeps a constant speed. */
   readonly pace: "auto" | "fixed";
-  /** Whether `event` is provisional. It is resolved again once the simulation reaches `timeUs`. */
+  /**
+   * Whether `event` is provisional because the simulation has not reached `timeUs` yet. `event` is recomputed as the
+   * simulation advances.
+   */
   readonly isUnsettled: boolean;
   /** Time at which playback pauses for an unanswered question, or Infinity if there is none. */
   readonly gateUs: number;

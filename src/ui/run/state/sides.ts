@@ -9,7 +9,7 @@ export interface Side {
   readonly run: StoreApi<RunState>;
   readonly playhead: StoreApi<Playhead>;
   readonly selection: StoreApi<SelectionState>;
-  /** Whether this is the main, editable run instead of the compared run. */
+  /** Whether this is the main, editable run. False for the compared run. */
   readonly isPage: boolean;
 }
 
@@ -24,7 +24,7 @@ export function useSide(): Side {
   );
 }
 
-/** Sets the selection in one run of a comparison. An item that exists in both runs is selected in both. */
+/** Sets the selection on one side of a comparison. If the item exists in both runs, it becomes selected in both. */
 export function selectOn({ selection: store }: Side, selection: Selection): void {
   store.setState({ selection });
 }

@@ -6,8 +6,8 @@ const MAX_POINTS = 12;
 const MIN_SPACING = 12;
 
 /**
- * Returns the times up to `toUs` at which playback slows down. If there are too many, as when a minority partition
- * repeatedly starts elections, role changes are dropped first and then nearby points are merged.
+ * Returns the times up to `toUs` at which playback slows down. There may be too many, as when a minority partition
+ * repeatedly starts elections. In that case, role changes are skipped first, and then nearby points are merged.
  */
 export function slowdownPoints(
   keyEvents: Pick<KeyEventIndex, "around">,
@@ -22,7 +22,7 @@ export function slowdownPoints(
 }
 
 /**
- * Returns the times of key events, skipping any within `apartUs` of the previous result. Stops at `MAX_POINTS + 1`
+ * Returns the times of key events, skipping any within `minGapUs` of the previous result. Stops at `MAX_POINTS + 1`
  * results, which tells the caller that there are too many.
  */
 function pointsOf(

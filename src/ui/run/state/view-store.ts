@@ -28,7 +28,10 @@ export interface ViewState {
   readonly isBuilding?: boolean | undefined;
   /** The course that the user is following. */
   readonly course?: string | undefined;
-  /** Space-separated names of the UI sections that a teacher has hidden. Defined only for a class link. */
+  /**
+   * Space-separated names of the UI sections that a teacher has hidden. Defined only in class mode (a link that a
+   * teacher prepared for students).
+   */
   readonly hide?: string | undefined;
   /** The class code for submitted answers. */
   readonly group?: string | undefined;

@@ -1,8 +1,8 @@
 import { useEffect, useState } from "react";
 
 /**
- * Schedules another render shortly after each render while `isWanted` is true. Used for results that are computed
- * incrementally.
+ * Schedules another render shortly after each render while `isPending` is true. Used to poll for results that are
+ * computed incrementally.
  */
 export function useRetry(isWanted: boolean): void {
   const [, renderAgain] = useState(0);

@@ -18,8 +18,9 @@ export function onDemand<P extends object>(
 }
 
 /**
- * Like `onDemand`, but without Suspense, for primary content. During playback, constant updates make React defer
- * suspended content indefinitely. This component renders as soon as it loads, and shows `before` until then.
+ * Like `onDemand`, but without Suspense. Use it for primary content, because the constant updates during playback make
+ * React defer suspended content indefinitely. The component shows `placeholder` while loading and renders as soon as it
+ * has loaded.
  */
 export function onDemandWithoutSuspense<P extends object>(
   load: () => Promise<ComponentType<P>>,

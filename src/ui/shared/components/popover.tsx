@@ -22,7 +22,8 @@ export function Popover(props: Props): ReactNode {
   const [isOpen, setOpen] = useState(false);
   const button = useRef<HTMLButtonElement>(null);
   const close = (): void => {
-    // Move the focus now, so that a dialog that the click opens returns the focus to the button.
+    // Focus the button now. If the click opens a dialog, that dialog then returns the focus to the button when it
+    // closes.
     button.current?.focus();
     setOpen(false);
   };

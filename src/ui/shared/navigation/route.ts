@@ -77,7 +77,7 @@ const QUERY_KEYS = [
 
 /**
  * Parses a URL fragment such as
- * `#/run/consensus/split-vote?seed=42&set=loss=0.1&at=2.1s`. An empty path opens the scenario `first`.
+ * `#/run/consensus/split-vote?seed=42&set=loss=0.1&at=2.1s`. An empty path opens `defaultScenario`.
  */
 export function parseRoute(hash: string, first: string): Route {
   const text = migrateRoute(hash.replace(/^#\/?/, ""));

@@ -48,7 +48,7 @@ export interface HistoryEntryState {
   readonly visit?: string;
   /** The consistency map shown instead of the run view. See `ViewState.models`. */
   readonly models?: string | undefined;
-  /** Whether the previous history entry shows the same run without the map. */
+  /** Whether the previous history entry shows the same run without the consistency map. */
   readonly isAbove?: boolean;
 }
 
@@ -68,8 +68,8 @@ export function replaceUrl(hash: string, note: HistoryEntryState): void {
 /**
  * Pushes a history entry for the open run. Navigating back from it does not reopen the run.
  *
- * @param here - State for the entry being left, which may not have been written yet.
- * @param there - State for the new entry.
+ * @param currentState - State for the entry being left, which may not have been written yet.
+ * @param nextState - State for the new entry.
  */
 export function pushEntry(here: HistoryEntryState, there: HistoryEntryState): void {
   replaceUrl(location.hash, { ...historyEntryState(), ...here });

@@ -48,8 +48,8 @@ function focusShownBranch(event: Event): void {
 }
 
 /**
- * Returns whether the target is the list's toggle button. That button closes the list itself, so treating its click as
- * an outside click would reopen the list.
+ * Returns whether the target is the list's toggle button. A click on that button must not count as an outside click:
+ * that would close the list, and the button would then reopen it.
  */
 function isOpener(target: EventTarget | null): boolean {
   return target instanceof Element && target.closest(".branch-name.shown") !== null;

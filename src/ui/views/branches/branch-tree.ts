@@ -6,7 +6,7 @@ export interface TreeBranch {
   readonly divergeUs: number;
 }
 
-/** One row of the tree, relative to the displayed branch, which is row −1. */
+/** One timeline row for a branch. Rows are numbered from 0, below the displayed branch, which is row −1. */
 export interface BranchRow<T extends TreeBranch> {
   readonly branch: T;
   /** Time at which the branch diverges from the row `fromRow`. */
@@ -51,7 +51,8 @@ interface Line<T> {
  * Returns a line for each branch, with its fork time and the line that it forks from. Traverses the tree starting from
  * the displayed branch.
  *
- * If branch A diverges from branch B before B's own line starts, A is attached to the line that B forks from.
+ * A line cannot fork from a point that is not drawn. If branch A diverges from branch B before B's line starts, A forks
+ * from B's parent line instead.
  */
 function linesOf<T extends TreeBranch>(
   branches: readonly T[],
@@ -97,8 +98,8 @@ function linksOf<T extends TreeBranch>(branches: readonly T[]): Map<number, Link
 }
 
 /**
- * Returns the branches that fit in `maxRows`, in their original order. The displayed branch, the main branch, and
- * `wanted` are always included. The newest of the others fill the remaining rows.
+ * Returns the branches that fit in `maxRows`, in their original order. The displayed branch, the main branch, and the
+ * branch `pinnedId` are always included. The newest of the others fill the remaining rows.
  *
  * Children of a hidden branch are reattached to their nearest visible ancestor.
  */

@@ -31,7 +31,9 @@ const SETTINGS: Readonly<Record<Kind, Data>> = {
 /** Clients added along with a queue. A queue accepts only updates, which the existing clients may not send. */
 const SENDERS: Data = { count: 5, rate: "20/s", mix: { write: 100 } };
 
-/** Default number of replicas behind a new load balancer. A single replica would not need one. */
+/**
+ * Default number of replicas for a service that gets a new load balancer, which would be pointless with one replica.
+ */
 const DEFAULT_BALANCED_REPLICAS = 3;
 
 interface Added {

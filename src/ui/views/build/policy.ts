@@ -6,13 +6,13 @@ import { mapAt, withSettings, type Component, type Data } from "./systems.ts";
 export interface PolicyField {
   readonly label: string;
   /**
-   * Path of the setting within the policy: a top-level key such as `timeout`, or a layer and a key such as
-   * `retry.maxAttempts`.
+   * Path of the setting within the policy: a top-level key such as `timeout`, or a section and a key such as
+   * `retry.maxAttempts`. The sections are called layers.
    */
   readonly path: readonly [string] | readonly [layer: string, key: string];
   /**
-   * Default values. `without` applies if the policy lacks the setting's layer, such as `retry`. `within` applies if the
-   * layer is present but omits the key.
+   * Default values. `defaultWithoutLayer` applies if the policy lacks the setting's layer, such as `retry`.
+   * `defaultWithLayer` applies if the layer is present but omits the key.
    */
   readonly without: string;
   readonly within: string;
@@ -146,7 +146,10 @@ export function withValue(policy: Data, { path }: PolicyField, text: string): Da
   return withKey(policy, first, withKey(layer, isCount ? "consecutiveFailures" : second, value));
 }
 
-/** Applies a library preset. Removes overrides of the settings that the preset defines and preserves the rest. */
+/**
+ * Applies a library preset. Removes the policy's own values for the top-level keys that the preset defines, and
+ * preserves its other keys.
+ */
 export function withPreset(policy: Data, name: string): Data {
   const { preset: _, ...own } = policy;
   if (name === "") return own;

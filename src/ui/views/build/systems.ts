@@ -8,7 +8,7 @@ export type Change = (data: Data) => Data | string;
 
 export type Kind = "clients" | "load-balancer" | "service" | "cache" | "queue" | "store";
 
-/** Programs that call other systems. Each is its own component kind. */
+/** Programs that call other systems. Each has a component kind of the same name, and any other program is a `store`. */
 const CALLING = ["load-balancer", "service", "cache", "queue"] as const;
 
 /** A client group or a system in a scenario, with the systems that it calls. */
@@ -38,7 +38,7 @@ function componentOf(name: string, kind: Kind, value: unknown): Component {
 
 /**
  * Extracts the system names from a `calls` value such as `store`, `[cache, store]`, or `[[users, stock], { to: store,
- * share: 10% }]`.
+ * probability: 10% }]`.
  */
 function calleeNames(calls: unknown): readonly string[] {
   if (typeof calls === "string") return [calls];

@@ -27,7 +27,7 @@ export function disconnect(data: Data, from: string, to: string, instead?: strin
 
 /**
  * Removes a component and the faults that reference it. Its callers are redirected to the first system that the removed
- * component called. Returns an error message if a client or load balancer would have nothing to call.
+ * component called. Returns an error message if a caller other than a service would be left with nothing to call.
  */
 export function removeComponent(data: Data, name: string): Data | string {
   const gone = componentsOf(data).find((one) => one.name === name);

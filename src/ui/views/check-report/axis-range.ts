@@ -18,8 +18,8 @@ export function panRange({ from, to }: AxisRange, by: number, whole: AxisRange):
 }
 
 /**
- * Returns the range unchanged if it contains the position away from its edges. Otherwise centers the range on the
- * position.
+ * Returns the range unchanged if the position is inside it and not close to an edge. Otherwise, centers the range on
+ * the position.
  */
 export function panIntoView(shown: AxisRange, position: number, whole: AxisRange): AxisRange {
   const quarter = (shown.to - shown.from) / 4;

@@ -32,7 +32,7 @@ export interface Axis {
   readonly ticks: (shown: AxisRange, count: number) => Tick[];
 }
 
-/** Space on an order axis for an entry outside the witness, relative to the space for an entry of the witness. */
+/** Width of a non-witness entry on an order axis, as a fraction of the width of a witness entry. */
 const NEIGHBOR_WIDTH = 0.3;
 /**
  * Axis margins as fractions of the range. `MARGIN` applies if the chart shows a witness, and `OUTER_MARGIN` otherwise.
@@ -40,8 +40,8 @@ const NEIGHBOR_WIDTH = 0.3;
 const MARGIN = 0.06;
 const OUTER_MARGIN = 0.01;
 /**
- * A time axis is the default only if the median duration of the witness's operations is at least this fraction of the
- * witness's time span. Shorter operations would look like points.
+ * The time axis is the default only if the witness's operations are long enough to see. Their median duration must be
+ * at least this fraction of the witness's time span. Shorter operations would look like points.
  */
 const MIN_VISIBLE_FRACTION = 1 / 120;
 

@@ -7,7 +7,7 @@ export interface CallerLane {
   readonly operations: readonly ReportedOperation[];
 }
 
-/** Up to this many callers each get their own lane. */
+/** If there are at most this many callers, each gets its own lane. */
 const MAX_DEDICATED_LANES = 12;
 
 /** Maximum number of callers listed in a lane's name. This is more than fits in a wide window. */

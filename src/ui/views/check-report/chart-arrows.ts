@@ -18,7 +18,10 @@ const UNLABELED_KINDS = ["real time", "process order"];
  */
 const MAX_LABELS = 6;
 const MAX_ARROWS = 16;
-/** Chart width in pixels below which arrow labels use Adya's abbreviations, such as `ww` and `rw`. */
+/**
+ * Chart width in pixels below which arrow labels shrink to Adya's dependency abbreviations, such as `ww` (write-write)
+ * and `rw` (read-write).
+ */
 const NARROW_WIDTH = 480;
 
 /** Returns whether arrows are labeled when no operation is selected. */

@@ -105,8 +105,8 @@ export function layoutChart(
 }
 
 /**
- * Maps each caller that gets a lane to whether it has an operation in the witness. Witness callers come first, followed
- * by other callers with a visible operation.
+ * Returns the callers that get a lane, each mapped to whether it has an operation in the witness. Callers in the
+ * witness come first, followed by other callers with a visible operation.
  */
 function lanesOf(
   drawn: readonly DrawnOperation[],

@@ -16,7 +16,7 @@ import { formatInteger } from "../../shared/format/time.ts";
 import { HistoryChart } from "./history-chart.tsx";
 import "./check-report.css";
 
-/** Returns the consistency level that decided the verdict, which is shown first. */
+/** Returns the consistency level to show first: the level that determined the report's overall verdict. */
 export function firstLevel({ levels, verdict }: CheckReport): string {
   const all = Object.entries(levels);
   const deciding = all.filter(([, level]) => level.verdict === verdict);

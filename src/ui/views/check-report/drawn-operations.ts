@@ -18,8 +18,9 @@ export interface DrawnOperation {
   readonly operation: ReportedOperation | WitnessOperation;
   readonly isWitness: boolean;
   /**
-   * Whether to highlight the operation as incorrect. Incorrect reads are highlighted. If the witness has none, the
-   * operation that `culpritOf` returns is highlighted instead, unless it is a transaction.
+   * Whether to highlight the operation as incorrect. This is true for reads that returned an unexpected value. If the
+   * witness has no such read, it is true for the operation that `culpritOf` returns, unless that operation is a
+   * transaction.
    */
   readonly isWrong: boolean;
   /** Name of a witness transaction, such as `T1`, as used in the verdict's explanation. */

@@ -13,7 +13,9 @@ import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 /** Maximum number of items listed individually. */
 const MAX_LISTED = 12;
 
-/** Summarizes the outcomes of a set's elements and lists where the anomalous ones were observed. */
+/**
+ * For a set workload, summarizes what happened to the added elements and lists where the anomalous ones were observed.
+ */
 export function Elements({ elements: report }: { readonly elements: ElementsSummary }): ReactNode {
   const counts = [
     [report.stable, "stable"],

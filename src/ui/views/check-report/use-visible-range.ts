@@ -5,8 +5,8 @@ import { panRange, zoomRange } from "./axis-range.ts";
 /** Maximum pointer movement, in pixels, that still counts as a click. */
 const CLICK_PX = 4;
 /**
- * Wheel deltas that zoom by a factor of 2, for a mouse wheel and for a touchpad pinch. A pinch arrives as wheel events
- * with Ctrl set and with smaller deltas.
+ * Wheel deltas that zoom by a factor of 2, for a mouse wheel and for a touchpad pinch. Browsers report a pinch as wheel
+ * events with Ctrl set and with smaller deltas.
  */
 const WHEEL_OCTAVE = 240;
 const PINCH_OCTAVE = 60;

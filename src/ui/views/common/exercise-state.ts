@@ -7,7 +7,10 @@ export const REVEALING_SETTINGS = ["cluster.options.bug", "cluster.options.depen
 /** Returns the file name of an exercise's run, which identifies the exercise in saved runs and links. */
 export const exerciseFile = (name: string): string => `mistakes/${name}.yaml`;
 
-/** Returns the storage key for an exercise's answers and progress. Stored progress depends on the prefix. */
+/**
+ * Returns the storage key for an exercise's answers and progress. Do not change the prefix, because existing stored
+ * progress uses it.
+ */
 export const exerciseStorageKey = (name: string): string => `mistake/${name}`;
 
 export const exerciseHash = (name: string): string => `#/exercise/${name}`;

@@ -5,8 +5,8 @@
 const MAX_ISOLATED_BINS = 2;
 
 /**
- * Returns the bins that a line chart must mark with dots, because they form a segment between gaps that is too short to
- * see. Considers only the first `shown` bins.
+ * Returns the bins that a line chart must mark with dots. These bins form a line segment between two gaps in the data,
+ * and that segment is too short to see. Considers only the first `shown` bins.
  */
 export function isolatedBins(values: ArrayLike<number | null | undefined>, shown: number): number[] {
   const isolated: number[] = [];

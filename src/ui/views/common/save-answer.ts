@@ -29,8 +29,8 @@ export async function saveLessonAnswer(
  * - A gallery question is identified by its lesson's name.
  * - Any other question is stored in full with the answer.
  *
- * Returns undefined if the run's settings differ from those that the question assumes. Every stored answer is graded,
- * and such an answer cannot be.
+ * Returns undefined if the run's settings differ from those that the question assumes. An answer could not be graded in
+ * that case, so it is not stored.
  */
 function currentQuestion(): Pick<GivenAnswer, "lesson" | "question"> | undefined {
   const { entry } = currentRunOrigin();

@@ -21,8 +21,10 @@ const MAX_CHARACTERS = 200_000;
 const WORD = "[\\w./*()%+-]*";
 
 /**
- * Returns the possible locations at `offset`, most likely first, or none inside a comment. Replaces the word at the
- * cursor with a placeholder, as a key or as a value, and finds it using the error-tolerant YAML parser.
+ * Returns the possible YAML locations of the cursor at `offset`, most likely first. Returns none inside a comment.
+ *
+ * The word at the cursor is replaced with a placeholder, both as a key and as a value. The error-tolerant YAML parser
+ * then locates the placeholder.
  */
 export function completionLocations(text: string, offset: number): readonly YamlLocation[] {
   if (text.length > MAX_CHARACTERS || isComment(text, offset)) return [];

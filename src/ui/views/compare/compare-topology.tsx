@@ -102,7 +102,8 @@ function DivergenceSummary(): ReactNode {
     seekEvent(at.event);
     announce(`The runs diverge at ${time} seconds. A: ${at.a}. B: ${at.b}`);
   };
-  // Two scenarios may differ from time 0. The first difference visible to a client is then more informative.
+  // If the runs diverge at time 0, as two different scenarios may, it is more informative to report the first
+  // difference that a client observes.
   const isFromStart = at.timeUs === 0 && seeds === undefined && outcome !== undefined;
   const divergenceText = `${seeds === undefined ? "They diverge" : `Seeds ${seeds} give different random values from the start; the runs diverge`} at ${time} s`;
   return (

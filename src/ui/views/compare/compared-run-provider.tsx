@@ -37,8 +37,8 @@ function isShared(selected: Selection): boolean {
 }
 
 /**
- * Reentrancy guard for syncing the two selections. Selecting an item that exists in only one run clears the other run's
- * selection. Without the guard, that change would be synced back.
+ * Reentrancy guard for syncing the two runs' selections. Selecting an item that exists in only one run clears the other
+ * run's selection. Without the guard, that would in turn clear the new selection.
  */
 let isFollowing = false;
 

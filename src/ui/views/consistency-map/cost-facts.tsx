@@ -11,8 +11,8 @@ export function CostFacts(): ReactNode {
   const isOver = useRun((state) => state.done || state.budget !== undefined);
   const judged = useKnownLevels()?.entries ?? 0;
   const cost = useMemo(
-    // `data` is mutated in place, so depend on `judged` as well. That recomputes the cost once per consistency check
-    // rather than for each new record.
+    // `data` is mutated in place, so depend on `checkedEntries` as well. That recomputes the cost once per consistency
+    // check rather than for each new record.
     () =>
       data === undefined || (judged === 0 && !isOver)
         ? undefined

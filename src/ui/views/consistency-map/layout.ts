@@ -41,7 +41,10 @@ export interface MapMeasures {
   readonly widthOf: (model: MapModel) => number;
 }
 
-/** Grid position of a model's center. `column` ranges from 0 (first column of its side) to 1 (last). */
+/**
+ * Grid position of a model's center. `column` ranges from 0 to 1 within the model's half of the map (transactions or
+ * single operations).
+ */
 interface GridPosition {
   readonly row: number;
   readonly column: number;
@@ -155,7 +158,10 @@ function find(models: readonly PlacedModel[], id: string): PlacedModel {
 
 const LATE_BENDING_EDGE = "causal-convergence monotonic-reads";
 
-/** Returns the x coordinates along which edges bypass models in intermediate rows. */
+/**
+ * Returns the x coordinate of the vertical track along which each row-skipping edge bypasses other models. Keyed by the
+ * IDs of the edge's two models.
+ */
 function lanesOf(
   models: readonly PlacedModel[],
   from: number,

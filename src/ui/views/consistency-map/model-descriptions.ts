@@ -58,7 +58,7 @@ const NEWER = "Everything else counts as newer.";
 const ALONE =
   "Each of the four session guarantees is checked separately: together they are weaker here than causal.";
 
-/** Definition of "older" for each session guarantee. */
+/** For each session guarantee, the text that defines when one value counts as older than another. */
 const SESSION_DEFINITIONS: Readonly<Record<string, string>> = {
   "read-your-writes": `${OLDER}. ${NEWER} ${ALONE}`,
   "monotonic-writes": `${OLDER}. ${NEWER} ${ALONE}`,

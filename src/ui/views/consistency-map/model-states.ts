@@ -45,8 +45,8 @@ export function computeModelStates(
 ): Readonly<Record<string, ModelState>> {
   const states: Record<string, ModelState> = {};
   for (const model of MAP_MODELS) states[model.id] = computeModelState(model, levels, convergence);
-  // Across the two families, only a violation propagates: a history that is not linearizable is not strict serializable
-  // either.
+  // Between single-operation and transactional models, only a violation propagates: a history that is not linearizable
+  // is not strict serializable either.
   if (states["linearizable"]?.status === "violated")
     for (const id of strongerOf("linearizable"))
       states[id] = {
@@ -63,7 +63,10 @@ export const hiddenModels: ModelStates = Object.fromEntries(
   MAP_MODELS.map(({ id }) => [id, { status: "idle", why: "Hidden until you have made your prediction." }]),
 );
 
-/** Attributes a violation to a violated weaker model, even if this model was checked directly. */
+/**
+ * If a model and one of its weaker models are both violated, records that this model's violation follows from the
+ * weaker one. This applies even if the model was checked directly.
+ */
 function attributeToWeakerModel(id: string, states: ModelStates): ModelState {
   const one = states[id]!;
   if (one.status !== "violated" || one.follows !== undefined) return one;

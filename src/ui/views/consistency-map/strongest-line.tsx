@@ -31,8 +31,8 @@ export function StrongestLine(): ReactNode {
       </p>
     );
   if (!hasClients) return null;
-  // The scenario's own check of a model may be reported as not applicable just above this line. Do not contradict it by
-  // saying that the model holds.
+  // The verdict list just above this line may report the scenario's own check of a model as not applicable. Do not
+  // contradict it by saying that the model holds.
   const isUnchecked =
     levels !== undefined &&
     checks?.some(({ name, verdict }) => verdict === "inapplicable" && name in levels.results) === true;

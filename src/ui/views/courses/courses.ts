@@ -57,8 +57,8 @@ export function positionInCourse(course: Course | undefined, lesson: string): Co
 }
 
 /**
- * Finds the position of a lesson from outside the gallery. Its URL does not name a course, so this searches the user's
- * saved courses.
+ * Returns the course position of a lesson that is identified by URL because it is not in the scenario gallery. The URL
+ * does not name a course, so all of the user's saved courses are searched.
  */
 export function coursePositionOfUrl(url: string): CoursePosition | undefined {
   return savedCourses()

@@ -23,10 +23,7 @@ import { currentLogicalTimes } from "./logical-time-cache.ts";
 import { currentSearch } from "./filter/search-cache.ts";
 import { currentTimeWindow } from "./view.ts";
 
-/**
- * The canvas and style settings from which `sceneOf` builds a scene. This module is loaded on demand with the diagram,
- * so it does not delay the topology view.
- */
+/** The canvas and style settings from which `sceneOf` builds a scene. */
 
 export interface Surface {
   readonly context: CanvasRenderingContext2D;
@@ -103,7 +100,7 @@ function timestampsFor(
   if (kind === "own" && stamps.size > 0) return (event) => stamps.get(event) ?? "";
   if (times === undefined) return undefined;
   if (kind === "vector") return (event) => times.vector(event)?.join(" ") ?? "";
-  // A Lamport time of 0 means that the record is not a node's event.
+  // A Lamport time of 0 marks a trace record that no node handled, such as a dropped message. It gets no label.
   return (event) => String(times.lamport(event) || "");
 }
 
@@ -134,9 +131,11 @@ const MAX_RECORDS_PER_FRAME = 1_000_000;
 const cones = new WeakMap<RunData, LightCone>();
 
 /**
- * Returns the light cone of the selected event up to `seenEvent`. The cone is cached and extended incrementally.
- * Returns undefined while it is incomplete, which can take several frames in a run with millions of events; call again
- * in the next frame.
+ * Returns the light cone (causal past and future) of the selected event, up to `seenEvent`. The cone is cached and
+ * extended on each call.
+ *
+ * Returns undefined while the cone is incomplete; call again in the next frame. A run with millions of events can take
+ * several frames.
  */
 export function currentLightCone(
   data: RunData,

@@ -4,10 +4,10 @@ import type { TimeColumns } from "./time-columns.ts";
 
 /** Cached counts from a run's last render. */
 interface CachedDensity {
-  /** All inputs to the counts except the time range. */
+  /** Cache key, built from every input that affects the counts except the time range. */
   readonly key: string;
   readonly density: Density;
-  /** Grid index of the first column. */
+  /** Index of the first cached column, counting columns from time 0. */
   readonly first: number;
   readonly count: number;
   /** Number of leading time columns whose counts are final, because all of their records have been played. */

@@ -43,8 +43,8 @@ export interface DensityQuery {
 }
 
 /**
- * The lanes and message family under which one event class is counted. Computed once per render and then read thousands
- * of times.
+ * Where the events of one `EventClass` are counted: in which lanes and under which message family. Computed once per
+ * render and then read thousands of times.
  */
 interface Part {
   readonly id: number;

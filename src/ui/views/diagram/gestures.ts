@@ -10,7 +10,7 @@ import { maxWindowUs, panBy, showWindow, currentTimeWindow, zoomBy } from "./vie
 
 /** Maximum pointer movement, in pixels, that still counts as a click. */
 const CLICK_PX = 4;
-/** Narrower drag selections are ignored as accidental. */
+/** A drag selection narrower than this many pixels is ignored as accidental. */
 const MIN_AREA_PX = 6;
 /**
  * Wheel deltas that zoom by a factor of 2, for a mouse wheel and for a touchpad pinch. A pinch arrives as wheel events

@@ -13,7 +13,7 @@ export interface Lane {
   readonly height: number;
   /** Whether this is a client below the replicas, whose labels go below its bars. */
   readonly isUnder: boolean;
-  /** Set if the run has several systems. */
+  /** Labels for the lane and its system. Set only if the run has several systems. */
   readonly label?: GroupLabel;
 }
 

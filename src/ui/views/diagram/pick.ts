@@ -7,8 +7,8 @@ import { hitAt, type Scene } from "./scene.ts";
 const LANE_REACH = 14;
 
 /**
- * Returns the event at a point, or -1 if none is within `reach` pixels. In the density view, where events are not drawn
- * individually, returns the lane's event nearest in time.
+ * Returns the event at a point, or -1 if none is within `maxDistance` pixels. In the density view, where events are not
+ * drawn individually, returns the lane's event nearest in time.
  */
 export function pickEvent(scene: Scene, x: number, y: number, reach: number): number {
   const hit = hitAt(scene.hits, x, y, reach);

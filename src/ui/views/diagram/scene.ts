@@ -41,7 +41,7 @@ export interface Scene {
   readonly search?: Search | undefined;
   /** Returns the logical timestamp that labels an event. */
   readonly timestampOf?: ((event: number) => string) | undefined;
-  /** Indexes of the witness operations to highlight. */
+  /** Indexes of the operations to highlight because they form the witness of a violation. */
   readonly witness?: ReadonlySet<number>;
   /** Time at which the compared run diverges, overall and per node. */
   readonly difference?: { readonly atUs: number; readonly lanesFromUs: readonly number[] } | undefined;
@@ -79,8 +79,8 @@ export function seenX(scene: Scene): number {
 }
 
 /**
- * Returns the point in time that the state labels on the right describe. This is the playhead if it is visible,
- * otherwise the window's right edge, limited to the played range.
+ * Returns the time described by the node state labels to the right of the plot. If the playhead is visible, this is the
+ * playhead's time. Otherwise it is the window's right edge or the furthest time played, whichever is earlier.
  */
 export function stateLabelTime({
   data,
@@ -107,7 +107,7 @@ export function font(scene: Scene, isStrong = false): string {
   return `${isStrong ? 600 : 400} ${scene.textSize}px ${scene.palette.sans}`;
 }
 
-/** Returns the event nearest to a point, or -1 if none is within `reach` pixels. */
+/** Returns the event nearest to a point, or -1 if none is within `maxDistance` pixels. */
 export function hitAt(hits: readonly Hit[], x: number, y: number, reach = 12): number {
   let best = -1;
   let bestDistance = reach;

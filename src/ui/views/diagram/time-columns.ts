@@ -15,7 +15,9 @@ export interface TimeColumns {
   readonly bounds: Uint32Array;
 }
 
-/** Returns columns that cover the played part of a window. Each is at least `usMin` wide and less than twice that. */
+/**
+ * Returns columns that cover the played part of a window. Each is at least `minWidthUs` wide and less than twice that.
+ */
 export function timeColumns(
   columns: Columns,
   window: {
@@ -40,7 +42,7 @@ export function timeColumns(
   return { widthUs, count, edgesUs, bounds };
 }
 
-/** Returns the smallest power-of-two column width that is at least `usMin`. */
+/** Returns the smallest power-of-two column width that is at least `minWidthUs`. */
 export function columnWidthUs(usMin: number): number {
   return Math.max(1, 2 ** Math.ceil(Math.log2(usMin)));
 }

@@ -43,8 +43,8 @@ export function panWindow(window: TimeWindow, byUs: number, endUs: number): Time
 
 /**
  * Returns the window after a pinch gesture. The time under the fingers' midpoint stays under the midpoint as it moves.
- * The zoom factor is the new distance between the fingers divided by the old distance. `at` and `apart` are fractions
- * of the window length.
+ * The zoom factor is the new distance between the fingers divided by the old distance. `at` (the midpoint) and
+ * `distance` are fractions of the window length.
  */
 export function pinchWindow(
   window: TimeWindow,

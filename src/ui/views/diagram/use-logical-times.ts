@@ -10,8 +10,8 @@ import { currentLogicalTimes } from "./logical-time-cache.ts";
 type NamedVector = readonly (readonly [name: string, count: number])[];
 
 /**
- * Returns an event's logical timestamps if they are enabled. `vector` is undefined for a record that is not a node's
- * event.
+ * Returns an event's logical timestamps if they are enabled. `vector` is undefined for a trace record that no node
+ * handled, such as a dropped message.
  */
 export function useLogicalTimes(
   event: number,

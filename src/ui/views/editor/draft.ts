@@ -21,7 +21,7 @@ export interface Draft {
   readonly text: string;
   /** The run's text that this draft is based on. */
   readonly base: string;
-  /** Validation errors in the text `checked`. */
+  /** Validation errors found in `checked`, the most recently validated text. */
   readonly errors: readonly InputError[];
   /** Most recently validated text. Differs from `text` during typing. */
   readonly checked: string | undefined;

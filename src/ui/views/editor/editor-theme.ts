@@ -4,8 +4,8 @@ import { EditorView } from "@codemirror/view";
 import { tags } from "@lezer/highlight";
 
 /**
- * Monochrome syntax highlighting: bold keys, plain values, muted punctuation. Hues have meanings in the simulated
- * system throughout the UI, so only errors are colored.
+ * Monochrome syntax highlighting: bold keys, plain values, muted punctuation. Elsewhere in the UI, colors stand for
+ * things in the simulated system, so the editor colors only errors.
  */
 const highlightStyle = HighlightStyle.define([
   { tag: tags.propertyName, color: "var(--ink)", fontWeight: "var(--weight-strong)" },

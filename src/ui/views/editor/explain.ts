@@ -11,7 +11,7 @@ export interface Explanation {
   /** Type description, such as "a probability" or "a list". */
   readonly kind: string;
   readonly fallback: string | undefined;
-  /** Example values, or all accepted values if `isAll` is set. */
+  /** Example values, or all accepted values if `isExhaustive` is set. */
   readonly accepted: readonly string[];
   readonly isAll: boolean;
 }

@@ -1,10 +1,13 @@
 import { edit } from "../../run/engine/run-controller.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 
-/** Largest random seed. Larger numbers are hard to read aloud. */
+/** Upper bound for a randomly chosen seed. It keeps seeds short enough to read aloud. */
 const MAX_SEED = 100_000;
 
-/** Returns a random seed that differs from the current one. The run itself remains deterministic. */
+/**
+ * Returns a random seed that differs from the current one. Only the choice of seed is random; a run with that seed is
+ * deterministic.
+ */
 export function anotherSeed(seed: string): string {
   const drawn = String(1 + Math.floor(Math.random() * MAX_SEED));
   return drawn === seed ? `${drawn}0` : drawn;

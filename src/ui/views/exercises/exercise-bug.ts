@@ -5,9 +5,9 @@ export interface ExerciseBug {
    * `skip-log-check`.
    */
   readonly scenario: string;
-  /** Description of the incorrect behavior, which is the correct answer. */
+  /** Description of the buggy behavior. It is the correct answer to the exercise's multiple-choice question. */
   readonly does: string;
-  /** The correct rule and the buggy one, as pseudocode with one step per line. */
+  /** The correct rule and its buggy variant, as pseudocode with one step per line. */
   readonly right: string;
   readonly wrong: string;
   readonly source: string;
@@ -15,12 +15,15 @@ export interface ExerciseBug {
   readonly hint: string;
   /**
    * Wrong answers for the multiple-choice question: bugs that this code does not have. Default: the protocol's other
-   * bugs, followed by `ProtocolExercises.others`.
+   * bugs, followed by `ProtocolExercises.distractors`.
    */
   readonly others?: readonly string[];
 }
 
-/** The exercises of one protocol. Their positions appear in URLs and saved progress, so add new ones at the end. */
+/**
+ * The exercises of one protocol. Add new ones at the end of `bugs`, because their indexes appear in URLs and saved
+ * progress.
+ */
 export interface ProtocolExercises {
   /** Prefix of the exercise names, such as `raft` in `raft-3`. */
   readonly name: string;

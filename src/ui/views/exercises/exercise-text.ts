@@ -10,8 +10,8 @@ interface ScenarioData {
 const REVEALING_SECTIONS = ["summary", "keywords", "faults", "params", "claims"];
 
 /**
- * Converts a known-bad scenario into an exercise. Keeps the cluster, clients and checks, and removes the description
- * and the faults and slow links that expose the bug.
+ * Converts a scenario from `scenarios/known-bad` into an exercise. Keeps the cluster, clients and checks. Removes
+ * whatever gives the bug away: the description, the faults and the slow links.
  */
 export function exerciseText(data: unknown, title: string): string {
   const { network = {}, checks = [], ...rest } = data as ScenarioData;

@@ -11,8 +11,8 @@ export interface SweepUrl extends ScenarioRef {
   /** Metrics to measure in addition to those in the scenario. */
   readonly metrics?: readonly string[];
   /**
-   * Number of runs per combination. It is absent until the user starts the sweep, because opening a URL that includes
-   * it starts the runs.
+   * Number of runs per combination. Opening a URL that has this field starts the runs, so it is absent until the user
+   * starts the sweep.
    */
   readonly seeds?: number;
   /** Column name of the displayed metric, check or claim. */

@@ -44,7 +44,8 @@ export function openCorrected(file: string, text: string): void {
 /** Opens a scenario or saved run from its text. */
 export function openFile(file: OpenedFile): void {
   opened = file;
-  // The URL must change for the file to open. A reload resets the counter, so skip a number if the URL already has it.
+  // A file opens when the URL changes, so each file gets the next number. A reload resets the counter, so skip that
+  // number if the URL already has it.
   if (location.hash === `#/file?${++count}`) count++;
   location.hash = `#/file?${count}`;
 }

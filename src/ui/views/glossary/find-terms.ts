@@ -22,8 +22,8 @@ export function termNamed(name: string): Term | undefined {
  * Splits text into plain segments and glossary terms, marking only the first occurrence of each term. Terms in `known`
  * are skipped, and newly found terms are added to it.
  *
- * If the text of the whole `lesson` mentions streams, a bare "partition" is ambiguous. Only "network partition" and
- * "stream partition" then match.
+ * `lesson` is the full text that `text` comes from. If it mentions streams, the bare word "partition" is ambiguous, so
+ * only "network partition" and "stream partition" are marked.
  */
 export function findTerms(text: string, known: Set<Term>, lesson = text): Piece[] {
   const pieces: Piece[] = [];

@@ -17,7 +17,10 @@ import {
 import { operationForm } from "./operation-form.ts";
 import type { FaultTarget } from "./fault-menu-store.ts";
 
-/** A menu item. It either adds an entry to `faults:`, at the playhead by default, or opens a form for more input. */
+/**
+ * A menu item that either adds an entry to the scenario's `faults` list or opens a form for more input. The entry is
+ * scheduled at `atUs`, or at the playhead by default.
+ */
 export type FaultChoice = {
   readonly label: string;
   /** Full label for use outside the menu's context. Default: `label`. */
@@ -139,8 +142,8 @@ const HEAL_ENTRIES: readonly {
 ];
 
 /**
- * Returns the menu items that heal any of the network conditions in `here`. Healing applies to the whole network, so
- * each label lists every condition in `inForce` that the item heals.
+ * Returns the menu items that heal any of the network conditions in `local`. Healing applies to the whole network, so
+ * each label lists every condition in `active` that the item heals.
  */
 function healChoices(here: ReadonlySet<Condition>, inForce: ReadonlySet<Condition>): FaultChoice[] {
   return HEAL_ENTRIES.filter(({ labels }) => labels.some(([kind]) => here.has(kind))).map(
@@ -154,8 +157,8 @@ function healChoices(here: ReadonlySet<Condition>, inForce: ReadonlySet<Conditio
 /**
  * Returns the faults for both directions of a link.
  *
- * @param here - Conditions active on this link.
- * @param inForce - Conditions active anywhere in the network.
+ * @param local - Conditions active on this link.
+ * @param active - Conditions active anywhere in the network.
  */
 export function linkFaults(
   from: string,

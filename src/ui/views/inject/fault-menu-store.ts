@@ -59,7 +59,10 @@ export function openFaultForm(form: FaultForm): void {
   useFaultMenu.setState({ form });
 }
 
-/** Centers the menu horizontally when no element opened it. Focus is not restored on close. */
+/**
+ * Positions the menu at the horizontal center of the window, for when no element opened it. Focus is not restored on
+ * close.
+ */
 export function centerFaultMenu(): void {
   useFaultMenu.setState({
     target: undefined,

@@ -1,5 +1,5 @@
 /**
- * Returns the portal container for menus. They go in the `main` landmark so that screen readers find them, and use
- * fixed positioning.
+ * Returns the portal container for menus. Menus are rendered inside the `main` landmark so that screen readers find
+ * them. They use fixed positioning.
  */
 export const menuContainer = (): HTMLElement => document.querySelector("main") ?? document.body;

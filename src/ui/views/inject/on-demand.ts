@@ -12,7 +12,10 @@ export const InjectMenu = onDemand(async () => (await loadInjectMenu()).InjectMe
 export const PartitionLine = onDemand(async () => (await loadPartitionLine()).PartitionLine);
 export const PartitionDialog = onDemand(async () => (await import("./partition-dialog.tsx")).PartitionDialog);
 
-/** Prefetches the menus so that they work offline later. A failure is reported when a menu is opened. */
+/**
+ * Prefetches the menus' code so that they still work if the user goes offline. A failed download is ignored here and
+ * reported when a menu is opened.
+ */
 export function loadMenus(): void {
   void Promise.allSettled([loadFaultMenu(), loadInjectMenu(), loadPartitionLine()]);
 }

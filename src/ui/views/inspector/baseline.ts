@@ -2,8 +2,8 @@ import type { RunInfo } from "../../../session/index.ts";
 import type { RunState } from "../../run/state/run-store.ts";
 
 /**
- * Returns the baseline against which changed settings are detected. This is the run as it was opened, or the current
- * run if a different scenario has since replaced it.
+ * Returns the run that the current settings are compared with to find the user's changes. This is the run as it was
+ * opened. If the user has since replaced the scenario with a different one, it is the current run.
  */
 export function baselineOf({ opened, info }: RunState): RunInfo | undefined {
   const isDetached = info?.isLessonDetached === true || opened?.isLessonDetached === true;

@@ -12,7 +12,10 @@ interface Trail {
   readonly state: EntryState;
   /** The event at which the entry reached `state`. The inspector describes the entry while this event is selected. */
   readonly event: number;
-  /** The event at which the user picked the entry. Later lookups are relative to it. */
+  /**
+   * The event at which the user picked the log entry. Searches for the entry's append and commit are relative to this
+   * event.
+   */
   readonly seenAt: number;
 }
 

@@ -62,8 +62,8 @@ function EventDetails({ event }: { readonly event: number }): ReactNode {
 }
 
 /**
- * Lists the checks that this event violates. Only the first is explained, because their witnesses are the same or
- * similar.
+ * Lists the checks that this event violates. Only the first check is explained, because checks that fail at the same
+ * event have the same or similar evidence.
  */
 function EventViolations({ event }: { readonly event: number }): ReactNode {
   const checks = useRun((state) => state.report?.checks);
@@ -181,7 +181,10 @@ function useEventDetail(event: number): EventDetail | undefined {
   return detail?.index === event ? detail : undefined;
 }
 
-/** Describes the log entry that the user followed to this event, with a link to its commit or append. */
+/**
+ * If the user reached this event by following a log entry, says what happens to the entry here. Links from the entry's
+ * append to its commit, and back.
+ */
 function EntryTrailNote({ event }: { readonly event: number }): ReactNode {
   const trail = useEntryTrail((state) => state.trail);
   const name = useRun((state) => (trail === undefined ? "" : state.info?.nodes[trail.entry.node]?.name));

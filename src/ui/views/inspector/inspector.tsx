@@ -53,7 +53,8 @@ export function Inspector(): ReactNode {
 export function SelectionPanel(): ReactNode {
   const selection = useSelection((state) => state.selection);
   const hasServices = useRun((state) => state.data?.samples !== undefined);
-  // The builder hides the node list, because there the user works with whole systems, whose node counts are adjustable.
+  // Hide the node list in the scenario builder, where the user edits whole systems and their node counts instead of
+  // single nodes.
   const isBuilding = useView((state) => state.isBuilding === true);
   const hasMarks = useBookmarks((state) => state.marks.length > 0);
   const panel = useRef<HTMLElement>(null);

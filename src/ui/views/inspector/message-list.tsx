@@ -11,7 +11,7 @@ const MAX_MESSAGES = 8;
 interface Props {
   readonly title: string;
   readonly messages: readonly InFlight[];
-  /** The endpoint to name in each row. */
+  /** Which end of the message to name in each row: the sender or the receiver. */
   readonly names: "from" | "to";
 }
 
@@ -66,7 +66,10 @@ function percentRemaining({ sentUs, arrivesUs }: InFlight, timeUs: number): numb
   return Math.round(((arrivesUs - timeUs) / Math.max(1, arrivesUs - sentUs)) * 100);
 }
 
-/** Selects the event that delivers or drops a message. Falls back to the send event if that is not yet simulated. */
+/**
+ * Selects the event that delivers or drops a message. If that event has not been simulated yet, selects the event that
+ * sent the message.
+ */
 function selectFlight(message: InFlight): void {
   const { data } = runNow();
   const record = data === undefined ? -1 : recordOfFlight(data.columns, message);

@@ -38,7 +38,8 @@ export function NodePanel({ node }: { readonly node: number }): ReactNode {
       </small>
     </h2>
   );
-  // The name and role come from the trace. Everything else must wait for a frame from the engine.
+  // The name and role come from the trace, so they show immediately. The rest needs a state snapshot (a frame) from the
+  // engine.
   if (frame === undefined)
     return (
       <>

@@ -3,7 +3,7 @@ import type { RunInfo } from "../../../session/index.ts";
 /**
  * Returns the parts of the scenario that the user changed, as phrases that follow "you changed", such as `the faults`.
  *
- * @param ownSeed - The scenario's original seed. Unknown for scenarios outside the gallery.
+ * @param originalSeed - The seed in the scenario's file. Unknown for scenarios outside the gallery.
  */
 export function describeUserChanges(
   { params, set, seed, branch, branches }: Pick<RunInfo, "params" | "set" | "seed" | "branch" | "branches">,
@@ -26,8 +26,8 @@ export function describeUserChanges(
 }
 
 /**
- * Returns whether a run would still differ from the original scenario after applying `wanted`: its seed is not
- * `ownSeed`, or it overrides a setting that `wanted` does not include.
+ * Returns whether the run has changes other than the settings in `wanted`: a seed that is not `originalSeed`, or an
+ * override of a setting that `wanted` does not include.
  */
 export function hasOtherChanges(
   { set, seed }: Pick<RunInfo, "set" | "seed">,

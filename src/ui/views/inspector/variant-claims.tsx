@@ -41,8 +41,8 @@ type Settings = RunInfo["claimsElsewhere"][number]["set"];
 /**
  * Runs the original scenario with only the given settings changed.
  *
- * Normally, this creates a branch of the main run. However, a link may have given the main run another seed or other
- * settings. A branch would inherit those, so the scenario is reopened instead.
+ * Normally, this creates a branch of the main run. If the main run was opened from a link that overrides the seed or
+ * other settings, a branch would inherit those overrides. In that case, the scenario is reopened instead.
  */
 export async function runWithSettings(set: Settings): Promise<void> {
   await showBranch(0);

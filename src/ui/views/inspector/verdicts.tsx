@@ -167,7 +167,10 @@ function Check({ check }: { readonly check: CheckView }): ReactNode {
   );
 }
 
-/** Notes that a verdict differs from the expected one, and attributes the difference to the user's changes, if any. */
+/**
+ * Shows a note if a check's verdict is not the expected one. If the user has changed the scenario, the note names those
+ * changes as the cause.
+ */
 function Unexpected({ check: { verdict, expected } }: { readonly check: CheckView }): ReactNode {
   const changed = useUserChanges();
   if (expected === undefined || verdict === "unknown" || verdict === expected) return null;

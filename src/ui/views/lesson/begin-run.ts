@@ -65,8 +65,8 @@ function openingLine(view: View): string | undefined {
  */
 export function endOpening(answer: number | "skipped", selection: Selection): void {
   commitPrediction(answer, "");
-  // This import needs no additional download. The opening has already requested the lesson panel, whose bundle includes
-  // the module.
+  // This dynamic import downloads nothing new. The lesson panel's bundle includes the module, and it was requested when
+  // the lesson's opening was shown.
   void import("../common/save-answer.ts").then(
     ({ saveLessonAnswer }) => saveLessonAnswer(answer, ""),
     () => undefined,

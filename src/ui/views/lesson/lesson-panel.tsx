@@ -7,7 +7,7 @@ import { isExplained, useLesson } from "../../run/state/lesson-store.ts";
 import { PredictionForm } from "./prediction.tsx";
 import "./lesson.css";
 
-// Load the Markdown parser with the first lesson. A run without a lesson does not need it.
+// Load the lesson body, and with it the Markdown parser, only when a lesson is first shown.
 const Reading = onDemandWithoutSuspense(
   async () => (await import("./lesson-body.tsx")).LessonBody,
   <p className="quiet">Fetching the lesson…</p>,

@@ -34,7 +34,10 @@ export function WriteLesson(): ReactNode {
   );
 }
 
-/** Updates the lesson text and detaches it from the gallery, so links and saved files include the user's version. */
+/**
+ * Updates the lesson text. Also clears the run's reference to its gallery entry, so that links and saved files contain
+ * the user's version.
+ */
 function write(text: string): void {
   useLesson.setState({ status: "ready", text });
   setRunOrigin({ ...currentRunOrigin(), entry: undefined, lesson: text });

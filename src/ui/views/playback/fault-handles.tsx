@@ -92,7 +92,7 @@ export function FaultHandles({ marks, x, rows, isPhone }: Props): ReactNode {
 
 interface HandleProps {
   readonly handle: Handle;
-  /** Entries whose handles overlap this one. */
+  /** Indexes in the scenario's `faults` list of the other faults whose handles overlap this one. */
   readonly near: readonly number[];
   readonly x: TimeScale;
   readonly bounds: { readonly left: number; readonly width: number; readonly top: number };

@@ -16,13 +16,13 @@ export interface FaultMark {
   readonly isDisabled: boolean;
   /**
    * Index of the fault's entry in the scenario's `faults` list, and the entry's YAML. If an entry produces several
-   * marks, only the first has these fields.
+   * marks, as a repeating fault does, only the first mark has these fields.
    */
   readonly entry?: number;
   readonly yaml?: string;
 }
 
-/** Number of marks that fill the width of the timeline. */
+/** Number of marks that fill the width of the timeline. With more, `thinMarks` drops those that overlap. */
 const MAX_MARKS = 400;
 
 /**

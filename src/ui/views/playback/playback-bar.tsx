@@ -134,8 +134,8 @@ function PlayButton(): ReactNode {
 }
 
 /**
- * Shows the playhead's event number, the number of simulated events, and the simulation's progress. Metrics-only runs
- * count key events instead.
+ * Shows the playhead's event number, the number of simulated events, and the simulation's progress. A run that records
+ * only metrics counts its periodic samples instead of events.
  */
 function EventCounter(): ReactNode {
   const event = usePlayhead((state) => state.event);

@@ -1,4 +1,7 @@
-/** A row in the keyboard shortcut table. A `single` shortcut works only while the timeline or diagram has focus. */
+/**
+ * A row in the keyboard shortcut table. If `needsFocus` is set, the shortcut works only while the timeline or diagram
+ * has focus.
+ */
 interface ShortcutRow {
   readonly keys: string;
   readonly does: string;

@@ -45,7 +45,7 @@ export function Timeline(): ReactNode {
   const x = scaleLinear([0, Math.max(1, untilUs)], timelineEnds(width, isPhone, textSize)).clamp(true);
   const labels = useMemo(
     () => (isPhone || width === 0 ? NO_LABELS : faultLabels(marks, x, textSize, width)),
-    // The scale is derived from the listed dependencies.
+    // `x` is left out because it is derived from the listed dependencies.
     // oxlint-disable-next-line react/exhaustive-deps
     [marks, untilUs, width, isPhone, textSize],
   );

@@ -86,7 +86,8 @@ async function open(
   isWanted: () => boolean,
 ): Promise<{ mine: Engine; info: RunInfo } | undefined> {
   const file = await scenarioFile(entry.name);
-  // If the user has left the gallery in the meantime, this stale request must not share the next visit's engine.
+  // If the user left the gallery while the file was loading, stop here. Otherwise this stale request would use the
+  // engine started for a later visit.
   if (file === undefined || !isWanted()) return undefined;
   engine ??= startEngine(() => (engine = undefined));
   const mine = engine;

@@ -12,7 +12,7 @@ export interface Exchange {
   /** Attempts that a load balancer forwards to the system. Undefined if there is no load balancer. */
   readonly forwarded: Attempts | undefined;
   readonly rejected: number;
-  /** The part of `rejected` that found the queue full. */
+  /** The part of `rejected` caused by a full queue. */
   readonly overflowed: number;
   /** Successful responses that arrived after their request had ended. Only clients with a call policy count them. */
   readonly late: number;
@@ -56,15 +56,15 @@ export function roundAttempts({
 }
 
 /**
- * Formats the rate of sent attempts, such as `120 sent, 30 held back`. Any difference from the sum of new requests and
- * retries is included.
+ * Formats the rate of sent attempts, such as `120 sent, 30 held back`. If the rate differs from new requests plus
+ * retries, the text accounts for the difference.
  *
  * If a load balancer forwards a different rate, formats the forwarded rate instead. Returns undefined if only new
  * requests are sent.
  */
 export function formatSent(exchange: Exchange, isWide: boolean): string | undefined {
   const forwarded = exchange.forwarded?.sent ?? exchange.sent;
-  // Requests in flight to the load balancer cause small differences.
+  // Ignore small differences, which are caused by requests still in flight to the load balancer.
   if (Math.abs(forwarded - exchange.sent) > Math.max(1, 0.05 * exchange.sent))
     return `${formatMean(forwarded)} forwarded`;
   const { retries, heldBack, sent } = roundAttempts(exchange);
@@ -81,7 +81,7 @@ export function formatSent(exchange: Exchange, isWide: boolean): string | undefi
 }
 
 /**
- * Returns a client group's traffic at a row.
+ * Returns a client group's traffic at the metrics sample with index `row`.
  *
  * A service does not count retries or rejections by caller, so they are apportioned by each group's request rate. If
  * the target is not a service, or other systems also call it, only client-side counts are available.

@@ -85,7 +85,8 @@ function serviceFacts(load: RunLoad, name: string, row: number): readonly Sample
     residenceUs === undefined || !isSteady
       ? ""
       : ` = ${rate((inFlight / residenceUs) * 1e6)} × ${formatTime(residenceUs)}`;
-  // Requests waiting for the CPU or for a pause to end do not count toward the concurrency limit.
+  // Show the queue's capacity only if the waiting count is within it. The count can exceed it, because requests waiting
+  // for the CPU or for a paused node do not count toward `maxInFlight`.
   const capacitySuffix =
     maxInFlight > 0 && waiting <= maxInFlight - slots ? ` of ${formatInteger(maxInFlight - slots)}` : "";
   return [

@@ -144,7 +144,7 @@ interface GroupProps extends LoadNow {
   readonly group: CallGroup;
 }
 
-/** Limit that keeps the table readable. */
+/** Maximum number of replicas listed, to keep the table readable. */
 const MAX_REPLICAS = 12;
 
 /** Shows the load per replica, where a slow replica stands out by its queue length. */

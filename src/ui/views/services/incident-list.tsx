@@ -47,7 +47,7 @@ export function IncidentList({ load, service, row, timeUs: nowUs }: Props): Reac
         <span>{title}</span>
       </h3>
       {times !== undefined && <p>median latency {times.now}</p>}
-      {/* Until the run is evaluated, a warm-up cannot be distinguished from a fault. */}
+      {/* Show the baseline latency only once the run's report is ready. Without the report, a warm-up cannot be distinguished from a fault. */}
       {report !== undefined && times?.before !== undefined && times.before !== times.now && (
         <p className="second">before the first fault: {times.before}</p>
       )}

@@ -21,10 +21,10 @@ export interface IncidentEvent {
 }
 
 /**
- * Returns the chronology of a service's latest incident up to a time: faults, leader changes, alerts, and the onset of
- * saturation, retries, and rejections. Before the first fault, it contains only alerts.
+ * Returns the events of a service's latest incident up to `untilUs`, in time order: faults, leader changes, alerts, and
+ * the onset of saturation, retries, and rejections. Before the first fault, only alerts are returned.
  *
- * @param missedIds - Faults that had no effect, which are omitted.
+ * @param skippedIds - Faults that had no effect, which are omitted.
  */
 export function incidentTimeline(
   load: RunLoad,

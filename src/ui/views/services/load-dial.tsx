@@ -25,8 +25,8 @@ interface Props {
 
 const STEPS = 75;
 /**
- * The slider's scale includes the estimated throughput limit only if that limit is at most this many times the peak
- * load. A higher limit would squeeze the load against zero.
+ * The slider's scale extends to the estimated throughput limit only if that limit is at most this many times the peak
+ * load. A longer scale would leave the actual load indistinguishable from zero.
  */
 const MAX_LIMIT_RATIO = 10;
 /** Factor by which the slider's scale extends beyond the estimated throughput limit. */
@@ -129,7 +129,9 @@ const RATE = /to: ([\d.]+)\/s/;
 const isLoadChangeFor = (name: string, { yaml = "" }: FaultInfo): boolean =>
   yaml.includes(`load: ${name},`) && RATE.test(yaml);
 
-/** Returns the load set since the last sample, if any. Samples do not reflect it yet. */
+/**
+ * Returns the load that a fault has set since the last metrics sample, if any. The samples do not show that load yet.
+ */
 function unsampledLoad(name: string, sampledUs: number): number | undefined {
   const { timeUs } = playheadNow();
   const last = runNow().info?.faults.findLast(

@@ -5,7 +5,8 @@ import { formatQueueLabels } from "./data/queue-labels.ts";
 import { formatStreamLabels } from "./data/stream-labels.ts";
 
 /**
- * Returns the labels of a cache, queue, or stream at a row, most important first. Returns undefined for other groups.
+ * Returns the labels of a cache, queue, or stream at the metrics sample with index `row`, most important first. Returns
+ * undefined for other groups.
  */
 export function formatSystemLabels(
   load: RunLoad,

@@ -3,7 +3,7 @@ import type { FollowResult, FollowQuery } from "../../../session/index.ts";
 import { traceRequests } from "../../run/engine/run-controller.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 
-/** Fetches a request's hops incrementally as playback advances. `of` must be referentially stable. */
+/** Fetches a request's hops incrementally as playback advances. `query` must be referentially stable. */
 export function useFollowed(of: FollowQuery): FollowResult | undefined {
   const [found, setFound] = useState<{ readonly of: FollowQuery; readonly answer: FollowResult }>();
   const before = found?.of === of ? found.answer : undefined;

@@ -110,7 +110,10 @@ function prepare(start: LinkState, hide: string, group: string): LinkState {
   return { ...start, position: { ...start.position, view } };
 }
 
-/** Offers a link, or a file download if the link would not work elsewhere or is long enough to be truncated. */
+/**
+ * Shows a button that copies the link for a class. Shows a download button instead if the app runs from a local file or
+ * the link is so long that other programs may truncate it.
+ */
 function ClassLinkButton({ state }: { readonly state: LinkState }): ReactNode {
   const [link, setLink] = useState("");
   useEffect(() => {

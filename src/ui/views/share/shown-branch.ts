@@ -4,13 +4,13 @@ import { scenarioName } from "../../shared/catalog/scenarios.ts";
 type Branches = SavedRun["branches"];
 
 /**
- * Reduces a saved branch tree to the displayed run.
+ * Reduces a saved run's tree of branches to the branch that is displayed.
  *
  * - A variation of a gallery lesson remains a branch of that lesson, which preserves the lesson text.
  * - Any other run becomes a standalone scenario.
  *
- * Changes made after the lesson's question was written stay in separate branches. If they were merged into the
- * question's run, answers would be graded against a solution written for other settings.
+ * Changes made after the lesson's question was written are not merged into the run that holds the question. They stay
+ * in their own branches. Otherwise, answers would be graded against a solution written for other settings.
  */
 export function onlyShownBranch(run: SavedRun, info: RunInfo, hasGalleryLesson: boolean): SavedRun {
   if (run.shown === 0) return { ...run, branches: [] };
@@ -25,8 +25,8 @@ export function onlyShownBranch(run: SavedRun, info: RunInfo, hasGalleryLesson: 
   // Rename the file if it has a gallery scenario's name, because opening it would load that scenario's lesson.
   const file = scenarioName(run.file) === undefined ? run.file : "scenario.yaml";
   const source = before.length === 0 ? {} : { text: base.text, seed: base.seed, set: [] };
-  // Do not merge these branches. If one branch changed both the title and a setting, it would count as a new scenario
-  // with its own question.
+  // Do not squash the branches in `after`. A squashed branch could change both the title and a setting, and would then
+  // be treated as a new scenario with its own question.
   return withPath({ ...run, file, ...source }, after);
 }
 

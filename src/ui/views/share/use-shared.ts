@@ -18,8 +18,8 @@ const SLOW_NOTICE_DELAY_MS = 10_000;
 const POLL_INTERVAL_MS = 100;
 
 /**
- * Pauses playback and returns the data to share. Returns undefined while waiting for the engine, or `late` once the
- * wait is long.
+ * Pauses playback and returns the data to share. While the engine has not reached the playhead, returns undefined, or
+ * "late" after `SLOW_NOTICE_DELAY_MS`.
  */
 export function useShared(): Shared | "late" | undefined {
   const [shared, setShared] = useState<Shared | "late">();

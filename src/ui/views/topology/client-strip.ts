@@ -25,7 +25,7 @@ const GAP_PX = 6;
 /** Longer names are truncated. */
 const MAX_NAME_LENGTH = 12;
 
-/** Lays out client groups in a strip. Returns undefined if they do not fit the height, unless `must` is set. */
+/** Lays out client groups in a strip. Returns undefined if they do not fit the height, unless `force` is set. */
 export function layoutClientStrip(
   groups: readonly GroupPart[],
   height: number,

@@ -68,7 +68,7 @@ export function Clients(props: Props): ReactNode {
   return clients.map((client, index) => {
     const point = points[client];
     if (point === undefined) return null;
-    // Grouped clients usually show only a number, so size each name independently.
+    // With several systems, a client's square usually shows only a number, so each name gets its own font size.
     const nameSize = marks === names ? common : sizeFor(marks[client]!.length);
     const edge = point.x < width / 2 ? 4 - point.x : width - 4 - point.x;
     return (

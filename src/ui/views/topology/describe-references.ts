@@ -4,7 +4,10 @@ import { formatWordList } from "../../shared/format/list.ts";
 
 type Path = readonly (string | number)[];
 
-/** Singular and plural nouns for the lists whose entries are counted rather than named. */
+/**
+ * Singular and plural nouns for scenario lists whose entries are described by a count, such as "two claims", instead of
+ * by name.
+ */
 const COUNTED: Readonly<Record<string, readonly [one: string, many: string]>> = {
   claims: ["claim", "claims"],
   script: ["step of the script", "steps of the script"],

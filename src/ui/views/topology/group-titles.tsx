@@ -119,7 +119,10 @@ export function GroupTitles(props: Props): ReactNode {
   return titles;
 }
 
-/** Joins the distinct summaries of a system's nodes, for layouts with no space for node labels. */
+/**
+ * Joins the distinct state summaries of a system's nodes. The title shows them if the layout has no space for node
+ * labels.
+ */
 function briefOf(nodes: readonly number[], frames: Props["frames"]): string {
   return Array.from(new Set(nodes.flatMap((node) => frames?.[node]?.brief ?? []))).join(", ");
 }

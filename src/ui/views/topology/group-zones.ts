@@ -80,13 +80,13 @@ export function zonesOf(
 }
 
 /**
- * Moves each client that can reach every side of the partition into the zone that holds most nodes of the system that
- * it calls.
+ * Decides where to draw the clients that can reach more than one side of the partition. Each goes to the zone that
+ * holds the most nodes of the system that it calls.
  */
 function withClients(groups: readonly NodeGroup[], { sides, bridges }: Sides): Sides {
   const all = sides.map((side) => [...side]);
   const under: number[] = [];
-  // Systems precede clients in `groups`, so their zones are already assigned.
+  // `groups` lists systems before clients, so a system's nodes are already in their zones when its clients are placed.
   for (const group of groups) {
     const system = groups.find(({ name }) => name === group.calls);
     const near = (nodes: readonly number[]): number =>

@@ -45,7 +45,8 @@ export function Messages(props: Props): ReactNode {
   return (
     <g className="messages">
       {all > flights.length && (
-        // Center the caption, because with this many messages the client columns span the full height.
+        // Center the caption, because with this many messages the clients fill the left and right edges from top to
+        // bottom.
         <text className="t3 mid halo" x={width / 2} y={height - 4} style={{ fontSize: textSize - 1 }}>
           {flights.length} newest of {formatInteger(all)} messages
         </text>

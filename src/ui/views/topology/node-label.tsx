@@ -38,7 +38,8 @@ export const NodeLabel = memo(function NodeLabel(props: Props): ReactNode {
   const words = formatPhase(phase, isShort);
   const lines = words === "" ? wrapWords(brief ?? "", BRIEF_CHARS, BRIEF_LINES) : [words];
   const step = textSize * 1.2;
-  // A multiline label has no row of log entries below it, so its second line can use that space.
+  // Position of the first line. A multiline label has no row of log entries below it, so its second line uses that
+  // space. Above a node, only lines beyond the second shift the label up.
   const first = text - (side === "above" ? Math.max(0, lines.length - 2) : 0) * step;
   const stripX = anchor === "mid" ? -width / 2 : anchor === "end" ? x - width : x;
   return (

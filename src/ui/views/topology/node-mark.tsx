@@ -23,7 +23,7 @@ interface Props {
   readonly onOpen: ((node: number, target: Element) => void) | undefined;
 }
 
-/** Below this radius, in pixels, a leader's number needs the whole disc. */
+/** Below this radius, in pixels, a leader's disc fills nearly the whole node, so that the node's number fits on it. */
 const SMALL_RADIUS = 12;
 /** Maximum length of a name drawn above a node. */
 const MAX_NAME_LENGTH = 20;

@@ -39,7 +39,7 @@ export function partitionSides(
       bridges.push(node);
       continue;
     }
-    // Two non-bridge nodes that reach each other have the same reachable set, so it identifies their side.
+    // Nodes on the same side can reach exactly the same nodes, so that list serves as the key of the side.
     const key = near.join();
     addToGroup(sides, key, node);
   }

@@ -33,7 +33,10 @@ export function formatSideCaption({ own, ownUp, bridges, total, needsMajority }:
   };
 }
 
-/** Fits a caption into one line, or two if allowed. Falls back to the count alone, and then to no lines. */
+/**
+ * Fits a caption into one line, or two if `maxLines` allows. If it does not fit, returns only the replica count, or
+ * nothing if even that is too wide.
+ */
 export function fitCaptionLines(
   { count, verdict }: SideCaption,
   maxLines: number,

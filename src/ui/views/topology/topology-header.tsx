@@ -54,7 +54,10 @@ function Clock(): ReactNode {
   );
 }
 
-/** Longer node lists are omitted. The topology view and the event panel still show the nodes. */
+/**
+ * Node lists longer than this many characters are omitted from the header. The topology view and the event panel still
+ * show the nodes.
+ */
 const MAX_LIST_CHARS = 40;
 
 /**
@@ -80,7 +83,8 @@ function LatestKeyEvent(): ReactNode {
       <span className="quiet">{formatSeconds(moment.timeUs)}</span> {withoutLongList(moment.text)}
     </>
   );
-  // Only the main run's key events are links, because the playhead's event numbers do not apply to the compared run.
+  // In a comparison, only the main run's key event is a link. The playhead uses that run's event numbers, so it cannot
+  // seek to an event of the other run.
   const isPage = run.getState === useRun.getState;
   return (
     <p className={`last-key-event ${moment.kind === "violation" ? "broken" : ""}`}>

@@ -88,7 +88,7 @@ export function ClusterDrawing({
   const svg = useRef<SVGSVGElement>(null);
   const { width, height } = useSize(svg);
   const isOnPhone = useIsPhone();
-  // Client labels are one pixel smaller than this.
+  // Font size in pixels. Client labels are one pixel smaller.
   const textSize = useTheme((state) => state.isProjector) ? 21 : isOnPhone ? 12 : 13;
   const isPhone = isOnPhone || (width > 0 && width < textSize * NARROW);
   const replicas = useMemo(() => only ?? idsOf(info, "replica"), [info, only]);
@@ -111,7 +111,8 @@ export function ClusterDrawing({
   const { event } = playhead.getState();
   const isEditing = useTopologyEdit((state) => state.isEditing) && isPage;
   const isPartitioning = usePartitioning((state) => state.by === "line") && isPage;
-  // Showing majorities would often reveal the answer to the lesson's question.
+  // While a lesson's question is unanswered, captions do not say which side has a majority, because that would often
+  // reveal the answer.
   const isQuestionPending = useLesson(isWithheld);
   const isLargeCluster = replicas.length > MAX_FULL_MESH_REPLICAS;
   const { frames, links, messages } = useRun(

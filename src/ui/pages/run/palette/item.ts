@@ -3,7 +3,7 @@ import fuzzysort from "fuzzysort";
 /** A command or destination in the command palette. */
 export interface PaletteItem {
   readonly id: string;
-  /** One-word category, such as `node` or `moment`. */
+  /** Short category name, such as `node` or `key event`. */
   readonly kind: string;
   readonly title: string;
   /** Additional text to display and search, such as a time, a role, or a shortcut. */

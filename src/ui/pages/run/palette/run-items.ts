@@ -24,7 +24,7 @@ import { parseTypedPosition } from "./position.ts";
 
 /**
  * Maximum number of palette items per kind, so that the search is fast enough to run on every keystroke. The most
- * recently played items are kept. Rare kinds of events use the higher limit.
+ * recently played items are kept. The key event kinds in `NARRATED_KINDS` use the higher limit.
  */
 const MAX_NOTABLE_ITEMS = 2_000;
 const MAX_ORDINARY_ITEMS = 500;

@@ -33,7 +33,7 @@ const RIGHT = 24;
 /** Minimum gap between two x-axis labels, in pixels. */
 const MIN_LABEL_GAP = 12;
 /**
- * If the x-axis has at most this many values, a missing point is labeled "none". Otherwise, it is labeled with a dash.
+ * A point without an estimate is labeled "none" if the x-axis has at most this many values, and with a dash otherwise.
  */
 const MAX_WORD_LABELS = 8;
 

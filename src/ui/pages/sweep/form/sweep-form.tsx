@@ -42,7 +42,7 @@ export function metricsOf({ metrics }: Pick<Draft, "metrics">): readonly string[
 interface Props {
   readonly document: SweepScenario;
   readonly draft: Draft;
-  /** The previous optimization constraint and cost. */
+  /** The constraint and cost of the previous optimization, used to prefill the optimization form. */
   readonly query: Pick<SweepUrl, "constraint" | "cost">;
   readonly onChange: (draft: Draft) => void;
   readonly onRun: (variations: Variations) => void;
@@ -307,12 +307,13 @@ function usePreview(
   return of === key ? preview : undefined;
 }
 
-/** Limits on the wall-clock time and the number of runs in one trial of `timeRuns`. */
+/** Limits on the wall-clock time and the number of runs in one timing trial of `timeRuns`. */
 const TRIAL_DURATION_MS = 250;
 const MAX_TRIAL_RUNS = 50;
 
 /**
- * Estimates the wall-clock time per run on one worker, in milliseconds, as the mean of the first and last combinations.
+ * Estimates the wall-clock time per run on one worker, in milliseconds. Times the first and last parameter combinations
+ * and returns the mean.
  */
 async function timeRuns(pool: WorkerPool, source: SweepSource, vary: Variations): Promise<number> {
   let totalMs = 0;

@@ -49,8 +49,8 @@ export function changeForm(
 const MIN_LOG_RATIO = 50;
 
 /**
- * Returns the initial values for a parameter: all of its choices, a series over its range, or its value in the
- * scenario.
+ * Returns the text that prefills a parameter's values: all of its choices if it has any, otherwise a series over its
+ * range. A parameter with neither gets its value in the scenario.
  */
 export function initialParamValues({
   range,
@@ -71,8 +71,8 @@ export function initialParamValues({
 }
 
 /**
- * Returns how many evenly spaced values to use so that all of them are integers. `steps` is the width of the range.
- * Falls back to 2, the two bounds.
+ * Returns how many evenly spaced values a range can have so that all of them are integers. `steps` is the width of the
+ * range. If no count from 3 to 8 works, returns 2, for just the two bounds.
  */
 function countForIntegerSteps(steps: number): number {
   return [5, 4, 6, 7, 8, 3].find((count) => steps % (count - 1) === 0) ?? 2;

@@ -86,7 +86,8 @@ export async function runOptimization(
           failed.set(JSON.stringify(row.set), row.seed);
     },
     onProgress(progress) {
-      // The result changes only at the end of a round, when the search has received all finished runs.
+      // Recompute the result only at the end of a search round, when the optimizer has received all finished runs. It
+      // cannot change in between.
       const isRoundOver = progress.runs === search.progress.runs;
       onProgress(isRoundOver ? { ...progress, result: search.result(), failed: new Map(failed) } : progress);
     },

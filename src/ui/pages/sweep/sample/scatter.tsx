@@ -27,7 +27,8 @@ interface Props {
 }
 
 /**
- * Renders one scatter plot per parameter. A trend indicates that the parameter has an effect regardless of the others.
+ * Renders one scatter plot per parameter. All parameters vary at once, so a trend in a plot shows that its parameter
+ * has an effect regardless of the others.
  */
 export function Scatters(props: Props): ReactNode {
   const { vary, logarithmic, measure, units } = props;

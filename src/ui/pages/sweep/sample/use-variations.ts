@@ -23,8 +23,8 @@ interface VariationsState extends Planned {
   /** Whether the result is still being computed. */
   readonly isPending: boolean;
   /**
-   * Stores `variations` as the result for `vary` and `sample`, so that they are not computed again when the hook is
-   * called with those inputs.
+   * Caches already computed `variations` for the given `vary` and `sample`. The hook then returns them for those inputs
+   * instead of sampling again.
    */
   readonly accept: (vary: Settings, sample: string | undefined, variations: Variations) => void;
 }

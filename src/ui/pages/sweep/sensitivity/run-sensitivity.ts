@@ -34,7 +34,7 @@ export const INITIAL_SENSITIVITY_STATE: SensitivityState = {
   expected: 1,
 };
 
-/** Lower than the command-line defaults, to keep the UI interactive. */
+/** Sample sizes. They are lower than the command-line defaults, to keep the UI interactive. */
 export const MORRIS_TRAJECTORIES = 32;
 export const SOBOL_SAMPLES = 64;
 
@@ -89,7 +89,8 @@ export async function runSensitivityAnalysis(
   await runExperiment(search, pool.executor(scenarioJobs(source)), {
     signal: pool.signal,
     onResults: (rows) => found.take(rows),
-    // The result changes only at the end of a round, when the search has received all finished runs.
+    // Recompute the result only at the end of a round, when the analysis has received all finished runs. It cannot
+    // change in between.
     onProgress: (progress) =>
       onProgress(
         progress.runs === search.progress.runs ? { ...progress, result: search.result() } : progress,

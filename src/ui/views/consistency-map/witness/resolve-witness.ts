@@ -32,7 +32,10 @@ export function resolveWitness(witness: LevelWitness, data: RunData): ResolvedWi
   };
 }
 
-/** Returns the successful operation with the most predecessors. Ties, as in a cycle, go to the last one to complete. */
+/**
+ * Returns the operation to blame: the successful operation with the most incoming relations. Ties, as in a cycle, go to
+ * the operation that completed last.
+ */
 function culpritOf(
   operations: readonly Operation[],
   relations: LevelWitness["relations"],

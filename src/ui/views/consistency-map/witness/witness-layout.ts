@@ -60,7 +60,7 @@ export interface WitnessMeasures {
   readonly widthOf: (words: string) => number;
 }
 
-/** Gap between the last known end and the right edge, which represents unknown ends. */
+/** Gap between the latest known timestamp and the right edge. Operations with an unknown end extend to that edge. */
 const OPEN_END = 18;
 
 export function layoutWitness(
@@ -110,8 +110,8 @@ export function layoutWitness(
 }
 
 /**
- * Returns a time scale in which each gap between timestamps has a width proportional to the square root of its
- * duration, within bounds.
+ * Returns a nonlinear time scale. The width of each gap between adjacent timestamps is proportional to the square root
+ * of its duration, clamped to a minimum and a maximum.
  */
 function warpedTime(bars: readonly WitnessBar[], left: number, width: number): (us: number) => number {
   const times = bars.flatMap(({ fromUs, endUs }) => [fromUs, endUs]).filter(Number.isFinite);
@@ -227,8 +227,8 @@ const LABEL_OFFSETS: readonly number[] = Array.from(
 );
 
 /**
- * Positions a label at the first free candidate, or at the nearest free offset from one. Falls back to the first
- * candidate.
+ * Positions a label at the first candidate position that is free. If none is, tries increasing horizontal offsets from
+ * the candidates. If those fail too, uses the first candidate.
  */
 function placeLabel(
   words: string,

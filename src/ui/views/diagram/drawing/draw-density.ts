@@ -6,13 +6,16 @@ import { drawRuns, stepOf } from "../runs.ts";
 import { columnUs, countInWindow, seenX, type Scene } from "../scene.ts";
 import { timeColumns, type TimeColumns } from "../time-columns.ts";
 
-/** Up to this many visible records are drawn individually. At twice as many, only their density is drawn. */
+/**
+ * Up to this many visible trace records are drawn individually. Above it, the diagram fades into the density view,
+ * which takes over completely at twice this count.
+ */
 const MAX_INDIVIDUAL_RECORDS = 800;
 /** Drawing order. Rare families are drawn over common ones. */
 const FAMILIES: readonly Family[] = ["append", "other", "client", "vote", "timer"];
 /** Number of intensity levels. Adjacent columns with the same level are drawn as one rectangle. */
 const STEPS = 8;
-/** Messages per pixel at which a flow reaches full intensity. */
+/** Messages per pixel at which the shading between two lanes reaches full intensity. */
 const FULL_INTENSITY_COUNT = 256;
 
 /** Returns the opacity of the density view, in [0, 1]. It cross-fades with the individual lines as the user zooms. */

@@ -6,7 +6,7 @@ const WALL = 10;
 /** With more faults than this, each gets a tick at the top edge instead of a full-height line. */
 const MAX_LINES = 16;
 
-/** Faults that the lane's own style already shows. */
+/** Fault kinds that get no band above the lane, because the lane itself is drawn as crashed or paused. */
 const STOPS: readonly string[] = ["crash", "pause"];
 const BAND = 4;
 

@@ -29,7 +29,7 @@ export function drawAxis(scene: Scene): void {
   }
 }
 
-/** Returns as many ticks as their labels allow, on whole microseconds only. */
+/** Returns as many axis ticks as fit without overlapping labels. Ticks fall on whole microseconds. */
 function ticksOf({ context, x, plot, isPhone }: Scene): { ticks: number[]; digits: number } {
   for (let wanted = isPhone ? 4 : 6; ; wanted--) {
     const ticks = x.ticks(wanted).filter((tick) => tick >= 0 && Number.isInteger(tick));

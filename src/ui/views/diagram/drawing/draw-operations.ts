@@ -10,13 +10,13 @@ import type { Lane } from "../lanes.ts";
 import { font, seenX, type Scene } from "../scene.ts";
 
 const HEIGHT = 9;
-/** Padding between a witness operation's bar and its outline, in pixels. */
+/** Padding, in pixels, between an operation's bar and the outline that marks it as part of a violation's witness. */
 const RING = 3;
 /** With more visible operations than this, a lane shows counts per time column. */
 const MAX_OPERATIONS = 160;
 /**
- * The backward search for visible operations continues this far past an operation that ends before the window. A client
- * may have several operations in flight, so an earlier one may still overlap the window.
+ * How many operations the backward search checks beyond the earliest visible one found so far. A client can have
+ * several operations in flight, so an older one may still overlap the window even if later ones do not.
  */
 const LOOK_BACK = 32;
 
@@ -88,8 +88,10 @@ function drawOperation(
 }
 
 /**
- * Draws an operation's bar and returns the outcome to use in its label. The part left of the playhead shows the outcome
- * known at the playhead. The part to the right shows the outcome at the furthest time played.
+ * Draws an operation's bar and returns the outcome to use in its label.
+ *
+ * After a rewind, the playhead can split the bar. The left part then shows the outcome known at the playhead, and the
+ * right part shows the outcome at the furthest time played.
  */
 function drawBar(
   scene: Scene,
@@ -164,7 +166,10 @@ function strokeBar(scene: Scene, x0: number, x1: number, y: number, outcome: Out
   }
 }
 
-/** Outlines the bar of a witness operation with the solid line used for violations. */
+/**
+ * Outlines the bar of an operation that belongs to a violation's witness. Violations are always marked with a solid
+ * line.
+ */
 function ringBar({ context, palette }: Scene, x0: number, x1: number, y: number): void {
   context.strokeStyle = palette.fault;
   context.lineWidth = 2;

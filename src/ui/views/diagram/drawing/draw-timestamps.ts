@@ -64,7 +64,8 @@ function drawOthers(scene: Scene, selected: LabelExtent | undefined): boolean {
     if (performance.now() > endMs) return false;
     const text = scene.timestampOf?.(event) ?? "";
     const { width } = scene.context.measureText(text);
-    // At the right edge, put the label on the left rather than omit it, since the inspector describes the newest event.
+    // Near the right edge of the plot, put the label to the left of its event. Omitting it would leave the newest
+    // event, which the inspector describes, without a label.
     const from = at + LABEL_OFFSET + width <= plot.right ? at + LABEL_OFFSET : at - LABEL_OFFSET - width;
     const isTaken =
       selected?.node === lane.node && from < selected.to + GAP && from + width > selected.from - GAP;

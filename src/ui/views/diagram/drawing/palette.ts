@@ -22,7 +22,7 @@ export interface Palette {
   readonly families: Readonly<Record<string, string>>;
   /** Fills for dense message flows: solid, hatched or dotted. */
   readonly flows: Readonly<Record<string, CanvasPattern | string>>;
-  /** Colors by term, repeated cyclically. */
+  /** Colors for election terms, repeated cyclically. */
   readonly terms: readonly string[];
   readonly sans: string;
   readonly line: number;

@@ -137,7 +137,10 @@ function Timestamps(): ReactNode {
   );
 }
 
-/** Up to this many nodes, every lane is already tall enough for its name. */
+/**
+ * The lane height selector appears only with more nodes than this. With fewer, every lane is already tall enough for
+ * its name.
+ */
 const MANY_NODES = 12;
 
 function LaneHeights(): ReactNode {

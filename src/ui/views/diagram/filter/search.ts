@@ -29,8 +29,8 @@ export class Search {
   readonly #filter: EventFilter | undefined;
   #isWanted = new Uint8Array(0);
   /**
-   * Sorted event indexes of the faults and operations that match by their text. Excludes events that already match by
-   * class.
+   * Sorted event indexes of the faults and operations whose text matches. Events whose `EventClass` already matches are
+   * left out, so that none is counted twice.
    */
   readonly #faults: number[] = [];
   readonly #operations: number[] = [];

@@ -32,7 +32,8 @@ export interface Chart {
   extend(computedUs: number): void;
   rows(): readonly LoadRow[];
   /**
-   * Returns the values of each chart row at one metrics sample, keyed by row ID. `row` is the index of that sample.
+   * Returns the values of each chart row at one metrics sample, keyed by the chart row's ID. The parameter `row` is the
+   * index of the sample, not of a chart row.
    *
    * Rates and peaks cover `RATE_WINDOW_US`, like rates elsewhere in the UI. If the sample is stale, gauges are shown as
    * unknown.
@@ -98,8 +99,8 @@ function createBinnedChart<T>(
       }
     },
     rows: () => rowsOf(all, { byBin: peaks, isReplicated }),
-    // Which chart rows exist depends on all the data so far. Append the sample to the existing bins, so that the result
-    // has the same rows as the chart.
+    // The set of chart rows depends on all the data so far. To get the same rows as the chart, treat the sample as one
+    // more bin after the existing ones.
     valuesAt: (row, isStale = false) => {
       const rows = rowsOf([...all, at(row, RATE_WINDOW_US)], {
         byBin: [...peaks, peaksAt(row, RATE_WINDOW_US)],

@@ -4,7 +4,7 @@ import { binSpan, type LoadBins } from "../data/load-bins.ts";
 /** Number of logarithmic latency buckets per decade. Each is 10^(1/5) = 1.58 times as wide as the previous one. */
 const ROWS_PER_DECADE = 5;
 
-/** Returns the row for a latency in microseconds. */
+/** Returns the heat map row (the latency bucket) for a latency in microseconds. */
 export const rowOf = (us: number): number => Math.floor(Math.log10(Math.max(1, us)) * ROWS_PER_DECADE + 1e-9);
 
 /** Returns a row's lower bound, in microseconds. */

@@ -33,7 +33,7 @@ export interface LoadRow {
   /** Upper bound of the scale. Default: the largest value. */
   readonly top?: number;
   /**
-   * Whether the primary value is misleading without the secondary text from `says`, such as a peak or the fraction of
+   * Whether the primary value is misleading without the secondary text from `format`, such as a peak or the fraction of
    * requests covered. If so, narrow screens show that text instead of the title.
    */
   readonly isQualified?: boolean;
@@ -165,8 +165,8 @@ export function loadRowsOf(
       title: "attempts",
       detail: "per request",
       shapes: [{ variant: "line", values: attempts }],
-      // Show two ratios. Attempts per completed request lags behind a stall, because stalled requests have not
-      // completed yet. The ratio of all attempts to first attempts reacts immediately.
+      // Show two measures of retry amplification. Attempts per completed request reacts late to a stall, because
+      // stalled requests have not completed yet. The ratio of all attempts to first attempts reacts immediately.
       format: (bin) => [
         attempts[bin] === undefined ? "none completed" : `${attempts[bin].toFixed(1)} if completed`,
         first[bin]! > 0 ? `${(offered[bin]! / first[bin]!).toFixed(1)} sent per new` : "",

@@ -52,7 +52,8 @@ export function PlotFrame({ bins, untilUs, shown, pointed, onPoint, children }: 
     onPoint(Math.min(binOf(bins, x.invert(event.clientX - box.left)), shown - 1), up);
   };
   return (
-    // The enclosing slider provides the accessible text and receives the bin under the pointer.
+    // The SVG is hidden from screen readers. The enclosing `BinSlider` provides the accessible text, and `onPoint`
+    // passes it the bin under the pointer.
     <svg
       ref={svg}
       aria-hidden="true"

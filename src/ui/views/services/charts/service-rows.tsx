@@ -36,7 +36,8 @@ export function ServiceRows({ group, load, row, timeUs, box, now }: RowsProps): 
   const inner = box.x1 - box.x0;
   const queueX = box.x0;
   const slotsX = queueX + inner * QUEUE_WIDTH_FRACTION + 8;
-  // For an unbounded queue, scale the bar to the longest queue so far.
+  // The queue length that fills the bar. For an unbounded queue, this is the longest queue so far, but at least the
+  // number of slots.
   const bound =
     now.maxInFlight > 0
       ? now.maxInFlight - now.slots

@@ -13,8 +13,8 @@ interface Props {
 }
 
 /**
- * Position of the load balancer as a fraction of the length of the request path. It lies between the path's two rate
- * labels.
+ * Position of the load balancer along the arrow from the clients to the system, as a fraction of its length. This puts
+ * it between the two rate labels.
  */
 const BALANCER_POSITION = 0.52;
 /** The load balancer's name is shown only if the request path is wider than this many characters. */

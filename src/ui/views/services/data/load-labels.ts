@@ -3,7 +3,7 @@ import { RunLoad } from "../../../../session/index.ts";
 import type { Firing } from "../../../../metrics/index.ts";
 import { toPercent } from "../../../../base/index.ts";
 
-/** Text shown instead of a stale sample's counts (see `RunLoad.isStale`), longest variant first. */
+/** Text shown instead of the counts when a metrics sample is stale (see `RunLoad.isStale`), longest variant first. */
 export const NO_COUNTS = ["no current counts", "no counts"] as const;
 
 export interface SampledFact extends Fact {

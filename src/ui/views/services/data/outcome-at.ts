@@ -2,8 +2,8 @@ import { formatRecovery } from "../../../../metrics/index.ts";
 import type { RunReport } from "../../../../session/index.ts";
 
 /**
- * Delay from the end of the fault until a negative or inconclusive recovery verdict is shown. If the run ends sooner,
- * the verdict is shown at its end.
+ * How long after the fault ends the "not recovered" or "unknown" verdict appears. If the run ends sooner, the verdict
+ * appears at its end.
  */
 const REVEAL_DELAY_US = 5_000_000;
 

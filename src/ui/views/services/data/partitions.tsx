@@ -50,5 +50,5 @@ export function Partitions({ group: { nodes } }: { readonly group: CallGroup }):
   );
 }
 
-/** Limit that keeps the table readable. */
+/** Maximum number of partitions listed, to keep the table readable. */
 const MAX_PARTITIONS = 16;

@@ -5,11 +5,11 @@ import { loadOf, type RunLoad } from "../../../../session/index.ts";
 
 export interface LoadNow {
   readonly load: RunLoad;
-  /** Row of the last sample at or before the playhead. */
+  /** Index of the last metrics sample at or before the playhead. */
   readonly row: number;
   /**
-   * Time of the latest sample, status change, or role change at or before the playhead. All nodes have the same status
-   * then as at the playhead.
+   * Time of the last change at or before the playhead: a metrics sample, or a change of a node's status or role. No
+   * node's status changes between this time and the playhead.
    */
   readonly timeUs: number;
 }

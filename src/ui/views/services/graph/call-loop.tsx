@@ -16,7 +16,8 @@ interface Props extends LoadNow, GraphViewport {
 /** Draws a client group and the system that it calls, with flow widths proportional to their rates. */
 export function CallLoop({ load, row, timeUs, layout, width, height, textSize }: Props): ReactNode {
   const { loop, systems, listed } = layout;
-  // The scale changes in coarse steps, so a wider flow normally means a higher rate.
+  // Pixels of flow width per request per second. The scale is rounded to coarse steps so that it rarely changes, and a
+  // flow that widens normally means a rising rate.
   const scale = layout.band / scaleTop(load.peak);
   const target = systems.get(loop.target)!;
   const { sent } = load.service(loop.target, row);

@@ -30,7 +30,7 @@ export interface CardLayout {
   readonly textSize: number;
 }
 
-/** These dimensions are multiples of the font size. */
+/** The line height. It and the following dimensions are multiples of the font size. */
 export const LINE = 1.3;
 const MIN_WIDTH = 6.2;
 const MAX_WIDTH = 17;
@@ -40,7 +40,9 @@ const MAX_BAR_HEIGHT = 3;
 const CARD_GAP = 2;
 /** Space for the edges that are routed under a band (a horizontal row of card columns). */
 const CHANNEL = 0.8;
-/** The number of parallel lanes for edges, and the spacing between them. */
+/**
+ * Edges run in parallel tracks (lanes) so that they do not overlap. These are the number of lanes and their spacing.
+ */
 const LANES = 3;
 const LANE = 0.17;
 

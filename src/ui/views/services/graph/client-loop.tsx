@@ -18,8 +18,8 @@ interface Props {
 }
 
 /**
- * Draws the request and response flows between clients and a system. A flow's width shows its rate. Its fill shows
- * whether a client is still waiting for those requests.
+ * Draws the request and response flows between clients and a system. A flow's width shows its rate. Useful traffic is
+ * solid, and wasted traffic (late responses, rejections and errors) is drawn as an outline.
  */
 export function ClientLoop({ layout, target, flows, scale, textSize }: Props): ReactNode {
   const widths = widthsOf(flows, scale, balancerX(layout.box));
@@ -138,7 +138,7 @@ function FlowLabels({ layout: { box }, target, flows, paths, textSize: size }: F
   );
 }
 
-/** Maximum length of a name that is centered under its square. */
+/** Maximum length of a client group's name that is centered under its square icon. */
 const MAX_CENTERED_CHARS = 12;
 
 function Clients({ layout, flows, paths, textSize: size }: Omit<FlowLabelsProps, "target">): ReactNode {

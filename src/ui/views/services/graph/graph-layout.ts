@@ -36,8 +36,8 @@ export interface GraphViewport {
 }
 
 /**
- * Sizes as multiples of the font size: the minimum width of the request-response loop with its labels, and the space
- * for a store and the labels below it.
+ * Minimum width of the request-response loop with its labels. It and the store dimensions below are multiples of the
+ * font size.
  */
 const MIN_LOOP_WIDTH = 17;
 const STORE_WIDTH = 6.6;

@@ -16,7 +16,7 @@ interface Props {
   readonly box: Box;
 }
 
-/** Draws a cache, queue, or stream at a sample row. */
+/** Draws a cache, queue, or stream as of the metrics sample with index `row`. */
 export function SystemDrawing({ load, group, row, box }: Props): ReactNode {
   if (group.kind === "cache") return <CacheRing ratio={hitRatio(cacheLoad(load, group, row))} box={box} />;
   if (group.kind === "stream") return <Lanes {...{ load, group, row, box }} />;

@@ -6,8 +6,8 @@ const MIN_SHORT_PX = 9;
 const MIN_PX = 11;
 
 /**
- * Returns the font size, in pixels, at which names fit in `width`, capped at `most`. Returns undefined if the longest
- * name would be illegible, in which case all names are drawn outside their nodes.
+ * Returns the font size, in pixels, at which names fit in `width`, capped at `maxSize`. Returns undefined if the
+ * longest name would be illegible, in which case all names are drawn outside their nodes.
  */
 export function nameSizeIn(width: number, letters: number, most: number): number | undefined {
   const size = Math.min(Math.max(MIN_SHORT_PX, most), width / (Math.max(1, letters) * CHAR_WIDTH_EM));

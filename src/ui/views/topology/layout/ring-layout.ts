@@ -10,7 +10,7 @@ export interface RingConstraints {
   readonly isPhone: boolean;
   /** Free space between the clients and the outermost columns. */
   readonly slack: number;
-  /** Height of the text and log strip above or below a node. */
+  /** Height of a node's label: its text and the row of squares that shows its log entries. */
   readonly labelHeight: number;
 }
 

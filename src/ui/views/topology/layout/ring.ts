@@ -1,6 +1,6 @@
 import type { Column, Point } from "./topology-layout.ts";
 
-/** Positions a column's nodes on an ellipse, with horizontal margin `aside` and vertical margin `over`. */
+/** Positions a column's nodes on an ellipse, inset by `marginX` horizontally and `marginY` vertically. */
 export function ringOf(
   { nodes, x0, x1 }: Column,
   { height, radius }: { readonly height: number; readonly radius: number },

@@ -46,7 +46,7 @@ export interface TopologyLayout {
   readonly columns: readonly Column[];
   /** Number of caption lines below the drawing. It is 0 unless there is a partition. */
   readonly footLines: number;
-  /** Whether labels and log strips fit. `isShort` is set if only short labels do. */
+  /** Whether node labels, including their rows of log entries, fit. `isShort` is set if only abbreviated labels fit. */
   readonly hasLabels: boolean;
   readonly isShort: boolean;
   /** Font size of names inside replica nodes, or undefined if names are shown in the labels. */
@@ -92,8 +92,8 @@ const NAME_WIDTHS = [12, 11, 10, 9, LONG_LABEL, 6.5];
 /** Height of the name line in a label, as a multiple of the font size. */
 export const NAME_LINE = 1.25;
 /**
- * Width of the one-line caption below a partition side, as a multiple of the font size. The larger width applies if the
- * caption also names nodes that can reach several sides.
+ * Width of the one-line caption below each side of a partition, as a multiple of the font size. `FOOT_WIDTH_NAMED`
+ * applies if the caption also names nodes that can reach several sides.
  */
 const FOOT_WIDTH = 13;
 const FOOT_WIDTH_NAMED = 18;
@@ -144,7 +144,7 @@ function footLinesOf(
   return narrowest < textSize * (bridge === undefined ? FOOT_WIDTH : FOOT_WIDTH_NAMED) ? 2 : 1;
 }
 
-/** Lays out all columns with the given label width. Returns undefined if they do not fit, unless `must` is set. */
+/** Lays out all columns with the given label width. Returns undefined if they do not fit, unless `force` is set. */
 function placeColumns(
   columns: readonly Column[],
   bridge: Column | undefined,
