@@ -53,15 +53,17 @@ async function reportFindRate(): Promise<void> {
 }
 
 /** Returns whether fuzzing finds the bug. A failure counts only if the fixed program passes the same trial. */
-async function findsBug(subject: FuzzTarget): Promise<boolean> {
+async function findsBug(target: FuzzTarget): Promise<boolean> {
   let index = 0;
   let isFound = false;
   const search: Experiment<FuzzJob, FuzzJobResult> = {
     isPipelined: true,
     progress: { runs: 0, expected: Infinity },
-    next: () => (isFound ? [] : [{ campaign: { index: index++, seed: "1", trials: 16, subject } }]),
+    next: () => (isFound ? [] : [{ campaign: { index: index++, seed: "1", trials: 16, target } }]),
     take(results) {
-      isFound ||= results.some((result) => "campaign" in result && result.campaign.finds.some(isCausedByBug));
+      isFound ||= results.some(
+        (result) => "campaign" in result && result.campaign.findings.some(isCausedByBug),
+      );
     },
   };
   const executor = startThreadExecutor(FUZZ_JOBS, { threads: 2, worker });
@@ -77,15 +79,17 @@ function isCausedByBug({ data }: FuzzFinding): boolean {
 /** Measures how often different failing cases for the same bug and check shrink to the same minimal scenario. */
 function reportShrinkConvergence(name: string, check: string): void {
   const starts = isQuick ? 20 : 100;
-  const subject = fuzzTargetFor(name);
+  const target = fuzzTargetFor(name);
   const ends = new Map<string, number>();
   for (let index = 0, found = 0; found < starts; index++) {
-    const response = runFuzzJob({ campaign: { index, seed: "1", trials: 16, subject } }, runner);
-    const finds = "campaign" in response ? response.campaign.finds : [];
-    const find = finds.find(({ property }) => property === check);
-    if (find === undefined) continue;
+    const response = runFuzzJob({ campaign: { index, seed: "1", trials: 16, target } }, runner);
+    const finds = "campaign" in response ? response.campaign.findings : [];
+    const finding = finds.find(({ property }) => property === check);
+    if (finding === undefined) continue;
     found++;
-    const text = formatScenarioYaml(reduce({ find, demanded: [find.property], tries: 4_000 }, runner).data);
+    const text = formatScenarioYaml(
+      reduce({ finding, requiredChecks: [finding.property], maxRuns: 4_000 }, runner).data,
+    );
     ends.set(text, (ends.get(text) ?? 0) + 1);
   }
   reportFigure({

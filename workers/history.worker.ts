@@ -8,13 +8,13 @@ import { checkHistoryFile, type HistoryCheckOptions } from "../src/checkers/repo
 async function checkHistoryBlob(
   source: Blob | readonly File[],
   name: string,
-  question: HistoryCheckOptions,
+  options: HistoryCheckOptions,
 ): Promise<ReturnType<typeof checkHistoryFile>> {
   const read =
     source instanceof Blob
       ? await bytesOf(source)
       : await Promise.all(source.map(async (file) => ({ name: file.name, bytes: await bytesOf(file) })));
-  return checkHistoryFile(read, name, question, () => performance.now());
+  return checkHistoryFile(read, name, options, () => performance.now());
 }
 
 const bytesOf = async (file: Blob): Promise<Uint8Array> => new Uint8Array(await file.arrayBuffer());

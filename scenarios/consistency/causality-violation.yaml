@@ -15,7 +15,7 @@ workload:
   clients: [ann, bob, eve]
   target: sticky
   script:
-    - { at: 100ms, client: ann, write: [question, where?] }
+    - { at: 100ms, client: ann, write: [question, "where?"] }
     - { at: 150ms, client: bob, read: question }
     - { at: 200ms, client: bob, write: [reply, here] }
     - { at: 250ms, client: eve, read: reply }

@@ -63,6 +63,6 @@ function defineOwn(target: object, key: string, value: unknown): void {
 }
 
 function notPlainDataError(value: unknown): BugError {
-  const what = typeof value === "object" ? (value?.constructor?.name ?? "object") : typeof value;
-  return new BugError(`a program's state holds a ${what}; only plain data can be checkpointed`);
+  const typeName = typeof value === "object" ? (value?.constructor?.name ?? "object") : typeof value;
+  return new BugError(`a program's state holds a ${typeName}; only plain data can be checkpointed`);
 }

@@ -140,13 +140,13 @@ function mixShape(
   digest: Digest,
   record: Readonly<Record<string, unknown>>,
   sorted: readonly string[],
-  { words, rooms }: KeyHashInput,
+  { words, valueOffsets }: KeyHashInput,
 ): void {
   let { high, low } = digest;
   let at = 0;
   for (let index = 0; index < sorted.length; index++) {
     const value = record[sorted[index]!];
-    const valueOffset = rooms[index]!;
+    const valueOffset = valueOffsets[index]!;
     const end = valueOffset + writeScalar(words, valueOffset, value);
     for (; at < end; at++) {
       const word = words[at]!;
@@ -222,8 +222,8 @@ function digestOfFinal(block: Block): Digest {
 }
 
 /** Caches the block's digest for `placeholder`, the empty array that replaces the block after compaction. */
-export function cacheBlockDigest(block: Block, standIn: object): void {
-  finalDigests.set(standIn, block.isFinal ? digestOfFinal(block) : digestOf(block));
+export function cacheBlockDigest(block: Block, placeholder: object): void {
+  finalDigests.set(placeholder, block.isFinal ? digestOfFinal(block) : digestOf(block));
 }
 
 function digestOf({ values, length }: Block): Digest {

@@ -11,8 +11,8 @@ export interface Histogram {
   sum: number;
   squares: number;
   /** The minimum and maximum. They are Infinity and -Infinity while the histogram is empty. */
-  least: number;
-  most: number;
+  min: number;
+  max: number;
   /** Count per bucket. Grows to include the highest bucket in use. */
   counts: Float64Array;
 }
@@ -23,7 +23,7 @@ const LINEAR = 128;
 const TWO_32 = 4294967296;
 
 export function createHistogram(): Histogram {
-  return { count: 0, sum: 0, squares: 0, least: Infinity, most: -Infinity, counts: new Float64Array(LINEAR) };
+  return { count: 0, sum: 0, squares: 0, min: Infinity, max: -Infinity, counts: new Float64Array(LINEAR) };
 }
 
 export function recordValue(histogram: Histogram, value: number): void {
@@ -33,8 +33,8 @@ export function recordValue(histogram: Histogram, value: number): void {
   histogram.count++;
   histogram.sum += value;
   histogram.squares += value * value;
-  if (value < histogram.least) histogram.least = value;
-  if (value > histogram.most) histogram.most = value;
+  if (value < histogram.min) histogram.min = value;
+  if (value > histogram.max) histogram.max = value;
 }
 
 /** Merges `from` into `to`. */
@@ -45,8 +45,8 @@ export function addHistogram(to: Histogram, from: Histogram): void {
   to.count += from.count;
   to.sum += from.sum;
   to.squares += from.squares;
-  to.least = Math.min(to.least, from.least);
-  to.most = Math.max(to.most, from.most);
+  to.min = Math.min(to.min, from.min);
+  to.max = Math.max(to.max, from.max);
 }
 
 /** Returns the mean, or NaN if the histogram is empty. */
@@ -63,13 +63,13 @@ export function deviation({ count, sum, squares }: Histogram): number {
  * Returns the nearest-rank quantile for `fraction` with a relative error of at most 1/128, or NaN if the histogram is
  * empty.
  */
-export function quantileValue({ counts, count, least, most }: Histogram, fraction: number): number {
+export function quantileValue({ counts, count, min, max }: Histogram, fraction: number): number {
   if (count === 0) return Number.NaN;
   const rank = Math.max(1, Math.ceil(fraction * count - 1e-9));
   let seen = 0;
   let bucket = -1;
   while (seen < rank) seen += counts[++bucket]!;
-  return Math.min(most, Math.max(least, bucketMidpoint(bucket)));
+  return Math.min(max, Math.max(min, bucketMidpoint(bucket)));
 }
 
 function bucketOf(value: number): number {

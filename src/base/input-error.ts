@@ -33,14 +33,14 @@ export class InvalidInputError extends Error {
 /** Creates the error for an unknown name. The error lists the valid names and suggests the closest one. */
 export function unknownName(
   location: { file: string; line: number; column: number },
-  what: string,
+  noun: string,
   found: string,
   accepted: readonly string[],
 ): InputError {
   const nearest = nearestName(found, accepted);
   return {
     ...location,
-    problem: `unknown ${what} "${shorten(found)}"`,
+    problem: `unknown ${noun} "${shorten(found)}"`,
     found: shorten(found),
     accepted,
     ...(nearest === undefined ? {} : { nearest }),

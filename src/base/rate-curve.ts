@@ -20,7 +20,7 @@ export function rateAt(curve: RateCurve, timeUs: number): number {
  * If `count` is exponentially distributed with mean 1, the arrivals form an exact Poisson process with this rate.
  */
 export function timeUntilCount(curve: RateCurve, fromUs: number, count: number): number | undefined {
-  let left = count;
+  let remaining = count;
   let sinceUs = fromUs;
   let rate = rateAt(curve, fromUs);
   for (let next = pointsUntil(curve, fromUs); next < curve.length; next++) {
@@ -28,13 +28,14 @@ export function timeUntilCount(curve: RateCurve, fromUs: number, count: number):
     const spanUs = untilUs - sinceUs;
     // The rate is constant before the first point.
     const end = next === 0 ? rate : until;
-    const due = ((rate + end) / 2) * spanUs;
-    if (due >= left && due > 0) return sinceUs - fromUs + solveSegmentTime(rate, (end - rate) / spanUs, left);
-    left -= due;
+    const segmentCount = ((rate + end) / 2) * spanUs;
+    if (segmentCount >= remaining && segmentCount > 0)
+      return sinceUs - fromUs + solveSegmentTime(rate, (end - rate) / spanUs, remaining);
+    remaining -= segmentCount;
     sinceUs = untilUs;
     rate = until;
   }
-  return rate === 0 ? undefined : sinceUs - fromUs + left / rate;
+  return rate === 0 ? undefined : sinceUs - fromUs + remaining / rate;
 }
 
 /** Returns the integral of the rate over a time span: the inverse of `timeUntilCount`. */

@@ -26,7 +26,7 @@ export function checkBoundedStaleness(
   if (us !== Infinity && !isTimed)
     return { verdict: "unknown", why: "The history has no invocation and completion times." };
   const all = measureStaleness(operations, initial);
-  const age = ({ versions: behind, us: late }: Staleness): number => (us === Infinity ? behind : late);
+  const age = ({ versions: behind, us: ageUs }: Staleness): number => (us === Infinity ? behind : ageUs);
   const stalest = all
     .filter((one) => one.versions > versions || one.us > us)
     .reduce<Staleness | undefined>(

@@ -48,11 +48,13 @@ export class Budget {
   run<Answer extends string>(work: Interruptible<Answer>, steps: number): Answer | "running" {
     const end = work.steps + steps;
     for (;;) {
-      const spent = work.steps;
-      const held = work.bytes;
-      const result = work.run(Math.max(1, Math.min(SLICE_STEPS, end - spent, this.maxSteps - this.steps)));
-      this.steps += work.steps - spent;
-      this.#bytes += work.bytes - held;
+      const stepsBefore = work.steps;
+      const bytesBefore = work.bytes;
+      const result = work.run(
+        Math.max(1, Math.min(SLICE_STEPS, end - stepsBefore, this.maxSteps - this.steps)),
+      );
+      this.steps += work.steps - stepsBefore;
+      this.#bytes += work.bytes - bytesBefore;
       if (result !== "running") return result;
       this.#checkLimits();
       if (this.exceeded !== undefined || work.steps >= end) return "running";
@@ -100,9 +102,9 @@ export class Budget {
    * Adds the steps used by a finished subtask's budget to this budget. If `shouldStop` ended the subtask, this budget
    * is also marked as exceeded. A subtask that only exceeded its own step or memory limit does not have that effect.
    */
-  absorb(aside: Budget): void {
-    if (aside.exceeded?.kind === "stopped") this.exceeded ??= aside.exceeded;
-    this.spend(aside.steps);
+  absorb(childBudget: Budget): void {
+    if (childBudget.exceeded?.kind === "stopped") this.exceeded ??= childBudget.exceeded;
+    this.spend(childBudget.steps);
   }
 
   /**
@@ -110,10 +112,10 @@ export class Budget {
    * exceeded.
    */
   within<T>(maxSteps: number, work: (budget: Budget) => T): T {
-    const aside = this.child(maxSteps);
-    const result = work(aside);
-    this.steps += aside.steps;
-    this.exceeded ??= aside.exceeded;
+    const childBudget = this.child(maxSteps);
+    const result = work(childBudget);
+    this.steps += childBudget.steps;
+    this.exceeded ??= childBudget.exceeded;
     return result;
   }
 

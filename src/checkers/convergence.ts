@@ -9,7 +9,7 @@ export interface FinalReads {
    */
   readonly agrees?: boolean;
   /** Each distinct result, with the indexes of the reads that returned it. */
-  readonly answers: readonly { readonly value: Value; readonly reads: readonly number[] }[];
+  readonly results: readonly { readonly value: Value; readonly reads: readonly number[] }[];
 }
 
 const READS = ["read", "get"];
@@ -22,9 +22,9 @@ const READS = ["read", "get"];
 export function describeConvergence(operations: readonly Operation[]): FinalReads[] {
   const keys = new Map<string | undefined, Operation[]>();
   for (const operation of operations) {
-    const own = keys.get(operation.key);
-    if (own === undefined) keys.set(operation.key, [operation]);
-    else own.push(operation);
+    const keyOperations = keys.get(operation.key);
+    if (keyOperations === undefined) keys.set(operation.key, [operation]);
+    else keyOperations.push(operation);
   }
   return Array.from(keys, ([key, own]) => ({
     ...(key === undefined ? {} : { key }),
@@ -35,23 +35,23 @@ export function describeConvergence(operations: readonly Operation[]): FinalRead
 function findFinalReads(operations: readonly Operation[]): Omit<FinalReads, "key"> {
   const isRead = ({ f }: Operation): boolean => READS.includes(f);
   const isSet = operations.some(({ f }) => f === "add");
-  const ended = operations.reduce(
+  const lastWriteEnd = operations.reduce(
     (latest, one) => (isRead(one) ? latest : Math.max(latest, one.completeEntry, one.invokeEntry)),
     -1,
   );
   const last = new Map<number, Operation>();
   for (const read of operations)
-    if (isRead(read) && read.type === "ok" && read.invokeEntry > ended) last.set(read.process, read);
-  const answers = new Map<string, { value: Value; reads: number[] }>();
+    if (isRead(read) && read.type === "ok" && read.invokeEntry > lastWriteEnd) last.set(read.process, read);
+  const results = new Map<string, { value: Value; reads: number[] }>();
   for (const { output, index } of last.values()) {
     const text =
       isSet && Array.isArray(output) ? canonicalSetText(output as readonly Value[]) : toCanonicalJson(output);
-    const same = answers.get(text);
-    if (same === undefined) answers.set(text, { value: output, reads: [index] });
+    const same = results.get(text);
+    if (same === undefined) results.set(text, { value: output, reads: [index] });
     else same.reads.push(index);
   }
-  const agrees = last.size < 2 ? {} : { agrees: answers.size === 1 };
-  return { ...agrees, answers: Array.from(answers.values()) };
+  const agrees = last.size < 2 ? {} : { agrees: results.size === 1 };
+  return { ...agrees, results: Array.from(results.values()) };
 }
 
 function canonicalSetText(values: readonly Value[]): string {

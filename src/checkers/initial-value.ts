@@ -19,7 +19,7 @@ export function initialForKey(initial: Initial, key: string | undefined): Value 
 
 /** Returns the model for the object with the given key. */
 export function modelForKey(model: AnyModel, key: string | undefined): AnyModel {
-  return model.under?.(key) ?? model;
+  return model.forKey?.(key) ?? model;
 }
 
 /** Returns a model whose objects start with `initial`, or an input error if the model's objects always start empty. */
@@ -38,16 +38,17 @@ export function withInitialValue(
 
 function modelByKey(create: (key: string | undefined) => AnyModel): AnyModel {
   const known = new Map<string | undefined, AnyModel>();
-  const under = (key: string | undefined): AnyModel => {
+  const forKey = (key: string | undefined): AnyModel => {
     const one = known.get(key) ?? create(key);
     known.set(key, one);
     return one;
   };
-  const model = { ...under(undefined), under };
+  const model = { ...forKey(undefined), forKey };
   if (model.blame !== undefined)
-    model.blame = (operation, all) => under(operation.key).blame!(operation, all);
-  if (model.learn !== undefined)
-    model.learn = (all) => modelByKey((key) => under(key).learn!(all.filter((one) => one.key === key)));
+    model.blame = (operation, all) => forKey(operation.key).blame!(operation, all);
+  if (model.inferInitial !== undefined)
+    model.inferInitial = (all) =>
+      modelByKey((key) => forKey(key).inferInitial!(all.filter((one) => one.key === key)));
   return model;
 }
 

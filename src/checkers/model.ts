@@ -14,7 +14,7 @@ import type { TransactionStyle } from "./transactions/validate-transaction.ts";
 export interface Model<State> {
   readonly name: string;
   /** A one-line description for users choosing a model. */
-  readonly about: string;
+  readonly description: string;
   /** The name used in messages for an object without a key, such as "the register". */
   readonly noun: string;
   /** The names of the supported operations. */
@@ -23,7 +23,7 @@ export interface Model<State> {
    * Returns why an operation is invalid for this model, or undefined if it is valid. Called first, so `step` can assume
    * valid input.
    */
-  misfit(operation: Operation): ModelMismatch | undefined;
+  validate(operation: Operation): ModelMismatch | undefined;
   /** The style of multi-object transactions. Omitted if the model has none. */
   readonly transactions?: TransactionStyle;
 
@@ -43,7 +43,7 @@ export interface Model<State> {
    */
   partsOf?(operation: Operation): readonly string[];
   /** Returns the model for one key when initial values differ by key. Default: this model applies to every key. */
-  under?(key: string | undefined): Model<State>;
+  forKey?(key: string | undefined): Model<State>;
   /**
    * Returns the state after the operation, or undefined if the operation cannot produce its recorded result in `state`.
    */
@@ -81,7 +81,7 @@ export interface Model<State> {
    * Returns the same model with an initial state inferred from the operations, for objects whose initial value was not
    * specified.
    */
-  learn?(operations: readonly Operation[]): Model<State>;
+  inferInitial?(operations: readonly Operation[]): Model<State>;
   /**
    * Returns the text of the element that a queue operation enqueues or dequeues. When a witness is minimized, all
    * operations on one element are removed together.
@@ -122,7 +122,7 @@ export interface Model<State> {
    * Accessors for an object that holds one value at a time, such as a register. They return the value in a state, the
    * value that an operation must find, and the value that the operation writes.
    */
-  readonly holding?: {
+  readonly singleValue?: {
     held(state: State): string;
     needs(operation: Operation): string | undefined;
     leaves(operation: Operation): string | undefined;

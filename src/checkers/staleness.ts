@@ -36,9 +36,9 @@ export interface Staleness {
 export function measureStaleness(operations: readonly Operation[], initial: Initial = null): Staleness[] {
   const keys = new Map<string | undefined, Operation[]>();
   for (const operation of operations) {
-    const own = keys.get(operation.key);
-    if (own === undefined) keys.set(operation.key, [operation]);
-    else own.push(operation);
+    const keyOperations = keys.get(operation.key);
+    if (keyOperations === undefined) keys.set(operation.key, [operation]);
+    else keyOperations.push(operation);
   }
   return Array.from(keys.values()).flatMap((own) => measureKey(own, initialForKey(initial, own[0]!.key)));
 }
@@ -52,10 +52,13 @@ function measureKey(operations: readonly Operation[], initial: Value): Staleness
   const sources = new Map(initialTexts.map((text) => [text, [{ invokeEntry: -1, since: -1 }]]));
   for (const write of writes.toSorted((a, b) => a.invokeEntry - b.invokeEntry)) {
     const text = writtenText(write)!;
-    const same = sources.get(text) ?? [];
-    const since = Math.max(same.at(-1)?.since ?? -1, write.type === "ok" ? write.completeEntry : Infinity);
-    same.push({ invokeEntry: write.invokeEntry, since });
-    sources.set(text, same);
+    const valueWrites = sources.get(text) ?? [];
+    const since = Math.max(
+      valueWrites.at(-1)?.since ?? -1,
+      write.type === "ok" ? write.completeEntry : Infinity,
+    );
+    valueWrites.push({ invokeEntry: write.invokeEntry, since });
+    sources.set(text, valueWrites);
   }
   const overwrites = new Overwrites(writes.filter(({ type }) => type === "ok"));
   const measured: Staleness[] = [];

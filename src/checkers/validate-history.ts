@@ -39,7 +39,7 @@ function findMismatch(
     const problem = `${operation.f} is not a transaction, but this history consists of transactions`;
     return { part: "f", problem, accepted: [TRANSACTION] };
   }
-  if (model.operations.includes(operation.f)) return model.misfit(operation);
+  if (model.operations.includes(operation.f)) return model.validate(operation);
   const known = model.transactions === undefined ? model.operations : [...model.operations, TRANSACTION];
   if (!ALL_OPERATIONS.includes(operation.f) && nearestName(operation.f, known) === undefined)
     return { part: "f", problem: `no model has the operation ${operation.f}`, accepted: ALL_OPERATIONS };

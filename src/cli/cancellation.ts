@@ -72,17 +72,17 @@ export class Cancellation<Other extends string = never> {
   static #graceEndMs = Infinity;
   static #isHandled = false;
   /** Resolves on cancellation. */
-  readonly reached: Promise<undefined>;
+  readonly whenCanceled: Promise<undefined>;
   /** Shared memory for worker threads, which cannot await `whenCanceled` during synchronous work. See `isStopped`. */
   readonly stopFlag = new Int32Array(new SharedArrayBuffer(4));
-  #reach: () => void = () => undefined;
+  #resolveCanceled: () => void = () => undefined;
   readonly #timer: NodeJS.Timeout | undefined;
   #why: "time" | "interrupted" | Other | undefined;
 
   /** @param afterMs - Wall-clock limit, measured from now. Default: none. */
   constructor(afterMs?: number) {
-    this.reached = new Promise((resolve) => {
-      this.#reach = () => resolve(undefined);
+    this.whenCanceled = new Promise((resolve) => {
+      this.#resolveCanceled = () => resolve(undefined);
     });
     this.#timer = afterMs === undefined ? undefined : setTimeout(() => this.end("time"), afterMs);
     for (const signal of SIGNALS) process.on(signal, this.#onSignal);
@@ -117,12 +117,12 @@ export class Cancellation<Other extends string = never> {
   end(why: "time" | "interrupted" | Other): void {
     this.#why ??= why;
     Atomics.store(this.stopFlag, 0, 1);
-    this.#reach();
+    this.#resolveCanceled();
   }
 
   /** Waits for `work`, or resolves to undefined on cancellation. */
   race<T>(work: Promise<T>): Promise<T | undefined> {
-    return Promise.race([work, this.reached]);
+    return Promise.race([work, this.whenCanceled]);
   }
 
   /**
@@ -147,11 +147,14 @@ export class Cancellation<Other extends string = never> {
     // the script.
     const context = createContext({ work });
     await pollSignals();
-    const leftMs = Math.max(1, Math.ceil(Math.min(Cancellation.#graceEndMs, deadlineMs) - performance.now()));
+    const remainingMs = Math.max(
+      1,
+      Math.ceil(Math.min(Cancellation.#graceEndMs, deadlineMs) - performance.now()),
+    );
     const options = {
       breakOnSigint: true,
       displayErrors: false,
-      ...(leftMs < Infinity ? { timeout: leftMs } : {}),
+      ...(remainingMs < Infinity ? { timeout: remainingMs } : {}),
     };
     const suspended = Cancellation.#graceEndMs === Infinity ? [...Cancellation.#open] : [];
     for (const cancellation of suspended)

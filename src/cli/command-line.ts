@@ -15,8 +15,8 @@ Exit codes: 0 valid, 1 invalid, 2 unknown, 3 input error, 4 internal error.`;
 /** Runs the command given by the arguments after `lightcone` and returns its exit code. Internal errors are thrown. */
 export async function execute(args: readonly string[]): Promise<ExitCode> {
   let code: ExitCode = EXIT.valid;
-  const program = createProgram((ended) => {
-    code = ended;
+  const program = createProgram((exitCode) => {
+    code = exitCode;
   });
   try {
     await program.parseAsync(resolveArguments(args), { from: "user" });

@@ -31,7 +31,7 @@ try {
     process.stderr.write("The signal came too late to stop the command: the output is complete.\n");
   // After a signal, exit once the grace period ends even if stdout still has unread output, which would otherwise keep
   // the process alive.
-  void cancellation.reached.then(() =>
+  void cancellation.whenCanceled.then(() =>
     setTimeout(() => process.stdout.writableLength > 0 && exitIncomplete(EXIT.unknown), GRACE_MS).unref(),
   );
 } catch (error) {

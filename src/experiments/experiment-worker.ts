@@ -82,7 +82,7 @@ export interface ExperimentWorker {
 export interface FuzzedScenario {
   readonly title: string;
   readonly engine: string;
-  readonly subject: FuzzTarget;
+  readonly target: FuzzTarget;
 }
 
 /** Creates the worker API. `now` returns wall-clock time in milliseconds. */
@@ -102,12 +102,12 @@ export function createExperimentWorker(now: () => number): ExperimentWorker {
       const endMs = now() + budgetMs;
       return runner.run(batch, { shouldYield: () => now() > endMs });
     },
-    findKeyEvent: (source, { set, seed }, about) =>
-      findKeyEvent(unwrap(parseCombination(source, set)), seed, about),
+    findKeyEvent: (source, { set, seed }, resultName) =>
+      findKeyEvent(unwrap(parseCombination(source, set)), seed, resultName),
     readFuzzTarget(source) {
       const read = parseCombination(source, []);
       return read.ok
-        ? ok({ title: read.value.title, engine: ENGINE, subject: fuzzTargetOf(read.value) })
+        ? ok({ title: read.value.title, engine: ENGINE, target: fuzzTargetOf(read.value) })
         : read;
     },
     runMatrixCell: (store, fault, seed) =>

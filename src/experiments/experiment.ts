@@ -39,7 +39,7 @@ export function fixedExperiment<Job>(rounds: readonly (readonly Job[])[]): Exper
 }
 
 /** Maximum number of runs in one experiment. It guards against a mistyped number. */
-export const MOST_RUNS = 10_000_000;
+export const MAX_EXPERIMENT_RUNS = 10_000_000;
 
 /** Default confidence level of intervals. */
 export const CONFIDENCE = 0.95;

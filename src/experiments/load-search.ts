@@ -17,10 +17,10 @@ export interface LoadSearchPlan {
   /** The scenario's own load. */
   readonly load: number;
   /** Descriptions of the settings that are constant across runs. */
-  readonly held: readonly (readonly [name: string, value: string])[];
+  readonly constants: readonly (readonly [name: string, value: string])[];
   readonly untilUs: number;
   /** Settings that disable all faults. Undefined if some faults are random. */
-  readonly unharmed?: SweepSet;
+  readonly faultFreeSettings?: SweepSet;
 }
 
 export const RECOVERED_CONDITION = parseSearchCondition("recovered");
@@ -44,14 +44,14 @@ export function planLoadSearch(source: SweepSource, range?: string): Result<Load
   const { parameter, load, param } = varied.value;
   const searchRange = rangeOf(load, param, range);
   if (!searchRange.ok) return searchRange;
-  const isDrawn = faults.some(({ entry }) => entry === undefined);
+  const hasRandomFaults = faults.some(({ entry }) => entry === undefined);
   return ok({
     title: scenario.title,
     engine: ENGINE,
     vary: [parameter, searchRange.value],
     set: constantSettings(source.set, scenario.params, [parameter]),
     load,
-    held: [
+    constants: [
       ["fault", faults.map(({ text }) => formatFaultLabel(text)).join(", ")],
       ...scenario.params
         .filter((one) => one !== param && !one.path.startsWith("faults"))
@@ -59,9 +59,9 @@ export function planLoadSearch(source: SweepSource, range?: string): Result<Load
       ...describeServices(scenario),
     ],
     untilUs: scenario.untilUs,
-    ...(isDrawn
+    ...(hasRandomFaults
       ? {}
-      : { unharmed: faults.map(({ entry }) => [`faults[${entry!}].disabled`, "true"] as const) }),
+      : { faultFreeSettings: faults.map(({ entry }) => [`faults[${entry!}].disabled`, "true"] as const) }),
   });
 }
 
@@ -113,7 +113,7 @@ function toPerSecond(perUs: number): number {
 }
 
 /** Describes each service's capacity as a name and a text, such as `orders` and `3 × 4 slots, maxInFlight 130`. */
-function describeServices({ document }: Scenario): LoadSearchPlan["held"] {
+function describeServices({ document }: Scenario): LoadSearchPlan["constants"] {
   return Object.entries(document.services ?? {}).flatMap(([name, { nodes, options }]) => {
     const { concurrency, maxInFlight } = options as {
       readonly concurrency?: number;

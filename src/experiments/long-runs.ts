@@ -49,19 +49,19 @@ export class LongRunCheck {
   readonly #runs: { readonly passed: boolean | undefined; readonly evidence: string | undefined }[] = [];
   #untilUs = 0;
   #isApplicable = true;
-  #skipped: string | undefined;
+  #skipReason: string | undefined;
 
   constructor(expectation: Expectation) {
     this.#expectation = expectation;
   }
 
   /** The number of runs to execute next, or 0 when the check is finished. */
-  get wantedRuns(): number {
+  get nextBatchSize(): number {
     const { length } = this.#runs;
     if (!this.#isApplicable || this.#contradicts()) return 0;
     // The first run shows whether the condition can be checked at all.
     if (length === 0) return 1;
-    const contrary = this.#contrary().length;
+    const contrary = this.#unexpectedRuns().length;
     const isReliable = this.#expectation.kind === "reliable";
     if (!isReliable && contrary < length) return 0;
     const maxRuns = isReliable && contrary > 0 ? MAX_RUNS : MIN_RUNS;
@@ -70,8 +70,8 @@ export class LongRunCheck {
 
   /** The result. Undefined until the check is finished, or if the condition cannot be evaluated in a long run. */
   get result(): LongRunResult | undefined {
-    if (!this.#isApplicable || this.wantedRuns > 0) return undefined;
-    const evidence = this.#contrary()[0]?.evidence;
+    if (!this.#isApplicable || this.nextBatchSize > 0) return undefined;
+    const evidence = this.#unexpectedRuns()[0]?.evidence;
     return {
       untilUs: this.#untilUs,
       passed: this.#count(true),
@@ -85,8 +85,8 @@ export class LongRunCheck {
   }
 
   /** The reason that the check could not run, if its first run was skipped. */
-  get skipped(): string | undefined {
-    return this.#skipped;
+  get skipReason(): string | undefined {
+    return this.#skipReason;
   }
 
   /** Records the result of one long run (a job with `isLong` set). */
@@ -99,14 +99,14 @@ export class LongRunCheck {
     }
     if (longRun === undefined) {
       this.#isApplicable = false;
-      this.#skipped = longRunSkipped;
+      this.#skipReason = longRunSkipped;
       return;
     }
     this.#untilUs = longRun.untilUs;
     this.#runs.push({ passed: outcomeOf(longRun, this.#expectation), evidence });
   }
 
-  #contrary(): readonly { readonly evidence: string | undefined }[] {
+  #unexpectedRuns(): readonly { readonly evidence: string | undefined }[] {
     return this.#runs.filter(({ passed }) => passed !== (this.#expectation.kind !== "fails"));
   }
 
@@ -115,7 +115,8 @@ export class LongRunCheck {
     const { length } = this.#runs;
     // A failure was expected, so only a passing run can show that the failure is temporary. Undecided runs cannot.
     if (expectation.kind === "fails" && this.#count(true) === 0) return false;
-    if (expectation.kind !== "reliable") return length >= MIN_RUNS && this.#contrary().length === length;
+    if (expectation.kind !== "reliable")
+      return length >= MIN_RUNS && this.#unexpectedRuns().length === length;
     const interval = proportionInterval(this.#count(true), length, expectation.confidence);
     return interval !== undefined && interval.high < expectation.probability;
   }
@@ -174,8 +175,8 @@ export const COUNTING_NOTE =
 
 /** Formats the outcomes of long runs, such as "6 of 8 runs of 100s, with 1 undecided". */
 export function formatLongRuns({ passed, runs, undecided, untilUs }: LongRunResult): string {
-  const open = undecided === 0 ? "" : `, with ${undecided} undecided`;
-  return `${passed} of ${pluralize(runs, "run")} of ${formatDuration(untilUs)}${open}`;
+  const undecidedNote = undecided === 0 ? "" : `, with ${undecided} undecided`;
+  return `${passed} of ${pluralize(runs, "run")} of ${formatDuration(untilUs)}${undecidedNote}`;
 }
 
 /** Describes the long runs that checked a recommended setting. */

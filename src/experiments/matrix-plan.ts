@@ -5,12 +5,12 @@ export interface MatrixStore {
   readonly id: string;
   readonly title: string;
   /** A short description of which replicas respond, and when. */
-  readonly about: string;
+  readonly description: string;
   /** The scenario's `cluster.program`. `options` is its `cluster.options` as one line of YAML. */
   readonly program: string;
   readonly options: string;
   /** The target of single-node faults: the initial leader, or the first replica of a leaderless store. */
-  readonly lead: string;
+  readonly leader: string;
   /** How clients choose a replica: the leader, or a fixed replica each in a leaderless store. */
   readonly target: "leader-hint" | "sticky";
 }
@@ -19,7 +19,7 @@ export interface MatrixStore {
 export interface MatrixFault {
   readonly id: string;
   readonly title: string;
-  readonly about: string;
+  readonly description: string;
   /**
    * Returns the entries of the scenario's `faults`, each as one line of YAML. `leader` is the node that single-node
    * faults target. The next field, `clocks`, is the scenario's `cluster.clocks`.
@@ -101,46 +101,47 @@ export const MATRIX_STORES: readonly MatrixStore[] = [
 ];
 
 export const MATRIX_FAULTS: readonly MatrixFault[] = [
-  { id: "none", title: "No fault", about: "No fault is injected.", faults: () => [] },
+  { id: "none", title: "No fault", description: "No fault is injected.", faults: () => [] },
   {
     id: "crash",
     title: "Crash of one",
-    about: "The initial leader (or the first replica, if there is no leader) is down from 3 s to 7 s.",
-    faults: (lead) => [`{ at: 3s, crash: ${lead}, for: 4s }`],
+    description: "The initial leader (or the first replica, if there is no leader) is down from 3 s to 7 s.",
+    faults: (leader) => [`{ at: 3s, crash: ${leader}, for: 4s }`],
   },
   {
     id: "minority",
     title: "Minority cut off",
-    about:
+    description:
       "Two non-leader replicas and one of the four clients are partitioned from the rest from 3 s to 7 s.",
     faults: () => ["{ at: 3s, partition: [[n1, n2, n3, c1, c2, c3], [n4, n5, c4]], for: 4s }"],
   },
   {
     id: "majority",
     title: "Majority cut off",
-    about: "Three of the four clients can reach only the first two of the five replicas from 3 s to 7 s.",
+    description:
+      "Three of the four clients can reach only the first two of the five replicas from 3 s to 7 s.",
     faults: () => ["{ at: 3s, partition: [[n1, n2, c1, c2, c3], [n3, n4, n5, c4]], for: 4s }"],
   },
   {
     id: "one-way",
     title: "One-way cut",
-    about:
+    description:
       "From 3 s to 7 s, messages from the leader (or the first replica) to the other replicas are dropped; it still receives theirs.",
-    faults: (lead) => {
-      const others = ["n1", "n2", "n3", "n4", "n5"].filter((name) => name !== lead);
-      return [`{ at: 3s, cut: { from: ${lead}, to: [${others.join(", ")}] }, for: 4s }`];
+    faults: (leader) => {
+      const others = ["n1", "n2", "n3", "n4", "n5"].filter((name) => name !== leader);
+      return [`{ at: 3s, cut: { from: ${leader}, to: [${others.join(", ")}] }, for: 4s }`];
     },
   },
   {
     id: "slow",
     title: "Slow replica",
-    about: "From 3 s to 7 s everything that the second replica sends takes 100 ms longer.",
+    description: "From 3 s to 7 s everything that the second replica sends takes 100 ms longer.",
     faults: () => ["{ at: 3s, slow-link: [n2, all], add: 100ms, for: 4s }"],
   },
   {
     id: "skew",
     title: "Clock skew",
-    about: "The second replica's clock is 400 ms ahead from the start.",
+    description: "The second replica's clock is 400 ms ahead from the start.",
     faults: () => [],
     clocks: "{ n2: { offset: 400ms } }",
   },
@@ -149,13 +150,13 @@ export const MATRIX_FAULTS: readonly MatrixFault[] = [
 function row(
   id: string,
   title: string,
-  about: string,
+  description: string,
   program: string,
   options: string,
   target: MatrixStore["target"],
-  lead = "n1",
+  leader = "n1",
 ): MatrixStore {
-  return { id, title, about, program, options, target, lead };
+  return { id, title, description, program, options, target, leader };
 }
 
 /** The fault window. Operations that start within it are counted separately. */
@@ -168,13 +169,13 @@ const CLIENTS_UNTIL = "8500ms";
 export function cellScenarioText(store: MatrixStore, fault: MatrixFault): string {
   const clocks = fault.clocks === undefined ? "" : `, clocks: ${fault.clocks}`;
   const faults = fault
-    .faults(store.lead)
+    .faults(store.leader)
     .map((entry) => `\n  - ${entry}`)
     .join("");
   return `lightcone: 2
 title: "${store.title}: ${fault.title.toLowerCase()}"
 concept: consistency
-summary: "${fault.about}"
+summary: "${fault.description}"
 cluster: { nodes: 5, program: ${store.program}, options: ${store.options}, disk: { fsyncLatency: 1ms }${clocks} }
 network: { latency: "lognormal(5ms, 0.4)" }
 workload:

@@ -21,8 +21,8 @@ export interface MatrixCell {
    * The fraction of all operations that succeeded. `availabilityDuringFault` covers only those that started during the
    * fault.
    */
-  readonly answered: number;
-  readonly answeredDuring: number;
+  readonly availability: number;
+  readonly availabilityDuringFault: number;
   readonly latencyP99Ms: number | null;
   /** The fraction of the run's requests that `latencyP99Ms` covers. */
   readonly latencyCoverage: number;
@@ -31,7 +31,7 @@ export interface MatrixCell {
   /** Number of acknowledged writes that are definitely lost at the end, or null if unknown. */
   readonly lost: number | null;
   /** The time to show first: the linearizability violation, or else the start of the fault. */
-  readonly momentUs: number;
+  readonly keyEventUs: number;
 }
 
 /** Runs one cell to completion. The scenarios are built in, so a parse error is a bug. */
@@ -58,13 +58,13 @@ function describeRun(run: Run): Omit<MatrixCell, "store" | "fault" | "text" | "s
     fingerprint,
     verdicts,
     strongest: strongestOf(verdicts),
-    answered: successFraction(operations),
-    answeredDuring: successFraction(during),
+    availability: successFraction(operations),
+    availabilityDuringFault: successFraction(during),
     latencyP99Ms: metrics["latency p99"] ?? null,
     latencyCoverage: covered / Math.max(1, requests),
     writeP50Ms: metrics["write-latency p50"] ?? null,
     lost: metrics["lost-updates"] ?? null,
-    momentUs: violationUs(run, checks) ?? fromUs,
+    keyEventUs: violationUs(run, checks) ?? fromUs,
   };
 }
 
@@ -127,7 +127,9 @@ export function classifyCap(
   )
     return undefined;
   const isConsistent = cellsUnderPartition.every(({ verdicts }) => verdicts["linearizable"] === "valid");
-  const minAvailability = Math.min(...cellsUnderPartition.map(({ answeredDuring }) => answeredDuring));
+  const minAvailability = Math.min(
+    ...cellsUnderPartition.map(({ availabilityDuringFault }) => availabilityDuringFault),
+  );
   const partitioned = isConsistent ? "C" : minAvailability >= MIN_AVAILABILITY ? "A" : "neither";
   const otherwise =
     (faultFree.writeP50Ms ?? 0) > MAX_LOCAL_WRITE_RATIO * (singleNode.writeP50Ms ?? 0) ? "C" : "L";

@@ -27,7 +27,7 @@ export interface Mitigation {
 export interface MitigationSet {
   /** The scenario that the mitigations modify: the requested one or the next lesson's. */
   readonly source: SweepSource;
-  readonly isNext: boolean;
+  readonly isFromNextLesson: boolean;
   /** The scenario's seed. */
   readonly seed: string;
   /** Requests per second. */
@@ -40,9 +40,9 @@ export interface MitigationRun {
   /** The same verdict as in a single run with these settings. */
   readonly recovery: RunResult["recovery"];
   readonly untilUs: number;
-  readonly answered: SuccessesOverTime;
+  readonly successes: SuccessesOverTime;
   /** Number of operations started since the mitigation. `errors` and `retries` cover the same period. */
-  readonly asked: number;
+  readonly operations: number;
   readonly errors: number;
   readonly retries: number;
 }
@@ -61,13 +61,13 @@ export function findMitigations(source: SweepSource, next?: SweepSource): Mitiga
   if (!load.ok) return undefined;
   const common = { seed: scenario.seed, load: load.value.load };
   const own = mitigationsOf(source, scenario, load.value.parameter);
-  if (own.length > 0) return { ...common, source, isNext: false, list: own };
+  if (own.length > 0) return { ...common, source, isFromNextLesson: false, list: own };
   if (next === undefined) return undefined;
-  const same = { ...next, set: [...next.set, [load.value.path, `${common.load}/s`] as const] };
-  const other = parseCombination(same, []);
+  const nextAtSameLoad = { ...next, set: [...next.set, [load.value.path, `${common.load}/s`] as const] };
+  const other = parseCombination(nextAtSameLoad, []);
   if (!other.ok || systemsKey(other.value) !== systemsKey(scenario)) return undefined;
-  const list = mitigationsOf(same, other.value, load.value.parameter);
-  return list.length === 0 ? undefined : { ...common, source: same, isNext: true, list };
+  const list = mitigationsOf(nextAtSameLoad, other.value, load.value.parameter);
+  return list.length === 0 ? undefined : { ...common, source: nextAtSameLoad, isFromNextLesson: true, list };
 }
 
 /** Runs a mitigation to completion. Use the same `seed` for all runs that are compared. */
@@ -88,21 +88,21 @@ export function runMitigation(source: SweepSource, { set, atUs }: Mitigation, se
   });
   while (run.advance({ maxEvents: Infinity }) === "running");
   const { metrics, recovery } = run.result();
-  const [asked, ok, attempts, inFlight] = counts.map((name) => metrics[name] ?? 0) as [
+  const [operations, ok, attempts, inFlight] = counts.map((name) => metrics[name] ?? 0) as [
     number,
     number,
     number,
     number,
   ];
-  const answered = successesOverTime(run.cluster);
-  assert(answered !== undefined, "a metrics-only run must record its operations in bins");
+  const successes = successesOverTime(run.cluster);
+  assert(successes !== undefined, "a metrics-only run must record its operations in bins");
   return {
     recovery,
     untilUs: run.cluster.spec.untilUs,
-    answered,
-    asked,
-    errors: asked - ok - inFlight,
-    retries: Math.max(0, attempts - asked),
+    successes,
+    operations,
+    errors: operations - ok - inFlight,
+    retries: Math.max(0, attempts - operations),
   };
 }
 
@@ -117,7 +117,7 @@ function mitigationsOf(source: SweepSource, scenario: Scenario, load: string): M
     scenario.document.claims?.some(
       (claim) => claim.description === description && /recovered|recovery-time/.test(claim.expect),
     ) ?? false;
-  return scenario.claimsElsewhere
+  return scenario.variantClaims
     .filter(
       ({ description, set }) =>
         set.length > 0 && set.every(([name]) => name !== load) && isRecoveryClaim(description),

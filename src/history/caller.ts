@@ -53,13 +53,13 @@ export function numberProcesses(entries: readonly LocatedEntry[]): {
   }
   const numbers = new Map<string, number>();
   const skipped = new Map<string, SkippedProcess>();
-  let free = 0;
+  let nextNumber = 0;
   const numberOf = (name: string): number => {
     const known = numbers.get(name);
     if (known !== undefined) return known;
-    while (used.has(free)) free++;
-    numbers.set(name, free);
-    return free++;
+    while (used.has(nextNumber)) nextNumber++;
+    numbers.set(name, nextNumber);
+    return nextNumber++;
   };
   const clientEntries: LocatedEntry[] = [];
   for (const entry of entries) {

@@ -40,23 +40,23 @@ export interface Entries {
    */
   readonly hasUnitlessTimes: boolean;
   /** Notes on ignored fields, applied aliases, and keys that appear as both numbers and strings. */
-  readonly unread: readonly string[];
+  readonly notes: readonly string[];
 }
 
 /** Parses entries from text chunks, each of which must end at an entry boundary. Stops at the first syntax error. */
-export function readEntries(pieces: Iterable<string>, file: string, format: EntryFormat): Entries {
+export function readEntries(chunks: Iterable<string>, file: string, format: EntryFormat): Entries {
   let locator = createSourceLocator(file, "");
   const entries: LocatedEntry[] = [];
   const errors: InputError[] = [];
   const skipped = new Map<string, SkippedProcess>();
   const faults: FaultEntry[] = [];
   const steps = new StepColumns();
-  const others = new IgnoredFieldTracker();
+  const ignoredFields = new IgnoredFieldTracker();
   const aliasResolver = new FieldAliasResolver();
   const keyForms = new KeyForms();
   let hasUnitlessTimes = false;
   const onEntry = (raw: RawEntry): void => {
-    const renamed = aliasResolver.apply(raw, locator);
+    const aliasError = aliasResolver.apply(raw, locator);
     const nemesis = nemesisOf(raw);
     if (nemesis !== undefined) {
       const { line } = locator.at(raw.offset);
@@ -64,19 +64,19 @@ export function readEntries(pieces: Iterable<string>, file: string, format: Entr
       return addSkipped(skipped, nemesis, line);
     }
     keyForms.add(raw.fields.key);
-    const read = renamed ?? toEntry(raw, locator);
-    const entry = isInputError(read) ? read : (others.watch(raw, locator) ?? read);
+    const read = aliasError ?? toEntry(raw, locator);
+    const entry = isInputError(read) ? read : (ignoredFields.inspect(raw, locator) ?? read);
     if (!isInputError(entry)) entries.push(storeStepsInColumns(entry, steps, raw.steps));
     else if (errors.length < MAX_ERRORS) errors.push(entry);
     hasUnitlessTimes ||= typeof raw.fields.time === "number" && !Number.isInteger(raw.fields.time);
   };
-  for (const piece of pieces) {
-    locator = createSourceLocator(file, piece, locator.end().line);
+  for (const chunk of chunks) {
+    locator = createSourceLocator(file, chunk, locator.end().line);
     try {
-      READERS[format](piece, onEntry, steps, locator.at(0).line > 1);
+      READERS[format](chunk, onEntry, steps, locator.at(0).line > 1);
     } catch (problem) {
       if (!(problem instanceof HistorySyntaxError)) throw problem;
-      errors.push(syntaxErrorToInputError(problem, locator, piece));
+      errors.push(syntaxErrorToInputError(problem, locator, chunk));
       break;
     }
   }
@@ -86,7 +86,7 @@ export function readEntries(pieces: Iterable<string>, file: string, format: Entr
     skipped: [...skipped.values()],
     faults,
     hasUnitlessTimes: hasUnitlessTimes || aliasResolver.hasUnitlessTimes,
-    unread: [aliasResolver.describe(), others.describe(), keyForms.describe(steps)].filter(
+    notes: [aliasResolver.describe(), ignoredFields.describe(), keyForms.describe(steps)].filter(
       (note) => note !== undefined,
     ),
   };

@@ -27,10 +27,10 @@ const PER_CLIENT_FILES = [/(?:^|\/)operations\.json$/, /^[^/]*\.log$/];
  * matches.
  */
 export function historyFilesOf(paths: readonly string[]): string[] {
-  const whole = COMPLETE_HISTORY_FILES.find((name) => paths.includes(name));
-  if (whole !== undefined) return [whole];
-  for (const part of PER_CLIENT_FILES) {
-    const found = paths.filter((path) => part.test(path)).toSorted();
+  const completeFile = COMPLETE_HISTORY_FILES.find((name) => paths.includes(name));
+  if (completeFile !== undefined) return [completeFile];
+  for (const pattern of PER_CLIENT_FILES) {
+    const found = paths.filter((path) => pattern.test(path)).toSorted();
     if (found.length > 0) return found;
   }
   return [];
@@ -64,13 +64,13 @@ export function readRecordingFromFiles(
     if (!text.ok) return err([text.error]);
     if (text.value.trim() !== "") texts.push({ name, text: text.value });
   }
-  const [beginning] = texts;
-  if (beginning === undefined) return readRecording("", first.name);
-  const format = detectPorcupineFormat(beginning.text);
-  const odd = texts.find(({ text }) => detectPorcupineFormat(text) !== format);
-  if (format === "porcupine-operations" && odd === undefined)
+  const [firstText] = texts;
+  if (firstText === undefined) return readRecording("", first.name);
+  const format = detectPorcupineFormat(firstText.text);
+  const mismatchedText = texts.find(({ text }) => detectPorcupineFormat(text) !== format);
+  if (format === "porcupine-operations" && mismatchedText === undefined)
     return fromPorcupine(parsePorcupine(texts, format));
-  return err([formatMismatchError(odd ?? beginning, beginning, format)]);
+  return err([formatMismatchError(mismatchedText ?? firstText, firstText, format)]);
 }
 
 function formatMismatchError(

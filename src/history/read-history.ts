@@ -235,14 +235,14 @@ function toRecording(
   const orderErrors =
     ordered.errors.length > 0 ? ordered.errors : findOrderErrors(fileName, invoked, ordered);
   if (orderErrors.length > 0) return err(orderErrors.slice(0, MAX_ERRORS));
-  const { entries: marked, because } = markAmbiguousCasFailures(ordered.entries);
+  const { entries: marked, evidence } = markAmbiguousCasFailures(ordered.entries);
   const notes = [
     ...notesOf(read, skipped),
     ...(ordered.isReordered
       ? ["The lines are not in chronological order, so the entries were sorted by time."]
       : []),
     ...(read.hasUnitlessTimes ? [UNITLESS] : []),
-    ...(because === undefined ? [] : [describeAmbiguousCas(because)]),
+    ...(evidence === undefined ? [] : [describeAmbiguousCas(evidence)]),
   ];
   const timed = read.hasUnitlessTimes ? marked.map(withoutTime) : marked;
   return ok({ entries: timed, format, notes, hasClock: true, faults: read.faults });
@@ -253,7 +253,7 @@ export function isEntryFormat(format: HistoryFormat | undefined): format is Entr
 }
 
 function notesOf(read: Entries, skipped: readonly SkippedProcess[]): string[] {
-  return [...[...read.skipped, ...skipped].map(describeSkipped), ...read.unread];
+  return [...[...read.skipped, ...skipped].map(describeSkipped), ...read.notes];
 }
 
 const UNITLESS =

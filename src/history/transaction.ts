@@ -50,9 +50,9 @@ export function formatTransactionSteps(value: Value, includeResults: boolean): s
 }
 
 function formatStep([f, key, value]: MicroOperation, includeResults: boolean): string {
-  const what = `${f} ${toKeyString(key)}`;
-  if (f !== "r") return `${what} ${toKeyString(value)}`;
-  return includeResults ? `${what} = ${formatReadValue(value)}` : what;
+  const label = `${f} ${toKeyString(key)}`;
+  if (f !== "r") return `${label} ${toKeyString(value)}`;
+  return includeResults ? `${label} = ${formatReadValue(value)}` : label;
 }
 
 function formatReadValue(value: Value): string {

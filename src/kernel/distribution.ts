@@ -135,10 +135,10 @@ export function meanUs(distribution: Distribution): number {
 }
 
 function choose(parts: readonly (readonly [number, Distribution])[], random: number): Distribution {
-  let below = 0;
+  let cumulativeWeight = 0;
   for (const [weight, part] of parts) {
-    below += weight;
-    if (random < below) return part;
+    cumulativeWeight += weight;
+    if (random < cumulativeWeight) return part;
   }
   return parts[parts.length - 1]![1];
 }

@@ -7,7 +7,7 @@ export interface QueueSnapshot {
   readonly nowUs: number;
   readonly time: Float64Array;
   readonly sequence: Float64Array;
-  readonly since: Float64Array;
+  readonly scheduledAtUs: Float64Array;
   readonly words: Int32Array;
   readonly payload: readonly unknown[];
 }
@@ -64,7 +64,7 @@ export class EventQueue {
    * The time at which each event was scheduled, in microseconds. A caller that reschedules an event may restore the
    * original value.
    */
-  since: Float64Array;
+  scheduledAtUs: Float64Array;
   kind: Uint8Array;
   node: Uint16Array;
   peer: Uint16Array;
@@ -84,7 +84,7 @@ export class EventQueue {
   #capacity: number;
   #free = NONE;
   /** Index of the first slot that has never been used. */
-  #fresh = 0;
+  #firstUnusedSlot = 0;
   #nextSequence = 0;
 
   #heads = new Int32Array(LEVELS << DIGIT_BITS).fill(NONE);
@@ -107,7 +107,7 @@ export class EventQueue {
     this.#nextSequence = firstSequence;
     this.time = new Float64Array(capacity);
     this.sequence = new Float64Array(capacity);
-    this.since = new Float64Array(capacity);
+    this.scheduledAtUs = new Float64Array(capacity);
     this.kind = new Uint8Array(capacity);
     this.node = new Uint16Array(capacity);
     this.peer = new Uint16Array(capacity);
@@ -127,11 +127,11 @@ export class EventQueue {
   /** Removes all events and resets the time to 0, so that the queue can be reused. */
   clear(firstSequence: number): void {
     this.count = this.nowUs = 0;
-    this.payload.fill(undefined, 0, this.#fresh);
+    this.payload.fill(undefined, 0, this.#firstUnusedSlot);
     this.#nextSequence = firstSequence;
-    this.#bucketOf.fill(FREE, 0, this.#fresh);
+    this.#bucketOf.fill(FREE, 0, this.#firstUnusedSlot);
     this.#free = NONE;
-    this.#fresh = 0;
+    this.#firstUnusedSlot = 0;
     this.#heads.fill(NONE);
     this.#sizes.fill(0);
     this.#levelMask = 0;
@@ -155,10 +155,10 @@ export class EventQueue {
     cause: number,
     payload: unknown,
   ): number {
-    const slot = this.#take();
+    const slot = this.#allocateSlot();
     this.time[slot] = timeUs;
     this.sequence[slot] = this.#nextSequence++;
-    this.since[slot] = this.nowUs;
+    this.scheduledAtUs[slot] = this.nowUs;
     this.kind[slot] = kind;
     this.node[slot] = node;
     this.peer[slot] = peer;
@@ -172,10 +172,10 @@ export class EventQueue {
 
   /** Like `schedule`, but with an explicit sequence number, for events whose tie-breaking order is predetermined. */
   scheduleRanked(timeUs: number, sequence: number, fields: EventFields): number {
-    const slot = this.#take();
+    const slot = this.#allocateSlot();
     this.time[slot] = timeUs;
     this.sequence[slot] = sequence;
-    this.since[slot] = this.nowUs;
+    this.scheduledAtUs[slot] = this.nowUs;
     this.kind[slot] = fields.kind;
     this.node[slot] = fields.node;
     this.peer[slot] = fields.peer;
@@ -212,13 +212,13 @@ export class EventQueue {
 
   /** Cancels a pending event. The caller must ensure that `slot` still holds it. */
   cancel(slot: number): void {
-    this.#withdraw(slot);
+    this.#remove(slot);
     this.release(slot);
   }
 
   /** Moves a pending event to another time, no earlier than `nowUs`. Its slot and sequence number are unchanged. */
   postpone(slot: number, timeUs: number): void {
-    this.#withdraw(slot);
+    this.#remove(slot);
     this.time[slot] = timeUs;
     this.#insert(slot, timeUs);
   }
@@ -238,10 +238,10 @@ export class EventQueue {
   }
 
   /** Returns the pending slots that satisfy `isWanted`, in pop order. */
-  waiting(isWanted: (slot: number) => boolean = () => true): number[] {
+  pendingSlots(predicate: (slot: number) => boolean = () => true): number[] {
     const slots: number[] = [];
     this.forEachPending((slot) => {
-      if (isWanted(slot)) slots.push(slot);
+      if (predicate(slot)) slots.push(slot);
     });
     return slots.sort((a, b) => this.time[a]! - this.time[b]! || this.sequence[a]! - this.sequence[b]!);
   }
@@ -267,7 +267,7 @@ export class EventQueue {
       nowUs: this.nowUs,
       time: Float64Array.from(slots, (slot) => this.time[slot]!),
       sequence: Float64Array.from(slots, (slot) => this.sequence[slot]!),
-      since: Float64Array.from(slots, (slot) => this.since[slot]!),
+      scheduledAtUs: Float64Array.from(slots, (slot) => this.scheduledAtUs[slot]!),
       words,
       payload: slots.map((slot) => this.payload[slot]),
     };
@@ -290,12 +290,12 @@ export class EventQueue {
         cause: words[index * WORDS + 5]! >>> 0,
         payload: snapshot.payload[index],
       });
-      queue.since[slot] = snapshot.since[index]!;
+      queue.scheduledAtUs[slot] = snapshot.scheduledAtUs[index]!;
     }
     return queue;
   }
 
-  #withdraw(slot: number): void {
+  #remove(slot: number): void {
     const bucket = this.#bucketOf[slot]!;
     assert(bucket !== FREE, STALE_SLOT);
     this.count--;
@@ -390,7 +390,7 @@ export class EventQueue {
       const bucket = (level << DIGIT_BITS) | digit;
       const size = this.#sizes[bucket]!;
       const first = this.#heads[bucket]!;
-      this.#empty(bucket);
+      this.#clearBucket(bucket);
       this.#raiseFloor(level, digit);
       if (size <= DRAIN_LIMIT || level === 0) {
         this.#drain(first, size);
@@ -493,10 +493,10 @@ export class EventQueue {
     if (next !== NONE) this.#previous[next] = previous;
     if (previous !== NONE) this.#next[previous] = next;
     else this.#heads[bucket] = next;
-    if (--this.#sizes[bucket]! === 0) this.#empty(bucket);
+    if (--this.#sizes[bucket]! === 0) this.#clearBucket(bucket);
   }
 
-  #empty(bucket: number): void {
+  #clearBucket(bucket: number): void {
     const level = bucket >> DIGIT_BITS;
     this.#heads[bucket] = NONE;
     this.#sizes[bucket] = 0;
@@ -504,14 +504,14 @@ export class EventQueue {
     if (this.#digitMasks[level] === 0) this.#levelMask &= ~(1 << level);
   }
 
-  #take(): number {
+  #allocateSlot(): number {
     const slot = this.#free;
     if (slot !== NONE) {
       this.#free = this.#next[slot]!;
       return slot;
     }
-    if (this.#fresh === this.#capacity) this.#grow();
-    return this.#fresh++;
+    if (this.#firstUnusedSlot === this.#capacity) this.#grow();
+    return this.#firstUnusedSlot++;
   }
 
   #grow(): void {
@@ -519,7 +519,7 @@ export class EventQueue {
     const to = from * 2;
     this.time = copyInto(this.time, new Float64Array(to));
     this.sequence = copyInto(this.sequence, new Float64Array(to));
-    this.since = copyInto(this.since, new Float64Array(to));
+    this.scheduledAtUs = copyInto(this.scheduledAtUs, new Float64Array(to));
     this.kind = copyInto(this.kind, new Uint8Array(to));
     this.node = copyInto(this.node, new Uint16Array(to));
     this.peer = copyInto(this.peer, new Uint16Array(to));

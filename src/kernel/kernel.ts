@@ -49,13 +49,16 @@ export class Kernel {
     seed: string,
     level: TraceLevel,
     firstSequence = 0,
-    { used, isAlike = false }: { readonly used?: Kernel | undefined; readonly isAlike?: boolean } = {},
+    {
+      previous,
+      reuseStreams = false,
+    }: { readonly previous?: Kernel | undefined; readonly reuseStreams?: boolean } = {},
   ): Kernel {
-    let queue = used?.queue;
+    let queue = previous?.queue;
     if (queue?.capacity === QUEUE_CAPACITY) queue.clear(firstSequence);
     else queue = new EventQueue(QUEUE_CAPACITY, firstSequence);
-    let streams = isAlike ? used?.streams : undefined;
-    if (streams?.areFew === true) streams.reseed(seed);
+    let streams = reuseStreams ? previous?.streams : undefined;
+    if (streams?.isReusable === true) streams.reseed(seed);
     else streams = new RandomStreams(seed);
     return new Kernel(seed, queue, streams, new Trace(level), createDigest());
   }

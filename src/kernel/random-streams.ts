@@ -47,7 +47,7 @@ export class RandomStreams {
    * Whether there are few enough streams for the next run to reseed and reuse them. With many streams, it is cheaper
    * for that run to create only the ones it needs.
    */
-  get areFew(): boolean {
+  get isReusable(): boolean {
     return this.#entries.size <= MAX_REUSED_STREAMS;
   }
 

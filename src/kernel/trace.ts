@@ -146,12 +146,12 @@ export class Trace {
       if (chunk.waitUs) columns.waitUs.set(chunk.waitUs.subarray(offset, offset + run), done);
       for (let at = offset * WORDS; at < (offset + run) * WORDS; at += WORDS, done++) {
         const nodes = chunk.words[at]!;
-        const what = chunk.words[at + 2]!;
+        const kindAndTag = chunk.words[at + 2]!;
         columns.node[done] = nodes;
         columns.peer[done] = nodes >>> 16;
         columns.cause[done] = chunk.words[at + 1]!;
-        columns.kind[done] = what;
-        columns.tag[done] = what >>> 8;
+        columns.kind[done] = kindAndTag;
+        columns.tag[done] = kindAndTag >>> 8;
       }
     }
     return columns;
@@ -198,11 +198,11 @@ export class Trace {
  * Creates a chunk. If payloads are recorded, their array is preallocated, because growing it took a tenth of the run
  * time in the fastest simulations.
  */
-function createChunk(keepsPayloads: boolean): Chunk {
+function createChunk(recordsPayloads: boolean): Chunk {
   return {
     timeUs: new Float64Array(CHUNK_SIZE),
     words: new Int32Array(CHUNK_SIZE * WORDS),
-    payload: keepsPayloads ? new Array<unknown>(CHUNK_SIZE) : [],
+    payload: recordsPayloads ? new Array<unknown>(CHUNK_SIZE) : [],
   };
 }
 

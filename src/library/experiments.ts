@@ -8,7 +8,7 @@ import {
   conditionSettings,
   CONFIDENCE,
   createInlineExecutor,
-  MOST_RUNS,
+  MAX_EXPERIMENT_RUNS,
   parseRange,
   planOptimization,
   planThreshold,
@@ -132,7 +132,7 @@ export interface OptimizeResult extends ExperimentResult, Omit<OptimizeSearchRes
   readonly tried: readonly WithParameters<EvaluatedSetting>[];
 }
 
-export const runCountSchema = z.int().min(1).max(MOST_RUNS);
+export const runCountSchema = z.int().min(1).max(MAX_EXPERIMENT_RUNS);
 const probabilitySchema = z.number().min(0.01).max(0.99);
 const varySchema = z.record(
   z.string(),
@@ -205,11 +205,11 @@ export async function findThreshold(
   const condition = parseSearchCondition(parsed.condition);
   return withScenario(scenario, parsed, function* (source) {
     checkSettings(source, { varied: [parameter], reserved: { ...RESERVED_SEED, ...RESERVED_BY_CONDITION } });
-    const question = { ...parsed, vary: [parameter, range.value] as const, set: source.set };
+    const searchOptions = { ...parsed, vary: [parameter, range.value] as const, set: source.set };
     const measured = { ...source, set: [...source.set, ...conditionSettings(condition)] };
-    const planned = planThreshold(measured, condition, question);
+    const planned = planThreshold(measured, condition, searchOptions);
     const { plan } = unwrap(
-      planned.ok ? planned : err(asThresholdErrors(planned.error, question, condition)),
+      planned.ok ? planned : err(asThresholdErrors(planned.error, searchOptions, condition)),
     );
     const search = new ThresholdSearch(plan);
     const warnings = yield* runScenarioJobs(search, measured, parsed);

@@ -97,11 +97,11 @@ export async function fuzz(scenario: ScenarioInput, options: FuzzOptions = {}): 
       ...RESERVED_BY_FUZZ,
       seed: "each trial has its own seed; use the seed option to change the seed of the search",
     };
-    const subject = fuzzTargetOf(parseSource(source, { reserved }));
-    const properties = propertiesToFuzz(subject);
+    const target = fuzzTargetOf(parseSource(source, { reserved }));
+    const properties = propertiesToFuzz(target);
     if (!properties.ok) throw invalid(source.file, properties.error);
     const search = new Fuzzer({
-      subject,
+      target,
       seed: parsed.seed,
       runs: parsed.maxRuns,
       keepsGoing: parsed.keepGoing,
@@ -114,7 +114,7 @@ export async function fuzz(scenario: ScenarioInput, options: FuzzOptions = {}): 
       ...(why === undefined ? { verdict: hasFailed ? "invalid" : "valid" } : { verdict: "unknown", why }),
       runs: result.runs,
       properties: properties.value,
-      skippedChecks: Object.fromEntries(subject.skippedChecks),
+      skippedChecks: Object.fromEntries(target.skippedChecks),
       failures: result.failures.map(toCounterexample),
     };
   });
@@ -144,12 +144,12 @@ export async function modelCheck(
   );
   return withScenario(scenario, parsed, function* (source) {
     const loaded = parseSource(source);
-    const exploration = new ModelChecker(loaded);
+    const checker = new ModelChecker(loaded);
     const limits = { states: parsed.maxStates, bytes: loaded.limits.memoryBytes };
-    let ended;
-    while ((ended = exploration.advanceWithin(limits)) === undefined) yield;
-    const result = exploration.finish(ended);
-    const { counterexample } = exploration;
+    let stopReason;
+    while ((stopReason = checker.advanceWithin(limits)) === undefined) yield;
+    const result = checker.finish(stopReason);
+    const { counterexample } = checker;
     return {
       verdict: modelCheckVerdict(result),
       ...result,

@@ -215,38 +215,38 @@ export function findAlertFirings(
 export class BurnRateMonitor {
   /** The firings so far, in time order. */
   readonly firings: Firing[] = [];
-  readonly #answers: ResponseCounts;
+  readonly #responses: ResponseCounts;
   readonly #objective: number;
   readonly #priorRate: PriorRate;
   /** The index in `firings` of each alert that is currently firing. */
-  readonly #on = new Map<BurnAlert, number>();
-  #seen = 0;
+  readonly #activeFirings = new Map<BurnAlert, number>();
+  #processedRows = 0;
 
   constructor(responses: ResponseCounts, objective: number, priorRate: PriorRate) {
     this.#priorRate = priorRate;
-    this.#answers = responses;
+    this.#responses = responses;
     this.#objective = objective;
   }
 
   /** Processes the rows added since the last call. */
   extend(): void {
-    for (; this.#seen < this.#answers.timesUs.length; this.#seen++)
-      for (const alert of BURN_ALERTS) this.#evaluate(alert, this.#seen);
+    for (; this.#processedRows < this.#responses.timesUs.length; this.#processedRows++)
+      for (const alert of BURN_ALERTS) this.#evaluate(alert, this.#processedRows);
   }
 
   #evaluate(alert: BurnAlert, at: number): void {
-    const timeUs = this.#answers.timesUs[at]!;
+    const timeUs = this.#responses.timesUs[at]!;
     const limit = alert.burnRate * (1 - this.#objective);
-    const priorPerUs = this.#priorRate(this.#answers, at);
+    const priorPerUs = this.#priorRate(this.#responses, at);
     const isFiring = [alert.longUs, alert.shortUs].every(
-      (spanUs) => failureRatio(this.#answers, at, spanUs, priorPerUs) >= limit,
+      (spanUs) => failureRatio(this.#responses, at, spanUs, priorPerUs) >= limit,
     );
-    const firingIndex = this.#on.get(alert);
+    const firingIndex = this.#activeFirings.get(alert);
     if (isFiring && firingIndex === undefined) {
-      this.#on.set(alert, this.firings.length);
+      this.#activeFirings.set(alert, this.firings.length);
       this.firings.push({ alert, fromUs: timeUs, toUs: Infinity });
     } else if (!isFiring && firingIndex !== undefined) {
-      this.#on.delete(alert);
+      this.#activeFirings.delete(alert);
       this.firings[firingIndex] = { ...this.firings[firingIndex]!, toUs: timeUs };
     }
   }

@@ -29,7 +29,7 @@ export {
   blockedByOutage,
   findSignalNormalAt,
   describeOnset,
-  describeRespite,
+  describeHealthyPeriod,
   findSilence,
   inconclusive,
   normalSince,

@@ -4,7 +4,7 @@ import { hasDefiniteResult } from "../history/index.ts";
 
 /** Operation counts by outcome, as plain data. `started - ok - fail - info` operations are still in flight. */
 export interface OperationCounts {
-  begun: number;
+  started: number;
   ok: number;
   fail: number;
   info: number;
@@ -18,7 +18,7 @@ export type CountsByKind = Map<string, OperationCounts>;
 type Entry = Pick<RecordedEntry, "type" | "f" | "error">;
 
 function createCounts(): OperationCounts {
-  return { begun: 0, ok: 0, fail: 0, info: 0, latency: createHistogram() };
+  return { started: 0, ok: 0, fail: 0, info: 0, latency: createHistogram() };
 }
 
 /** Counts a history entry. `latencyUs` is the time since the invocation, or 0 for the invocation itself. */
@@ -26,7 +26,7 @@ export function countEntry(counts: CountsByKind, entry: Entry, latencyUs: number
   const { type, f } = entry;
   let kind = counts.get(f);
   if (kind === undefined) counts.set(f, (kind = createCounts()));
-  if (type === "invoke") kind.begun++;
+  if (type === "invoke") kind.started++;
   else if (type === "ok") kind.ok++;
   else if (type === "fail") kind.fail++;
   else kind.info++;
@@ -41,7 +41,7 @@ export function sumCounts(counts: ReadonlyMap<string, OperationCounts>, f?: stri
 }
 
 function addTo(sum: OperationCounts, one: OperationCounts): void {
-  sum.begun += one.begun;
+  sum.started += one.started;
   sum.ok += one.ok;
   sum.fail += one.fail;
   sum.info += one.info;

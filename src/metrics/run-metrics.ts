@@ -16,7 +16,7 @@ export interface TallyScope {
 
 /** The counts for the operations that a scope selects, regardless of when they completed. */
 export interface Tally {
-  readonly part: TallyScope;
+  readonly scope: TallyScope;
   readonly counts: CountsByKind;
   requests: RequestCounts;
 }
@@ -92,13 +92,13 @@ export class RunMetrics implements Observer {
   #lastStartUs = Infinity;
 
   /** @param groups - Client group of each node, for the request log. Nodes without an entry form the group "". */
-  constructor(parts: readonly TallyScope[] = [], groups: readonly string[] = []) {
+  constructor(scopes: readonly TallyScope[] = [], groups: readonly string[] = []) {
     this.#groups = groups;
-    const all: readonly TallyScope[] = [{ fromUs: 0, toUs: Infinity }, ...parts];
+    const all: readonly TallyScope[] = [{ fromUs: 0, toUs: Infinity }, ...scopes];
     this.tallies = all
       .filter((part, index) => all.findIndex((other) => isSameScope(part, other)) === index)
-      .map((part) => ({
-        part,
+      .map((scope) => ({
+        scope,
         counts: new Map(),
         requests: {
           started: 0,
@@ -117,15 +117,15 @@ export class RunMetrics implements Observer {
    * start by `lastStartUs`.
    */
   forRequestsUntil(lastStartUs: number): RunMetrics {
-    const parts = this.tallies.map(({ part }) => part);
-    const metrics = new RunMetrics(parts, this.#groups);
+    const scopes = this.tallies.map(({ scope }) => scope);
+    const metrics = new RunMetrics(scopes, this.#groups);
     metrics.#lastStartUs = lastStartUs;
     return metrics;
   }
 
   /** Returns the tally for a scope, or undefined if the scope was not registered before the run. */
   tallyOf(wanted: TallyScope): Tally | undefined {
-    return this.tallies.find(({ part }) => isSameScope(part, wanted));
+    return this.tallies.find(({ scope }) => isSameScope(scope, wanted));
   }
 
   onEntry(timeUs: number, client: NodeId, entry: Entry): void {
@@ -145,8 +145,8 @@ export class RunMetrics implements Observer {
     const latencyUs = timeUs - invokedUs;
     // An indexed loop, because an iterator would cost as much as the counting itself.
     for (let index = 0; index < this.tallies.length; index++) {
-      const { part, counts } = this.tallies[index]!;
-      if (invokedUs <= this.#lastStartUs && includes(part, client, invokedUs))
+      const { scope, counts } = this.tallies[index]!;
+      if (invokedUs <= this.#lastStartUs && includes(scope, client, invokedUs))
         countEntry(counts, entry, latencyUs);
     }
     const { update } = entry;
@@ -173,12 +173,12 @@ export class RunMetrics implements Observer {
     else recordEnd(series, startUs, timeUs, hasSucceeded);
     if (startUs > this.#lastStartUs) return;
     for (let index = 0; index < this.tallies.length; index++) {
-      const { part, requests } = this.tallies[index]!;
-      if (!isStart && includes(part, client, timeUs)) {
+      const { scope, requests } = this.tallies[index]!;
+      if (!isStart && includes(scope, client, timeUs)) {
         requests.ended++;
         if (hasSucceeded) requests.completed++;
       }
-      if (!includes(part, client, startUs)) continue;
+      if (!includes(scope, client, startUs)) continue;
       if (isStart) requests.started++;
       else if (hasSucceeded) countSuccess(requests, timeUs - startUs, entry);
       else requests.failed++;

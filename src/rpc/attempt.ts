@@ -16,7 +16,7 @@ export function sendPlainAttempt(
   const { tenant, priority } = call.origin ?? caller.options;
   const remainingUs = call.sinceUs + deadlineUs - nowUs;
   if (call.attempts > 0) {
-    (call.earlier ??= []).push({ sentUs: call.sentUs, pausedUs: call.pausedUs });
+    (call.earlierAttempts ??= []).push({ sentUs: call.sentUs, pausedUs: call.pausedUs });
     caller.resent++;
   }
   call.sentUs = nowUs;
@@ -48,9 +48,9 @@ export function recordCallResponse(call: Call, response: ClientResponse, nowUs: 
   call.isStateless = isStateless === true;
   const arrivedUs = arrivalUs(response, nowUs);
   if (spent !== undefined) {
-    if (number < call.attempts) Object.assign(call, call.earlier![number - 1]);
+    if (number < call.attempts) Object.assign(call, call.earlierAttempts![number - 1]);
   } else if (call.sentUs > arrivedUs) {
-    const matched = call.earlier!.findLast(({ sentUs }) => sentUs <= arrivedUs);
+    const matched = call.earlierAttempts!.findLast(({ sentUs }) => sentUs <= arrivedUs);
     Object.assign(call, matched);
   }
 }
@@ -71,9 +71,9 @@ export function backOff(caller: RpcClient, slot: number, call: Call, route: Rout
   const { retry, backoffUs } = caller.options;
   caller.hasNeededRetry = true;
   if (!retry) return abandonCall(caller, slot, call, "no-leader", route);
-  const factor = Math.min(16, 1 << Math.min(call.waits, 4));
+  const factor = Math.min(16, 1 << Math.min(call.backoffs, 4));
   caller.hasBackedOff = true;
-  call.waits++;
+  call.backoffs++;
   call.hops = 0;
   call.pausedSinceUs = route.ctx.monotonicTime();
   route.ctx.cancelTimer("timeout", slot);
@@ -106,7 +106,7 @@ export function endCall(
   route: Route,
 ): CallResult {
   route.ctx.cancelTimer("timeout", slot);
-  if (call.waits > 0) route.ctx.cancelTimer("backoff", slot);
+  if (call.backoffs > 0) route.ctx.cancelTimer("backoff", slot);
   caller.calls.delete(slot);
   if (type === "info") caller.tokens.delete(slot);
   else caller.idle.push(slot);

@@ -44,7 +44,7 @@ export interface Call extends Operation, Omit<CallOptions, "node"> {
   attempts: number;
   /** The number of redirects followed and unreachable nodes skipped since the last backoff. */
   hops: number;
-  waits: number;
+  backoffs: number;
   /**
    * The send time of the latest attempt, in microseconds on the monotonic clock. Once a response arrives, it is the
    * send time of the attempt that the response belongs to.
@@ -57,12 +57,12 @@ export interface Call extends Operation, Omit<CallOptions, "node"> {
   pausedUs: number;
   pausedSinceUs: number;
   /** The time spent queued for the bulkhead, in microseconds. */
-  pooledUs: number;
+  poolWaitUs: number;
   /**
    * The timing of earlier attempts, oldest first, retained because they may still receive a response. With a policy,
    * only failed attempts are listed.
    */
-  earlier: AttemptTiming[] | undefined;
+  earlierAttempts: AttemptTiming[] | undefined;
   /** The timing data from the response. */
   timing: Pick<ClientResponse, "spent" | "queuedUs" | "cpuUs"> | undefined;
   /** See `ClientResponse.isStateless`. */

@@ -27,7 +27,7 @@ export interface Downstream {
   readonly to: string;
   readonly caller: RpcClient;
   /** Maps the session slot of each call to the handle of its upstream request. */
-  readonly madeFor: number[];
+  readonly upstreamHandles: number[];
 }
 
 export function createDownstream(
@@ -47,8 +47,8 @@ export function createDownstream(
     ...(policy === undefined ? {} : { policy, canCancel: ctx.cancels(to) }),
   };
   const caller = createRpcClient(options, ctx.resolve(to), ctx.monotonicTime());
-  caller.begun = initialCallId(ctx.monotonicTime());
-  return { to, caller, madeFor: [] };
+  caller.started = initialCallId(ctx.monotonicTime());
+  return { to, caller, upstreamHandles: [] };
 }
 
 /** Calls a downstream system on behalf of an upstream request, passing on the request's context if it has one. */
@@ -60,11 +60,11 @@ export function callDownstream(
   origin: RequestContext | undefined,
   ctx: Context,
 ): void {
-  const { caller, madeFor } = downstreams[index]!;
+  const { caller, upstreamHandles } = downstreams[index]!;
   const isReadOnly = operation.f === "read";
   const callOptions = { isReadOnly, isDrawn: false, node: ctx.random(), jitter: ctx.random(), origin };
   const session = beginCall(caller, operation, callOptions, routeTo(downstreams, index, ctx));
-  madeFor[slotOf(caller, session)] = place;
+  upstreamHandles[slotOf(caller, session)] = place;
 }
 
 /** Handles a downstream response. Returns undefined if it does not end a call. */
@@ -134,15 +134,17 @@ export function callsInProgress(downstreams: readonly Downstream[]): PendingUpda
 
 /** A finished call and the handle of its upstream request. */
 export interface DownstreamResult {
-  readonly place: number;
+  readonly handle: number;
   readonly call: CallResult;
 }
 
 function toDownstreamResult(
-  { caller, madeFor }: Downstream,
+  { caller, upstreamHandles }: Downstream,
   ended: CallResult | undefined,
 ): DownstreamResult | undefined {
-  return ended === undefined ? undefined : { place: madeFor[slotOf(caller, ended.session)]!, call: ended };
+  return ended === undefined
+    ? undefined
+    : { handle: upstreamHandles[slotOf(caller, ended.session)]!, call: ended };
 }
 
 function slotOf({ options }: RpcClient, session: number): number {

@@ -25,12 +25,12 @@ export function createLatencyBreakdown(queueUs = 0): LatencyBreakdown {
 /** Adds the latency of a call that completed at `nowUs`. */
 export function addCallLatency(
   sum: LatencyBreakdown,
-  { sinceUs, sentUs, pausedUs, pooledUs, timing }: Call,
+  { sinceUs, sentUs, pausedUs, poolWaitUs, timing }: Call,
   nowUs: number,
 ): void {
   sum[LATENCY_COMPONENT.backoff]! += pausedUs;
-  sum[LATENCY_COMPONENT["pool-wait"]]! += pooledUs;
-  sum[LATENCY_COMPONENT.retry]! += sentUs - sinceUs - pausedUs - pooledUs;
+  sum[LATENCY_COMPONENT["pool-wait"]]! += poolWaitUs;
+  sum[LATENCY_COMPONENT.retry]! += sentUs - sinceUs - pausedUs - poolWaitUs;
   addRoundTrip(sum, nowUs - sentUs, timing);
 }
 

@@ -19,16 +19,16 @@ export interface UnknownPreset {
  */
 export function findPreset<P extends Versioned>(
   presets: Readonly<Record<string, P>>,
-  wanted: string,
+  requested: string,
 ): P | UnknownPreset {
-  const [name = "", version] = wanted.split("@");
+  const [name = "", version] = requested.split("@");
   const preset = Object.hasOwn(presets, name) ? presets[name] : undefined;
   if (preset === undefined)
-    return { found: wanted, problem: `unknown preset "${name}"`, accepted: Object.keys(presets) };
+    return { found: requested, problem: `unknown preset "${name}"`, accepted: Object.keys(presets) };
   if (version === undefined || preset.versions.some((one) => `${one}.`.startsWith(`${version}.`)))
     return preset;
   const accepted = preset.versions.map((one) => `${name}@${one}`);
-  return { found: wanted, problem: `unknown version ${version} of ${name}`, accepted };
+  return { found: requested, problem: `unknown version ${version} of ${name}`, accepted };
 }
 
 /** Merges two sets of settings, with the second taking precedence. Nested objects are merged one level deep. */

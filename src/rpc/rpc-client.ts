@@ -74,7 +74,7 @@ export interface RpcClientOptions {
 export interface RpcClient {
   options: RpcClientOptions;
   /** The number of calls started. It is also the id of the latest call, so ids increase within every session. */
-  begun: number;
+  started: number;
   /** The number of attempts after the first of each call, including those that follow a redirect. Counted when sent. */
   resent: number;
   /** The number of read attempts sent. */
@@ -136,7 +136,7 @@ export function createRpcClient(
 ): RpcClient {
   const caller: RpcClient = {
     options,
-    begun: 0,
+    started: 0,
     resent: 0,
     readsSent: 0,
     timely: 0,
@@ -172,7 +172,7 @@ export function beginCall(
   const nowUs = route.ctx.monotonicTime();
   // This is a hot path. Listing the fields is about 100 times faster than an object spread.
   const call: Call = {
-    id: ++caller.begun,
+    id: ++caller.started,
     f,
     key,
     value,
@@ -184,12 +184,12 @@ export function beginCall(
     node: firstNode(caller, route, isReadOnly, callOptions.node),
     attempts: 0,
     hops: 0,
-    waits: 0,
+    backoffs: 0,
     sentUs: nowUs,
     pausedUs: 0,
     pausedSinceUs: 0,
-    pooledUs: 0,
-    earlier: undefined,
+    poolWaitUs: 0,
+    earlierAttempts: undefined,
     timing: undefined,
     isStateless: false,
     origin,

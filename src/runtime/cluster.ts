@@ -57,7 +57,7 @@ export interface ClusterSpec {
    * The gauges to track at every event, not only at samples. Applies only if all measures are sampled. Does not affect
    * the run.
    */
-  readonly trackedLevels?: readonly TrackedGauge[];
+  readonly trackedGauges?: readonly TrackedGauge[];
 }
 
 /**
@@ -75,7 +75,7 @@ export interface Checkpoint {
   readonly recorded: RecorderCheckpoint;
   readonly conditionCount: number;
   readonly samples: SavedSamples;
-  readonly standstill: LivelockCheckpoint;
+  readonly livelock: LivelockCheckpoint;
 }
 
 /**
@@ -101,7 +101,7 @@ export class Cluster {
   /** Aggregates metrics when the history is not recorded. Undefined if it is. */
   readonly observer: Observer | undefined;
   /** Whether any invariant is being checked. */
-  readonly isWatched: boolean;
+  readonly checksInvariants: boolean;
   /** The number of IDs assigned to faults so far. A network fault's `Condition` uses the same ID. */
   conditionCount = 0;
 
@@ -130,10 +130,10 @@ export class Cluster {
     this.#groups = template === undefined ? new Groups(spec.nodes) : template.#groups;
     this.nodes = this.#createNodes(streamSource);
     this.contexts = this.nodes.map(({ context }) => context);
-    this.samples = new Samples(this.nodes, spec.sampling, spec.trackedLevels);
+    this.samples = new Samples(this.nodes, spec.sampling, spec.trackedGauges);
     this.network = streamSource?.network ?? new Network(spec.network, kernel.streams, namesOf(spec));
     this.monitors = new Monitors(spec, this.#names, template?.monitors);
-    this.isWatched = this.monitors.count > 0;
+    this.checksInvariants = this.monitors.count > 0;
   }
 
   /**
@@ -157,11 +157,11 @@ export class Cluster {
     level: TraceLevel,
     { used, recording }: { readonly used?: Cluster; readonly recording?: Recording } = {},
   ): Cluster {
-    const template = used !== undefined && isAlike(used.spec, spec) ? used : undefined;
+    const template = used !== undefined && hasSameStructure(used.spec, spec) ? used : undefined;
     template?.network.reset();
     const kernel = Kernel.create(seed, level, FAULT_SEQUENCES, {
-      used: used?.kernel,
-      isAlike: template !== undefined,
+      previous: used?.kernel,
+      reuseStreams: template !== undefined,
     });
     const cluster = new Cluster(spec, kernel, recording, template);
     planFaults(cluster, -1);
@@ -200,7 +200,7 @@ export class Cluster {
     cluster.recorder.restore(checkpoint.recorded);
     cluster.conditionCount = checkpoint.conditionCount;
     cluster.samples.restore(checkpoint.samples);
-    cluster.#livelockDetector.restore(checkpoint.standstill, checkpoint.events);
+    cluster.#livelockDetector.restore(checkpoint.livelock, checkpoint.events);
     registerAll(cluster);
     replanFaults(cluster, checkpoint.timeUs);
     return cluster;
@@ -218,7 +218,7 @@ export class Cluster {
 
   /** The number of events at the current virtual time. Updated only periodically. */
   get eventsAtCurrentTime(): number {
-    return this.#livelockDetector.atOnce;
+    return this.#livelockDetector.eventsAtCurrentTime;
   }
 
   get history(): AppendList<RecordedEntry> {
@@ -247,8 +247,8 @@ export class Cluster {
     const { kernel, samples } = this;
     while (kernel.events < maxEvents) {
       if (dispatchNextEvent(this, Math.min(limitUs, samples.horizonUs))) {
-        samples.levels?.afterEvent(this.nowUs);
-        if (kernel.events >= this.#livelockDetector.nextLook)
+        samples.gauges?.afterEvent(this.nowUs);
+        if (kernel.events >= this.#livelockDetector.nextCheckAt)
           this.#livelockDetector.checkProgress(kernel.events, this.nowUs);
         continue;
       }
@@ -288,7 +288,7 @@ export class Cluster {
       recorded: this.recorder.checkpoint(),
       conditionCount: this.conditionCount,
       samples: this.samples.checkpoint(),
-      standstill: this.#livelockDetector.checkpoint(),
+      livelock: this.#livelockDetector.checkpoint(),
     };
   }
 
@@ -341,7 +341,7 @@ export class Cluster {
 
   /** Checks a replica's state against its group's invariants after an event. */
   checkInvariants(node: Node): void {
-    if (node.isReplica && this.isWatched) this.monitors.check(node, this.kernel);
+    if (node.isReplica && this.checksInvariants) this.monitors.check(node, this.kernel);
   }
 
   send(from: NodeId, to: NodeId, message: Message): void {
@@ -376,11 +376,11 @@ export class Cluster {
 
   #invalidSendError(from: NodeId, to: NodeId, message: Message): Error {
     const program = this.nodes[from]!.program.name;
-    const what =
+    const problem =
       this.nodes[to] === undefined
         ? `to node ${to}, which does not exist`
         : "without declaring it in `messages`";
-    return new Error(`program ${program} sends ${message.kind} ${what}`);
+    return new Error(`program ${program} sends ${message.kind} ${problem}`);
   }
 }
 
@@ -392,6 +392,6 @@ function namesOf({ nodes }: ClusterSpec): string[] {
  * Returns true if two specs have the same nodes, network and invariants, so that one run can reuse the structures of
  * the other.
  */
-function isAlike(one: ClusterSpec, other: ClusterSpec): boolean {
+function hasSameStructure(one: ClusterSpec, other: ClusterSpec): boolean {
   return one.nodes === other.nodes && one.network === other.network && one.invariants === other.invariants;
 }

@@ -1,6 +1,6 @@
 import type { Cluster } from "./cluster.ts";
 import { connectionIdOf } from "./network/connection-table.ts";
-import { answer, hearOfDisconnect, receivePacket } from "./network/connections.ts";
+import { acknowledge, deliverDisconnect, receivePacket } from "./network/connections.ts";
 import { eventCpuUs } from "./node/cpu-queue.ts";
 import { completeSync, format } from "./node/disk.ts";
 import { ARRIVED, EventKind, kindOf, PROCESSED } from "./event-kind.ts";
@@ -39,7 +39,7 @@ export function dispatchNextEvent(cluster: Cluster, untilUs: number): boolean {
   const cause = queue.cause[slot]!;
   const payload = queue.payload[slot];
   queue.release(slot);
-  cluster.samples.levels?.beforeEvent(kind === EventKind.fault ? undefined : nodeId, queue.nowUs);
+  cluster.samples.gauges?.beforeEvent(kind === EventKind.fault ? undefined : nodeId, queue.nowUs);
   if (kind === EventKind.fault) {
     cluster.kernel.record(kind, nodeId, peer, tag, cause, payload);
     applyFault(cluster, payload as FaultPayload);
@@ -58,13 +58,13 @@ export function dispatchNextEvent(cluster: Cluster, untilUs: number): boolean {
   ) {
     recordMessageOutcome(cluster, kind, nodeId, peer, tag, cause, payload);
     context.program.onMessage(context.state, peer, payload as Message, context);
-    if (cluster.isWatched) cluster.checkInvariants(cluster.nodes[nodeId]!);
+    if (cluster.checksInvariants) cluster.checkInvariants(cluster.nodes[nodeId]!);
     return true;
   }
   const node = cluster.nodes[nodeId]!;
   const hasWaited =
     kindOf(kind) === EventKind.deliver && ((kind & ARRIVED) !== 0 || extra === DropReason.crash);
-  const arrivalUs = hasWaited ? queue.since[slot]! : queue.nowUs;
+  const arrivalUs = hasWaited ? queue.scheduledAtUs[slot]! : queue.nowUs;
   countCpuRequest(node, kind, payload, -1);
   if (kind !== EventKind.deliver) unregister(cluster, node, slot, kind, tag, extra);
   if (connectionIdOf(extra) > 0 && (kind === EventKind.deliver || kind === EventKind.disconnect)) {
@@ -97,7 +97,7 @@ function handle(
       const outcome = messageOutcomeOf(cluster, queued, node, peer, extra);
       recordMessageOutcome(cluster, outcome, node.id, peer, tag, cause, payload);
       if (outcome !== EventKind.deliver) return;
-      if (connectionIdOf(extra) > 0) answer(cluster, cluster.connections!, peer, node.id, extra);
+      if (connectionIdOf(extra) > 0) acknowledge(cluster, cluster.connections!, peer, node.id, extra);
       const message = payload as Message;
       if (isHeartbeat(message)) respondToHeartbeat(node, peer, message);
       else if (wasHeld(message)) deliverHeld(node, peer, message, cluster);
@@ -119,7 +119,7 @@ function handle(
     case EventKind.disconnect:
       if (node.status === "down") return;
       kernel.record(kind, node.id, peer, tag, cause, payload);
-      hearOfDisconnect(cluster, node, peer, tag, extra);
+      deliverDisconnect(cluster, node, peer, tag, extra);
       break;
     default:
       kernel.record(kind, node.id, peer, tag, cause, payload);
@@ -206,7 +206,7 @@ function deferIfBusy(
   const timed =
     kindOf(kind) === EventKind.deliver ? addReceiverTime(payload as Message, waitUs, cpuUs) : payload;
   const slot = queue.schedule(node.busyUntilUs, queued | PROCESSED, node.id, peer, tag, extra, cause, timed);
-  queue.since[slot] = arrivalUs;
+  queue.scheduledAtUs[slot] = arrivalUs;
   register(cluster, node, slot, kind, tag, extra);
   countCpuRequest(node, queued | PROCESSED, payload, 1);
   return true;

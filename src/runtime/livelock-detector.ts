@@ -22,22 +22,22 @@ export class LivelockDetector {
    * The event count at which the next check is due. It is the same whether the run advances in one call or step by
    * step.
    */
-  nextLook = CHECK_INTERVAL_EVENTS;
+  nextCheckAt = CHECK_INTERVAL_EVENTS;
   /** The number of events at the current virtual time, as of the last check. */
-  atOnce = 0;
+  eventsAtCurrentTime = 0;
   #atUs = -1;
   #eventsBefore = 0;
 
   checkProgress(events: number, nowUs: number): void {
-    this.nextLook = events - (events % CHECK_INTERVAL_EVENTS) + CHECK_INTERVAL_EVENTS;
+    this.nextCheckAt = events - (events % CHECK_INTERVAL_EVENTS) + CHECK_INTERVAL_EVENTS;
     if (nowUs !== this.#atUs) {
       this.#atUs = nowUs;
       this.#eventsBefore = events;
     }
-    this.atOnce = events - this.#eventsBefore;
+    this.eventsAtCurrentTime = events - this.#eventsBefore;
     // A last resort. The scenario runner stops such a run much earlier (see `findExceededLimit`).
-    if (this.atOnce >= MAX_EVENTS_PER_INSTANT)
-      throw new Error(`virtual time is not advancing: ${this.atOnce} events at ${nowUs} µs`);
+    if (this.eventsAtCurrentTime >= MAX_EVENTS_PER_INSTANT)
+      throw new Error(`virtual time is not advancing: ${this.eventsAtCurrentTime} events at ${nowUs} µs`);
   }
 
   checkpoint(): LivelockCheckpoint {
@@ -47,6 +47,6 @@ export class LivelockDetector {
   restore({ atUs, eventsBefore }: LivelockCheckpoint, events: number): void {
     this.#atUs = atUs;
     this.#eventsBefore = eventsBefore;
-    this.nextLook = events - (events % CHECK_INTERVAL_EVENTS) + CHECK_INTERVAL_EVENTS;
+    this.nextCheckAt = events - (events % CHECK_INTERVAL_EVENTS) + CHECK_INTERVAL_EVENTS;
   }
 }

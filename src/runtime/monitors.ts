@@ -71,9 +71,9 @@ function findUnmet(name: string, nodes: readonly NodeSpec[]): string | undefined
 export class Monitors {
   violations: Violation[] = [];
   readonly #groups: readonly MonitoredGroup[];
-  readonly #watches: readonly InvariantMonitor[];
+  readonly #monitors: readonly InvariantMonitor[];
   /** Indexed by node ID. Empty for clients. */
-  readonly #watchesAt: readonly (readonly InvariantMonitor[])[];
+  readonly #monitorsByNode: readonly (readonly InvariantMonitor[])[];
   /** Indexed by node ID. */
   readonly #checkAllAt: readonly CheckAll[];
   readonly #names: NodeNames;
@@ -87,7 +87,7 @@ export class Monitors {
     this.#names = names;
     this.#groups = template === undefined ? monitoredGroups(spec) : template.#groups;
     const watches: InvariantMonitor[] = [];
-    const watchesAt = spec.nodes.map((): readonly InvariantMonitor[] => []);
+    const monitorsByNode = spec.nodes.map((): readonly InvariantMonitor[] => []);
     const checkAllAt = spec.nodes.map((): CheckAll => undefined);
     for (const { replicas, invariants, checkAll } of this.#groups) {
       const own = invariants.map(({ name, invariant }): InvariantMonitor => {
@@ -96,23 +96,23 @@ export class Monitors {
       });
       watches.push(...own);
       for (const id of replicas) {
-        watchesAt[id] = own;
+        monitorsByNode[id] = own;
         checkAllAt[id] = checkAll;
       }
     }
-    this.#watches = watches;
-    this.#watchesAt = watchesAt;
+    this.#monitors = watches;
+    this.#monitorsByNode = monitorsByNode;
     this.#checkAllAt = checkAllAt;
   }
 
   /** The number of invariants being checked. */
   get count(): number {
-    return this.#watches.length;
+    return this.#monitors.length;
   }
 
   /** Checks a node's invariants after the kernel's current event. */
   check({ id, state }: Node, kernel: Kernel): void {
-    const watches = this.#watchesAt[id]!;
+    const watches = this.#monitorsByNode[id]!;
     const checkAll = this.#checkAllAt[id];
     // `checkAll` cannot skip an invariant that is already violated, so it is used only until the first violation.
     if (checkAll !== undefined && this.violations.length === 0) {
@@ -120,26 +120,26 @@ export class Monitors {
       messages?.forEach((message, index) => this.#report(watches[index]!, message, id, kernel));
       return;
     }
-    for (const watch of watches) {
-      if (!watch.broken)
-        this.#report(watch, watch.invariant.check(watch.ghost, state, id, this.#names), id, kernel);
+    for (const monitor of watches) {
+      if (!monitor.broken)
+        this.#report(monitor, monitor.invariant.check(monitor.ghost, state, id, this.#names), id, kernel);
     }
   }
 
   #report(
-    watch: InvariantMonitor,
+    monitor: InvariantMonitor,
     message: string | undefined,
     node: NodeId,
     { current: event, queue }: Kernel,
   ): void {
     if (message === undefined) return;
-    watch.broken = true;
-    this.violations.push({ invariant: watch.name, event, timeUs: queue.nowUs, node, message });
+    monitor.broken = true;
+    this.violations.push({ invariant: monitor.name, event, timeUs: queue.nowUs, node, message });
   }
 
   /** Notifies the invariants that a node has lost its volatile state, so later checks refer to a new process. */
   onRestart(node: NodeId): void {
-    for (const watch of this.#watchesAt[node]!) watch.invariant.onRestart?.(watch.ghost, node);
+    for (const monitor of this.#monitorsByNode[node]!) monitor.invariant.onRestart?.(monitor.ghost, node);
   }
 
   checkpoint(): {
@@ -147,17 +147,17 @@ export class Monitors {
     readonly violations: readonly Violation[];
   } {
     return {
-      watches: this.#watches.map(({ ghost, broken }) => ({ ghost: clone(ghost), broken })),
+      watches: this.#monitors.map(({ ghost, broken }) => ({ ghost: clone(ghost), broken })),
       violations: this.violations.slice(),
     };
   }
 
   restore(saved: ReturnType<Monitors["checkpoint"]>): void {
     this.violations = saved.violations.slice();
-    this.#watches.forEach((watch, index) => {
+    this.#monitors.forEach((monitor, index) => {
       const { ghost, broken } = saved.watches[index]!;
-      watch.ghost = clone(ghost);
-      watch.broken = broken;
+      monitor.ghost = clone(ghost);
+      monitor.broken = broken;
     });
   }
 }
@@ -165,7 +165,7 @@ export class Monitors {
 /** Returns the invariants to check for each group. All replicas of a group run the same program. */
 function monitoredGroups({
   nodes,
-  invariants: wanted,
+  invariants: enabled,
 }: {
   readonly nodes: readonly NodeSpec[];
   readonly invariants: readonly string[];
@@ -175,7 +175,7 @@ function monitoredGroups({
     const { program } = members[0]!;
     const invariants = (program.safety?.invariants ?? [])
       .map((invariant) => ({ name: `${program.name}/${invariant.name}`, invariant }))
-      .filter(({ name }) => wanted.includes(name) && unmetCondition(name, members) === undefined);
+      .filter(({ name }) => enabled.includes(name) && unmetCondition(name, members) === undefined);
     const isComplete = invariants.length === program.safety?.invariants?.length;
     return { replicas, invariants, checkAll: isComplete ? program.safety.checkAll : undefined };
   });

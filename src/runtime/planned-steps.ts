@@ -40,7 +40,7 @@ function findSlot(cluster: Cluster, fault: StepFault): number | undefined {
   const kind = { deliver: EventKind.deliver, "fire-timer": EventKind.timer, sync: EventKind.disk }[fault.do];
   const name = fault.do === "deliver" ? fault.type : fault.do === "fire-timer" ? fault.timer : undefined;
   const slots = queue
-    .waiting(
+    .pendingSlots(
       (slot) =>
         queue.kind[slot] === kind &&
         nodes.has(queue.node[slot]!) &&

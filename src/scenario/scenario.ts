@@ -46,7 +46,7 @@ export interface Scenario {
   /** The claims that apply to the current settings. */
   readonly claims: readonly Claim[];
   /** The claims whose `with` requires other settings than the current ones. */
-  readonly claimsElsewhere: readonly VariantClaim[];
+  readonly variantClaims: readonly VariantClaim[];
   readonly params: readonly Param[];
   /** The lesson text. Present only if the caller supplied a function to read it. */
   readonly lesson?: string;

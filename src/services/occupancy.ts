@@ -6,7 +6,7 @@
  * those still in it.
  */
 export interface Occupancy {
-  present: number;
+  inSystem: number;
   /** ∫ N dt from `startUs` to `sinceUs`. */
   areaUs: number;
   sinceUs: number;
@@ -14,16 +14,16 @@ export interface Occupancy {
 }
 
 export function createOccupancy(nowUs: number): Occupancy {
-  return { present: 0, areaUs: 0, sinceUs: nowUs, startUs: nowUs };
+  return { inSystem: 0, areaUs: 0, sinceUs: nowUs, startUs: nowUs };
 }
 
 export function changeOccupancy(occupancy: Occupancy, by: number, nowUs: number): void {
-  occupancy.areaUs += occupancy.present * (nowUs - occupancy.sinceUs);
+  occupancy.areaUs += occupancy.inSystem * (nowUs - occupancy.sinceUs);
   occupancy.sinceUs = nowUs;
-  occupancy.present += by;
+  occupancy.inSystem += by;
 }
 
 /** Returns the integral up to `nowUs`. */
-export function areaUntil({ areaUs, present, sinceUs }: Occupancy, nowUs: number): number {
-  return areaUs + present * (nowUs - sinceUs);
+export function areaUntil({ areaUs, inSystem, sinceUs }: Occupancy, nowUs: number): number {
+  return areaUs + inSystem * (nowUs - sinceUs);
 }

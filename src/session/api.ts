@@ -111,7 +111,7 @@ export interface BranchInfo {
   readonly divergeUs: number;
   readonly seed: string;
   /** A description of the edit, such as `crash n3 at 2.1 s` or `loss: 0.1`. */
-  readonly what: string;
+  readonly description: string;
   readonly computedUs: number;
   readonly done: boolean;
   readonly fingerprint?: string;
@@ -422,7 +422,7 @@ export interface AttemptInfo {
   /** Absent if no response arrived. */
   readonly respondedUs?: number;
   /** `ok` or a short error code. */
-  readonly answer?: string;
+  readonly result?: string;
 }
 
 export interface FollowQuery {
@@ -461,7 +461,7 @@ export interface HopInfo {
   /** Absent if no response arrived. */
   readonly respondedUs?: number;
   /** The value read (such as `= 7`), `ok`, or a short error code. */
-  readonly answer?: string;
+  readonly result?: string;
 }
 
 export interface ViolationInfo {

@@ -51,7 +51,7 @@ export function attemptsOf(
       const attempt = attempts.find(({ number }) => number === (message.attempt ?? attempts.length));
       if (attempt === undefined || attempt.respondedUs !== undefined) continue;
       attempt.respondedUs = trace.timeUs(at);
-      attempt.answer = message.error ?? message.outcome;
+      attempt.result = message.error ?? message.outcome;
     }
   }
   for (const { from, to, cause, payload } of pendingMessages(cluster)) {

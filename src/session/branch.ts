@@ -16,8 +16,8 @@ export interface Branch extends Recipe {
   readonly changes: readonly Change[];
   /** The scenario and seed as they were opened or last typed in the editor, without later changes. */
   readonly written: Recipe;
-  readonly what: string;
-  readonly subject: string | undefined;
+  readonly description: string;
+  readonly editKey: string | undefined;
   readonly divergeUs: number;
   /** The IDs of the branches that undo (`before`) and redo (`after`) activate. */
   readonly before: number | undefined;
@@ -34,7 +34,7 @@ export interface Branch extends Recipe {
   /**
    * Number of events that had been computed when the timeline was evicted. `timelineOf` recomputes up to this point.
    */
-  reached: number;
+  eventsAtEviction: number;
   done: boolean;
   fingerprint: string | undefined;
   /** The part of the run that was already sent to the caller. */
@@ -53,7 +53,7 @@ export function newBranch(
   | "after"
   | "isReplaced"
   | "timeline"
-  | "reached"
+  | "eventsAtEviction"
   | "done"
   | "fingerprint"
   | "sent"
@@ -66,7 +66,7 @@ export function newBranch(
     after: undefined,
     isReplaced: false,
     timeline: undefined,
-    reached: 0,
+    eventsAtEviction: 0,
     done: false,
     fingerprint: undefined,
     sent: { records: 0, notes: 0, history: 0, violations: 0 },
@@ -104,14 +104,14 @@ export function withValue(
 }
 
 export function toBranchInfo(branch: Branch): BranchInfo {
-  const { id, name, parent, seed, what, done, fingerprint, timeline } = branch;
+  const { id, name, parent, seed, description, done, fingerprint, timeline } = branch;
   return {
     id,
     name,
     ...(parent === undefined ? {} : { parent }),
     divergeUs: branch.divergeUs,
     seed,
-    what,
+    description,
     computedUs: done ? branch.scenario.untilUs : (timeline?.frontier.nowUs ?? 0),
     done,
     ...(fingerprint === undefined ? {} : { fingerprint }),

@@ -38,29 +38,29 @@ export interface RetentionLimits {
  */
 export class Branches {
   readonly all = new Map<number, Branch>();
-  shown: Branch;
+  active: Branch;
   #next = 1;
-  #turn = 0;
+  #useCounter = 0;
 
-  readonly #keeping: RetentionLimits;
+  readonly #retention: RetentionLimits;
 
   constructor(recipe: Recipe, set: RunInfo["set"], retention: RetentionLimits) {
-    this.#keeping = retention;
-    this.shown = {
+    this.#retention = retention;
+    this.active = {
       ...newBranch(recipe),
       id: 0,
       name: "main",
       parent: undefined,
       changes: [],
       written: recipe,
-      what: "",
-      subject: undefined,
+      description: "",
+      editKey: undefined,
       divergeUs: 0,
       before: undefined,
       set,
       isEdited: false,
     };
-    this.all.set(0, this.shown);
+    this.all.set(0, this.active);
   }
 
   get main(): Branch {
@@ -79,9 +79,9 @@ export class Branches {
     change: Change,
     { applyChange, formatChangeLabel, composeChanges, keepsOwnQuestion, subjectOf }: ChangeFunctions,
   ): Result<{ readonly branch: Branch; readonly keepFrom: number }, readonly InputError[]> {
-    const from = this.shown;
-    const subject = subjectOf(change, from.scenario);
-    const isSameSubject = subject !== undefined && from.subject === subject;
+    const from = this.active;
+    const editKey = subjectOf(change, from.scenario);
+    const isSameSubject = editKey !== undefined && from.editKey === editKey;
     const amends =
       isSameSubject &&
       from.parent !== undefined &&
@@ -91,22 +91,22 @@ export class Branches {
     // A text change replaces the branch's earlier changes, so apply it to the parent, as restoring a saved run does.
     const changed = applyChange(change.do === "text" ? parent : from, change);
     if (!changed.ok) return changed;
-    if (!amends && this.listed(this.shown).length >= MAX_BRANCHES) return err([tooManyBranches]);
+    if (!amends && this.listed(this.active).length >= MAX_BRANCHES) return err([tooManyBranches]);
     if (isSameRecipe(changed.value, from)) return ok({ branch: from, keepFrom: from.id });
     if (isSameRecipe(changed.value, parent)) {
-      this.#takeBack(from, parent);
+      this.#revertToParent(from, parent);
       return ok({ branch: parent, keepFrom: parent.id });
     }
     const branch = this.#add(changed.value, {
       parent,
       changes: amends ? composeChanges(from.changes, change) : [change],
-      what: formatChangeLabel(change, from, changed.value),
-      subject,
+      description: formatChangeLabel(change, from, changed.value),
+      editKey,
       before: from.id,
       set: change.do === "set" ? withValue(from.set, change) : from.set,
       isEdited: from.isEdited || (change.do !== "set" && change.do !== "seed"),
     });
-    if (this.#effortOf(this.listed(branch), amends ? from : undefined) > MAX_RESTORE_COST) {
+    if (this.#restoreCost(this.listed(branch), amends ? from : undefined) > MAX_RESTORE_COST) {
       this.all.delete(branch.id);
       return err([tooManyChanges]);
     }
@@ -125,32 +125,40 @@ export class Branches {
     { name, changes }: Pick<SavedBranch, "name" | "changes">,
     { applyChange, formatChangeLabel, subjectOf }: ChangeFunctions,
   ): Result<Branch, readonly InputError[]> {
-    if (this.listed(this.shown).length >= MAX_BRANCHES) return err([tooManyBranches]);
+    if (this.listed(this.active).length >= MAX_BRANCHES) return err([tooManyBranches]);
     let recipe: Recipe = parent;
-    let what = "";
-    let subject: string | undefined;
+    let description = "";
+    let editKey: string | undefined;
     let { set, isEdited } = parent;
-    let cost = this.#effortOf(this.listed(this.shown));
+    let cost = this.#restoreCost(this.listed(this.active));
     for (const [index, change] of changes.entries()) {
-      const left = (changes.length - index) * changeCost(recipe);
-      if (cost + left > MAX_RESTORE_COST) return err([tooManyChanges]);
+      const remainingCost = (changes.length - index) * changeCost(recipe);
+      if (cost + remainingCost > MAX_RESTORE_COST) return err([tooManyChanges]);
       cost += changeCost(recipe);
       const changed = applyChange(recipe, change);
       if (!changed.ok) return changed;
-      subject = subjectOf(change, recipe.scenario);
-      what = formatChangeLabel(change, recipe, changed.value);
+      editKey = subjectOf(change, recipe.scenario);
+      description = formatChangeLabel(change, recipe, changed.value);
       if (change.do === "set") set = withValue(set, change);
       else if (change.do !== "seed") isEdited = true;
       recipe = changed.value;
     }
-    const branch = this.#add(recipe, { parent, changes, what, subject, before: parent.id, set, isEdited });
+    const branch = this.#add(recipe, {
+      parent,
+      changes,
+      description,
+      editKey,
+      before: parent.id,
+      set,
+      isEdited,
+    });
     branch.isNamed = name !== branch.name;
     branch.name = name;
     return ok(branch);
   }
 
   show(branch: Branch): void {
-    this.shown = branch;
+    this.active = branch;
     this.#touch(branch);
   }
 
@@ -165,12 +173,12 @@ export class Branches {
     if (branch.timeline !== undefined) return branch.timeline;
     const spec = specOf(branch);
     const timeline = Timeline.start(spec, branch.seed, {
-      interval: this.#keeping.interval,
+      interval: this.#retention.interval,
       counting: countingFor(branch.scenario),
     });
     branch.timeline = timeline;
     if (branch.done) while (!timeline.advance(RECOMPUTE_BATCH));
-    else timeline.advance(branch.reached);
+    else timeline.advance(branch.eventsAtEviction);
     return timeline;
   }
 
@@ -186,21 +194,21 @@ export class Branches {
       if (other.parent !== undefined && removed.has(other.parent)) removed.add(other.id);
     }
     for (const version of this.#versionsBefore(branch)) {
-      if (version !== this.shown) removed.add(version.id);
+      if (version !== this.active) removed.add(version.id);
       else version.isReplaced = false;
     }
-    if (removed.has(this.shown.id)) this.show(this.get(branch.parent)!);
+    if (removed.has(this.active.id)) this.show(this.get(branch.parent)!);
     for (const id of removed) this.all.delete(id);
   }
 
   infos(): BranchInfo[] {
-    return this.listed(this.shown).map((branch) => toBranchInfo(branch));
+    return this.listed(this.active).map((branch) => toBranchInfo(branch));
   }
 
   /** Returns the branches that are visible to the user, always including the active branch and `also`. */
   listed(also: Branch): Branch[] {
     return Array.from(this.all.values()).filter(
-      (branch) => !branch.isReplaced || branch === this.shown || branch === also,
+      (branch) => !branch.isReplaced || branch === this.active || branch === also,
     );
   }
 
@@ -218,7 +226,7 @@ export class Branches {
    * Handles an edit that reverts a branch to its parent's scenario and seed. The branch is hidden and remains reachable
    * only through the undo history.
    */
-  #takeBack(from: Branch, parent: Branch): void {
+  #revertToParent(from: Branch, parent: Branch): void {
     from.isReplaced = true;
     parent.isReplaced = false;
     parent.after = from.id;
@@ -250,19 +258,19 @@ export class Branches {
 
   #add(
     recipe: Recipe,
-    facts: Pick<Branch, "changes" | "what" | "subject" | "before" | "set" | "isEdited"> & {
+    fields: Pick<Branch, "changes" | "description" | "editKey" | "before" | "set" | "isEdited"> & {
       readonly parent: Branch;
     },
   ): Branch {
-    const { parent, ...rest } = facts;
-    const isTyped = facts.changes.some((change) => change.do === "text" && change.usesFileSeed === true);
+    const { parent, ...rest } = fields;
+    const isTyped = fields.changes.some((change) => change.do === "text" && change.usesFileSeed === true);
     const branch: Branch = {
       ...newBranch(recipe),
       ...rest,
       id: this.#next++,
       written: isTyped ? recipe : parent.written,
       parent: parent.id,
-      name: this.#freeName(facts.what),
+      name: this.#uniqueName(fields.description),
       divergeUs: divergeUs(parent, recipe),
     };
     this.all.set(branch.id, branch);
@@ -270,13 +278,13 @@ export class Branches {
   }
 
   /** Returns the cost of restoring `branches`, excluding `replaced`. */
-  #effortOf(branches: readonly Branch[], replaced?: Branch): number {
+  #restoreCost(branches: readonly Branch[], replaced?: Branch): number {
     return branches
       .filter((branch) => branch !== replaced)
       .reduce((sum, branch) => sum + branch.changes.length * changeCost(branch), 0);
   }
 
-  #freeName(wanted: string): string {
+  #uniqueName(wanted: string): string {
     const names = new Set(this.infos().map(({ name }) => name));
     let name = wanted;
     for (let count = 2; names.has(name); count++) name = `${wanted} (${count})`;
@@ -288,16 +296,16 @@ export class Branches {
    * inactive branch is exempt, because it may be under comparison with the active one.
    */
   #touch(branch: Branch): void {
-    branch.usedAt = ++this.#turn;
+    branch.usedAt = ++this.#useCounter;
     const others = Array.from(this.all.values())
-      .filter((other) => other !== this.shown && other.timeline !== undefined)
+      .filter((other) => other !== this.active && other.timeline !== undefined)
       .sort((a, b) => b.usedAt - a.usedAt)
       .slice(1);
     let cachedEvents = 0;
     for (const other of others) {
       cachedEvents += other.timeline!.events;
-      if (cachedEvents <= (this.#keeping.maxRetainedEvents ?? MAX_CACHED_EVENTS)) continue;
-      other.reached = other.timeline!.events;
+      if (cachedEvents <= (this.#retention.maxRetainedEvents ?? MAX_CACHED_EVENTS)) continue;
+      other.eventsAtEviction = other.timeline!.events;
       other.timeline = undefined;
     }
   }
@@ -340,5 +348,5 @@ function specOf({ scenario, seed }: Branch): ClusterSpec {
     measure,
     isAge: measure === "age",
   }));
-  return { ...spec, trackedLevels: [...spec.trackedLevels!, ...charted] };
+  return { ...spec, trackedGauges: [...spec.trackedGauges!, ...charted] };
 }

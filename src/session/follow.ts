@@ -77,11 +77,11 @@ function attachResponse(hops: readonly Hop[], trace: Trace, at: number, message:
       one.from === from &&
       one.to === to &&
       !one.isLost &&
-      one.answer === undefined,
+      one.result === undefined,
   );
   if (hop === undefined) return;
   hop.respondedUs = trace.timeUs(at);
-  hop.answer =
+  hop.result =
     outcome === "ok" && hop.request === "read"
       ? `= ${formatShortValue(value) || "null"}`
       : (error ?? outcome!);

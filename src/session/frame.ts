@@ -70,7 +70,7 @@ function nodeFrame(
       files: Object.keys(disk.files).map((file) => [file, disk.files[file]!.length] as const),
       pendingWrites: disk.pending.length,
       pendingSyncs: disk.syncs.length,
-      lying: disk.lying,
+      lying: disk.isLosingWrites,
     },
     timers,
   };
@@ -111,7 +111,7 @@ function withHeldRequests(
 /** Counts, per node, the requests that were released by a pause ending at this instant but are not yet delivered. */
 function releasedRequests({ kernel: { queue }, nowUs }: Cluster): ReadonlyMap<number, number> {
   const counts = new Map<number, number>();
-  for (const slot of queue.waiting(
+  for (const slot of queue.pendingSlots(
     (one) => kindOf(queue.kind[one]!) === EventKind.deliver && queue.time[one] === nowUs,
   )) {
     const message = queue.payload[slot] as Message;
@@ -136,7 +136,7 @@ function diskCells(cluster: Cluster, id: number): NodeFrame["disk"]["cells"] {
 function armedTimers(cluster: Cluster): ReadonlyMap<number, NodeFrame["timers"]> {
   const { queue } = cluster.kernel;
   const timers = new Map<number, NodeFrame["timers"][number][]>();
-  for (const slot of queue.waiting((one) => kindOf(queue.kind[one]!) === EventKind.timer)) {
+  for (const slot of queue.pendingSlots((one) => kindOf(queue.kind[one]!) === EventKind.timer)) {
     const timer = { name: cluster.tagNames[queue.tag[slot]!]!, dueUs: queue.time[slot]! };
     const ofNode = timers.get(queue.node[slot]!);
     if (ofNode === undefined) timers.set(queue.node[slot]!, [timer]);
@@ -161,7 +161,7 @@ function messagesInFlight(cluster: Cluster, trace: Trace): InFlight[] {
   const { queue } = cluster.kernel;
   const messages: InFlight[] = [];
   // A message that has arrived and is waiting for the CPU has a flag in its kind, so this comparison excludes it.
-  for (const slot of queue.waiting((one) => queue.kind[one] === EventKind.deliver)) {
+  for (const slot of queue.pendingSlots((one) => queue.kind[one] === EventKind.deliver)) {
     const cause = queue.cause[slot]!;
     const from = queue.peer[slot]!;
     messages.push({

@@ -69,7 +69,7 @@ export function runInfo(branch: Branch, cluster: Cluster, context: RunInfoContex
     measures: hasServices(cluster.nodes)
       ? [
           ...cluster.samples.columns,
-          ...cluster.samples.levels!.probes.map(({ node, measure, range }) => ({
+          ...cluster.samples.gauges!.probes.map(({ node, measure, range }) => ({
             node: node.id,
             name: `${range ? "time until" : "peak"} ${measure}`,
           })),
@@ -80,7 +80,7 @@ export function runInfo(branch: Branch, cluster: Cluster, context: RunInfoContex
     faults: faultsOf(branch),
     isCounted: scenario.document.run.record === "metrics",
     params: scenario.params,
-    claimsElsewhere: scenario.claimsElsewhere,
+    claimsElsewhere: scenario.variantClaims,
     ...(isLessonDetached(main.scenario, scenario) ? { isLessonDetached: true } : {}),
     ...(hasOwnQuestion(main.scenario, scenario) ? { hasOwnQuestion: true } : {}),
     ...predictOf(scenario.document),

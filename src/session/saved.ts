@@ -24,7 +24,7 @@ export function openRun(
 }
 
 /** Serializes the branch tree. `shown` is the branch to activate when it is restored. */
-export function saveTree({ source, branches }: OpenedRun, shown = branches.shown): SavedRun {
+export function saveTree({ source, branches }: OpenedRun, shown = branches.active): SavedRun {
   const tree = branches.listed(shown);
   const indexById = new Map(tree.map(({ id }, position) => [id, position]));
   const { main } = branches;

@@ -10,6 +10,6 @@ export function scenarioOf(
   const opened = openSaved(saved);
   if (!opened.ok) return opened;
   const { branches, notice } = opened.value;
-  const { scenario, seed } = branches.shown;
+  const { scenario, seed } = branches.active;
   return ok({ scenario: { ...scenario, seed }, ...(notice === undefined ? {} : { notice }) });
 }

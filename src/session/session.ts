@@ -63,7 +63,7 @@ export function createSession(nowMs: () => number, retention: RetentionLimits = 
   ): Result<RunInfo, readonly InputError[]> => {
     if (!opened.ok) return opened;
     open = { ...opened.value, equal: new Map() };
-    return ok(infoOf(open, open.branches.shown));
+    return ok(infoOf(open, open.branches.active));
   };
   const shownBranch = (id: number | undefined): Branch => branchOf(current(), id);
   /** Serializes calls in arrival order, even while one of them waits for a scenario's modules to load. */
@@ -154,7 +154,7 @@ async function retryAfterFullLoad<T>(read: () => MaybePromise<Read<T>>): Promise
 }
 
 function branchOf({ branches }: SessionState, id: number | undefined): Branch {
-  if (id === undefined) return branches.shown;
+  if (id === undefined) return branches.active;
   const branch = branches.get(id);
   if (branch === undefined) throw new Error(`there is no branch ${id}`);
   return branch;
@@ -277,13 +277,13 @@ function detailOf(open: SessionState, branch: Branch, index: number): EventDetai
 }
 
 function samplesFrom(open: SessionState, branch: Branch, from: number): SampleRows {
-  const { columns, taken, levels } = open.branches.timelineOf(branch).frontier.samples;
+  const { columns, taken, gauges } = open.branches.timelineOf(branch).frontier.samples;
   const rows = valuesOf(taken, from);
-  const width = columns.length + (levels?.probes.length ?? 0);
+  const width = columns.length + (gauges?.probes.length ?? 0);
   const values = new Float64Array(rows.length * width);
   rows.forEach((row, index) => {
     values.set(row.values, index * width);
-    if (levels) values.set(valueAt(levels.intervals, from + index)!.results, index * width + columns.length);
+    if (gauges) values.set(valueAt(gauges.intervals, from + index)!.results, index * width + columns.length);
   });
   return { timesUs: Float64Array.from(rows, ({ timeUs }) => timeUs), values };
 }
@@ -307,8 +307,8 @@ function edit(
 }
 
 function goTo(open: SessionState, where: (shown: Branch) => Branch | undefined): RunInfo {
-  const target = where(open.branches.shown);
-  return target === undefined ? infoOf(open, open.branches.shown) : show(open, target, false);
+  const target = where(open.branches.active);
+  return target === undefined ? infoOf(open, open.branches.active) : show(open, target, false);
 }
 
 function show(open: SessionState, branch: Branch, fresh: boolean): RunInfo {
@@ -324,12 +324,12 @@ function describeBranch(open: SessionState, branch: Branch, fresh: boolean): Run
 function rename(open: SessionState, branch: Branch, name: string): RunInfo {
   const trimmedName = name.trim().slice(0, 80);
   if (trimmedName !== "") open.branches.rename(branch, trimmedName);
-  return infoOf(open, open.branches.shown);
+  return infoOf(open, open.branches.active);
 }
 
 function remove(open: SessionState, branch: Branch): RunInfo {
   open.branches.remove(branch);
-  return infoOf(open, open.branches.shown);
+  return infoOf(open, open.branches.active);
 }
 
 /** Returns the causes of a violation, loading the module on first use. */

@@ -36,13 +36,13 @@ const EmbedPage = onDemand(async () => (await import("./pages/embed/embed-page.t
 
 /** Renders the page for the current URL, or an error page if the URL is invalid. */
 export function App(): ReactNode {
-  const isCopyRefused = useDeniedCopy((state) => state.denied !== undefined);
+  const isCopyDenied = useDeniedCopy((state) => state.denied !== undefined);
   return (
     <>
       <Notices />
       <Suspense fallback={null}>{isEmbedded ? <EmbedPage /> : <Page />}</Suspense>
       <Announcer />
-      {isCopyRefused && (
+      {isCopyDenied && (
         <Suspense fallback={null}>
           <ManualCopyDialog />
         </Suspense>

@@ -212,7 +212,7 @@ function checkName(
 /** Builds the clients in order, from an operation generator and a converter for script entries. */
 export function buildClients(
   options: WithScript,
-  choices: OperationGenerator,
+  generator: OperationGenerator,
   toOperation: (entry: ScriptEntry) => Omit<Step, "atUs" | "client">,
   surroundings: WorkloadContext,
 ): readonly BuiltClient[] {
@@ -223,7 +223,7 @@ export function buildClients(
     ...(surroundings.discovery === undefined ? {} : { hasDirectory: true }),
     ...(surroundings.canCancel === true ? { canCancel: true } : {}),
     arrivals: toArrivals(options, clients.length),
-    choices,
+    generator,
     fromUs: options.from,
     untilUs: options.until ?? Infinity,
     steps: options.script.map((entry) => ({

@@ -41,7 +41,7 @@ export const clientMeasures: Readonly<Record<string, Measure>> = {
 };
 
 export function measureClient(state: ClientState, load: number, nowUs: number): readonly number[] {
-  const { begun, resent, requests, time, layers } = state;
+  const { started, resent, requests, time, layers } = state;
   const counts = layers?.counts;
   // Every client is sampled 10 times per second, and spreading `time` dominated the cost, so its elements are listed
   // explicitly.
@@ -50,7 +50,7 @@ export function measureClient(state: ClientState, load: number, nowUs: number): 
     requests.succeeded,
     requests.failed,
     requests.unknown,
-    counts?.attempts ?? begun + resent,
+    counts?.attempts ?? started + resent,
     resent,
     requests.attempts,
     counts?.retries ?? resent,

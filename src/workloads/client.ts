@@ -141,7 +141,7 @@ export function createClient(
       "step",
       ...RPC_TIMERS,
       ...(workload.hasDirectory === true ? ["renew"] : []),
-      ...(workload.choices.freshValue === undefined ? [] : ["again"]),
+      ...(workload.generator.freshValue === undefined ? [] : ["again"]),
     ],
     init: (options, ctx) => client.init(options, ctx),
     onMessage(state, from, message, ctx) {
@@ -231,14 +231,14 @@ class Client {
 
   init(options: ClientOptions, ctx: Context): ClientState {
     const startUs = ctx.monotonicTime();
-    const { begun, resent, readsSent, timely, late, processes, idle, calls, hint, home, tokens, layers } =
+    const { started, resent, readsSent, timely, late, processes, idle, calls, hint, home, tokens, layers } =
       createRpcClient(options, ctx.replicas, startUs);
     // List the fields explicitly. V8 gives each object created by a spread its own hidden class, which slows down the
     // handlers.
     const state: { -readonly [field in keyof ClientState]: ClientState[field] } = {
       options,
       startUs,
-      begun,
+      started,
       resent,
       readsSent,
       timely,
@@ -259,7 +259,7 @@ class Client {
       time: createLatencyBreakdown(),
     };
     if (layers !== undefined) state.layers = layers;
-    if (this.#workload.choices.freshValue !== undefined) state.updates = new DenseMap();
+    if (this.#workload.generator.freshValue !== undefined) state.updates = new DenseMap();
     if (options.directory !== undefined) this.#subscribe(options.directory, ctx);
     this.#workload.steps.forEach((step, index) => {
       if (step.client === options.index) ctx.setTimer("step", step.atUs, index);
@@ -290,15 +290,15 @@ class Client {
     if (this.hasFinished(state, ctx.monotonicTime())) return;
     state.drawn++;
     const operation = this.#chooseOperation(state, ctx);
-    const isReadOnly = this.#workload.choices.isReadOnly(operation);
+    const isReadOnly = this.#workload.generator.isReadOnly(operation);
     const callOptions = { isReadOnly, isDrawn: true, node: ctx.random(), jitter: ctx.random() };
     if (operation.isUpdate === true) {
       const { node, jitter } = callOptions;
       const id = state.options.index + this.#workload.clients * state.drawn;
-      const [startUs, time] = [ctx.monotonicTime(), createLatencyBreakdown()];
+      const [startUs, latency] = [ctx.monotonicTime(), createLatencyBreakdown()];
       this.#beginUpdate(
         state,
-        { id, startUs, time, key: operation.key, node, jitter, conflicts: 0, waitedUs: 0 },
+        { id, startUs, latency, key: operation.key, node, jitter, conflicts: 0, lastBackoffUs: 0 },
         ctx,
       );
     } else this.#begin(state, operation, callOptions, ctx);
@@ -310,7 +310,7 @@ class Client {
    * numbers.
    */
   onOperation(state: ClientState, operation: Operation, ctx: Context): void {
-    const isReadOnly = this.#workload.choices.isReadOnly(operation);
+    const isReadOnly = this.#workload.generator.isReadOnly(operation);
     this.#begin(state, operation, { isReadOnly, isDrawn: false, node: 0, jitter: 0.5 }, ctx);
   }
 
@@ -363,14 +363,14 @@ class Client {
 
   #chooseOperation(state: ClientState, ctx: Context): DrawnOperation {
     const memory = this.#memoryOf(state);
-    const chosen = this.#workload.choices.draw(this.route(ctx).random, memory);
+    const chosen = this.#workload.generator.draw(this.route(ctx).random, memory);
     state.written = memory.written;
     return chosen;
   }
 
   #chooseValue(state: ClientState): Value {
     const memory = this.#memoryOf(state);
-    const chosen = this.#workload.choices.freshValue!(memory);
+    const chosen = this.#workload.generator.freshValue!(memory);
     state.written = memory.written;
     return chosen;
   }
@@ -389,7 +389,7 @@ class Client {
     const isReadOnly = operation.f === "read";
     const position = isReadOnly && conflicts === 0 ? "first" : "inner";
     this.#begin(state, operation, { isReadOnly, isDrawn: true, node, jitter }, ctx, { id, position });
-    state.updates!.set(state.begun, update);
+    state.updates!.set(state.started, update);
   }
 
   #begin(
@@ -416,7 +416,7 @@ class Client {
     if (ended === undefined) return;
     const { session, call, type, value, error } = ended;
     state.outcomes[type]++;
-    if (type === "ok") state.seen.set(call.key, this.#workload.choices.resultOf(call, value));
+    if (type === "ok") state.seen.set(call.key, this.#workload.generator.resultOf(call, value));
     const entry = entryOf(type, session, call, value);
     if (error !== undefined) entry.error = error;
     if (state.updates?.get(call.id) !== undefined) {
@@ -445,7 +445,7 @@ class Client {
     state.hasNeededRetry ||= isConflict;
     const waitUs = isConflict ? conflictBackoffUs(state.options, update, call.id) : -1;
     entry.update = { id: update.id, position: hasRead || waitUs >= 0 ? "inner" : "last" };
-    if (hasDefiniteResult(ended)) addCallLatency(update.time, call, nowUs);
+    if (hasDefiniteResult(ended)) addCallLatency(update.latency, call, nowUs);
     if (type === "ok" && !hasRead) recordLatency(state, entry, updateLatency(update, nowUs));
     ctx.record(entry);
     if (hasRead) {
@@ -458,7 +458,7 @@ class Client {
     } else if (waitUs >= 0) {
       if (state.layers === undefined) state.hasBackedOff = true;
       else state.layers.triggered.retry = true;
-      update.waitedUs = waitUs;
+      update.lastBackoffUs = waitUs;
       state.updates!.set(call.id, update);
       ctx.setTimer("again", Math.round(waitUs), call.id);
     } else {
@@ -565,9 +565,9 @@ function recordLatency(state: ClientState, entry: NewEntry, time: LatencyBreakdo
 }
 
 /** Returns the latency breakdown of a successful update. The time between its operations counts as backoff. */
-function updateLatency({ startUs, time }: Update, nowUs: number): LatencyBreakdown {
-  const betweenUs = nowUs - startUs - time.reduce((total, us) => total + us, 0);
-  return time.with(LATENCY_COMPONENT.backoff, time[LATENCY_COMPONENT.backoff]! + betweenUs);
+function updateLatency({ startUs, latency }: Update, nowUs: number): LatencyBreakdown {
+  const betweenUs = nowUs - startUs - latency.reduce((total, us) => total + us, 0);
+  return latency.with(LATENCY_COMPONENT.backoff, latency[LATENCY_COMPONENT.backoff]! + betweenUs);
 }
 
 function takeUpdate(updates: DenseMap<Update>, id: number): Update {

@@ -7,7 +7,7 @@ import type { WorkloadKind } from "./workload-kind.ts";
 /** A workload of counter increments and reads. A decrement adds a negative amount. */
 export const counter: WorkloadKind = createKeyedKind({
   name: "counter",
-  says: "Clients increment, decrement and read the counter at each key.",
+  description: "Clients increment, decrement and read the counter at each key.",
   fields: {
     maxAmount: wholeNumber(1, 1_000_000)
       .prefault(1)
@@ -17,7 +17,7 @@ export const counter: WorkloadKind = createKeyedKind({
   },
   forms: { read: keyArgument, add: addArguments },
   mix: { read: 30, add: 70, subtract: 0 },
-  toDraw:
+  createGenerator:
     ({ maxAmount }) =>
     (f, _key, random) => {
       if (f === "read") return { f, value: null };

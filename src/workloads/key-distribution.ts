@@ -14,15 +14,15 @@ export type KeyChooser = (random: number) => number;
  *
  * Each sample consumes one random number, so a client's random stream does not depend on the distribution.
  */
-export function createKeyChooser(count: number, popularity: KeyDistribution): KeyChooser {
-  if (popularity.kind === "uniform" || count === 1) return (random) => Math.floor(random * count);
-  const sums = cumulativeWeights(count, popularity.alpha);
+export function createKeyChooser(count: number, distribution: KeyDistribution): KeyChooser {
+  if (distribution.kind === "uniform" || count === 1) return (random) => Math.floor(random * count);
+  const sums = cumulativeWeights(count, distribution.alpha);
   const total = sums[count - 1]!;
-  const firsts = buildGuideTable(sums);
-  const parts = firsts.length - 1;
+  const guideTable = buildGuideTable(sums);
+  const intervalCount = guideTable.length - 1;
   return (random) => {
-    const part = Math.floor(random * parts);
-    return firstAbove(sums, random * total, firsts[part]!, firsts[part + 1]!);
+    const interval = Math.floor(random * intervalCount);
+    return firstAbove(sums, random * total, guideTable[interval]!, guideTable[interval + 1]!);
   };
 }
 
@@ -32,14 +32,14 @@ export function createKeyChooser(count: number, popularity: KeyDistribution): Ke
  */
 function buildGuideTable(sums: Float64Array): Int32Array {
   const last = sums.length - 1;
-  const parts = 1 << (32 - Math.clz32(last));
-  const firsts = new Int32Array(parts + 1).fill(last);
+  const intervalCount = 1 << (32 - Math.clz32(last));
+  const guideTable = new Int32Array(intervalCount + 1).fill(last);
   let key = 0;
-  for (let part = 0; part < parts; part++) {
-    while (key < last && sums[key]! <= (part / parts) * sums[last]!) key++;
-    firsts[part] = key;
+  for (let interval = 0; interval < intervalCount; interval++) {
+    while (key < last && sums[key]! <= (interval / intervalCount) * sums[last]!) key++;
+    guideTable[interval] = key;
   }
-  return firsts;
+  return guideTable;
 }
 
 function cumulativeWeights(count: number, alpha: number): Float64Array {

@@ -93,18 +93,18 @@ type OperationForm = z.output<(typeof operations)[keyof typeof operations]>;
 /** A workload of reads, writes, compare-and-sets and deletes. A delete is a write of null. */
 export const keyValue: WorkloadKind<Options> = {
   name: "key-value",
-  says: "Clients read, write, compare-and-set and delete the value of each key.",
+  description: "Clients read, write, compare-and-set and delete the value of each key.",
   schema,
   operations,
   toOperation: (form) => toOperation(form as OperationForm),
   clientNames: clientNamesOf,
   problems: clientProblems,
-  build: (options, surroundings) =>
+  build: (options, context) =>
     buildClients(
       options,
       choicesOf(options),
       (entry) => toOperation(entry as Options["script"][number]),
-      surroundings,
+      context,
     ),
 };
 
@@ -131,19 +131,21 @@ function createChoices(
   mix: Mix,
   keys: readonly string[],
   distribution: KeyDistribution,
-  above: number,
+  largestScripted: number,
 ): OperationGenerator {
   const chooseKey = createKeyChooser(keys.length, distribution);
   return {
     draw(random, memory) {
-      const which = random();
+      const typeDraw = random();
       const key = keys[chooseKey(random())]!;
-      const f = chooseOperationType(mix, which);
+      const f = chooseOperationType(mix, typeDraw);
       if (f === "update") return { f: "read", key, value: null, isUpdate: true };
       if (f === "delete") return deletionOf(key);
-      return { f, key, value: inputOf(f, key, memory, above) };
+      return { f, key, value: inputOf(f, key, memory, largestScripted) };
     },
-    ...(mix.update === undefined ? {} : { freshValue: (memory: ClientMemory) => freshNumber(memory, above) }),
+    ...(mix.update === undefined
+      ? {}
+      : { freshValue: (memory: ClientMemory) => freshNumber(memory, largestScripted) }),
     isReadOnly: ({ f }) => f === "read",
     resultOf: ({ f, value: input }, result) => (f === "cas" ? (input as readonly Value[])[1]! : result),
   };
@@ -160,9 +162,9 @@ function chooseOperationType(
   return at < read + write + cas + update ? "update" : "delete";
 }
 
-function inputOf(f: string, key: string, memory: ClientMemory, above: number): Value {
+function inputOf(f: string, key: string, memory: ClientMemory, largestScripted: number): Value {
   if (f === "read") return null;
-  const fresh = freshNumber(memory, above);
+  const fresh = freshNumber(memory, largestScripted);
   return f === "write" ? fresh : [memory.seen.get(key) ?? null, fresh];
 }
 

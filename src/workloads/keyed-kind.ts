@@ -18,7 +18,7 @@ import type { OperationGenerator, ClientMemory } from "./workload.ts";
 /** The definition of a workload kind whose operations each access one key. */
 interface KeyedKind<M extends string, Fields extends z.ZodRawShape> {
   readonly name: string;
-  readonly says: string;
+  readonly description: string;
   /** Settings in addition to the clients, keys and script. */
   readonly fields: Fields;
   /** The schema of each operation's arguments: a key, or a tuple of the key and a value. */
@@ -29,7 +29,7 @@ interface KeyedKind<M extends string, Fields extends z.ZodRawShape> {
    * Returns a function that generates an operation of the type that the mix selected. The function gets exactly one
    * random number, so the client's random stream does not depend on earlier results.
    */
-  toDraw(
+  createGenerator(
     options: z.output<z.ZodObject<Fields>>,
     scripted: readonly Operation[],
   ): (what: M, key: string, random: number, memory: ClientMemory) => GeneratedOperation;
@@ -66,19 +66,14 @@ export function createKeyedKind<M extends string, Fields extends z.ZodRawShape>(
   const operations = mapValues(kind.forms, (form, f) => z.strictObject({ [f]: form }));
   const built: WorkloadKind<Options> = {
     name: kind.name,
-    says: kind.says,
+    description: kind.description,
     schema,
     operations,
     toOperation: (form) => toOperation(form, kind.forms),
     clientNames: clientNamesOf,
     problems: clientProblems,
-    build: (options, surroundings) =>
-      buildClients(
-        options,
-        choicesOf(kind, options),
-        (entry) => toOperation(entry, kind.forms),
-        surroundings,
-      ),
+    build: (options, context) =>
+      buildClients(options, choicesOf(kind, options), (entry) => toOperation(entry, kind.forms), context),
   };
   return built;
 }
@@ -135,7 +130,7 @@ function choicesOf<M extends string, Fields extends z.ZodRawShape>(
   const names = keyNamesOf(keys);
   const chooseKey = createKeyChooser(names.length, distribution);
   const scripted = script.map((entry) => toOperation(entry, kind.forms));
-  const draw = kind.toDraw(options as unknown as z.output<z.ZodObject<Fields>>, scripted);
+  const draw = kind.createGenerator(options as unknown as z.output<z.ZodObject<Fields>>, scripted);
   return {
     draw(random, memory) {
       const opType = chooseWeighted(mix, random()) as M;

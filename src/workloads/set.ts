@@ -10,7 +10,7 @@ import { freshNumber, type ClientMemory } from "./workload.ts";
 /** A workload of set additions, removals and reads. A read returns the whole set as a sorted list. */
 export const set: WorkloadKind = createKeyedKind({
   name: "set",
-  says: "Clients add elements to the set under each key, remove them, and read the set.",
+  description: "Clients add elements to the set under each key, remove them, and read the set.",
   fields: {
     elements: wholeNumber(1, 1_000_000)
       .optional()
@@ -24,12 +24,15 @@ export const set: WorkloadKind = createKeyedKind({
     remove: z.tuple([name, z.union([z.number(), z.string()])]).describe("Key and element to remove."),
   },
   mix: { read: 30, add: 60, remove: 10 },
-  toDraw({ elements }, scripted) {
-    const above = largestNumber(scripted);
+  createGenerator({ elements }, scripted) {
+    const largestScripted = largestNumber(scripted);
     return (f, key, random, memory) => {
       if (f === "read") return { f, value: null };
       if (elements !== undefined) return { f, value: 1 + Math.floor(random * elements) };
-      return { f, value: f === "add" ? freshNumber(memory, above) : seenElement(memory, key, random) };
+      return {
+        f,
+        value: f === "add" ? freshNumber(memory, largestScripted) : seenElement(memory, key, random),
+      };
     };
   },
   resultOf: ({ f, value }) => (f === "add" ? [value] : []),

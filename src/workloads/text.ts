@@ -17,7 +17,7 @@ const positionSchema = wholeNumber(0, 1_000_000);
  */
 export const text: WorkloadKind = createKeyedKind({
   name: "text",
-  says: "Clients insert into the text under each key, delete from it, and read it.",
+  description: "Clients insert into the text under each key, delete from it, and read it.",
   fields: {
     length: wholeNumber(1, 1_000)
       .prefault(3)
@@ -35,7 +35,7 @@ export const text: WorkloadKind = createKeyedKind({
       .describe("Key, zero-based position and number of characters to delete."),
   },
   mix: { read: 30, insert: 60, delete: 10 },
-  toDraw:
+  createGenerator:
     ({ length }) =>
     (f, key, random, memory) => {
       if (f === "read") return { f, value: null };

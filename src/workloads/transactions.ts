@@ -83,23 +83,24 @@ type TransactionForm = z.output<typeof operations.txn>;
 /** A workload of multi-key transactions. The store's isolation level determines how they may interleave. */
 export const transactions: WorkloadKind<Options> = {
   name: "transactions",
-  says: "Clients read and write several keys in one transaction, as Elle's list-append and rw-register workloads do.",
+  description:
+    "Clients read and write several keys in one transaction, as Elle's list-append and rw-register workloads do.",
   schema,
   operations,
   toOperation: (form) => toOperation(form as TransactionForm),
   clientNames: clientNamesOf,
   problems,
-  build: (options, surroundings) =>
+  build: (options, context) =>
     buildClients(
       options,
       choicesOf(options),
       (entry) => toOperation(entry as Options["script"][number]),
-      surroundings,
+      context,
     ),
 };
 
-function problems(options: Options, surroundings: WorkloadContext): WorkloadProblem[] {
-  return [...clientProblems(options, surroundings), ...styleProblems(options)];
+function problems(options: Options, context: WorkloadContext): WorkloadProblem[] {
+  return [...clientProblems(options, context), ...styleProblems(options)];
 }
 
 /**
@@ -134,13 +135,15 @@ function choicesOf({
 }: Options): OperationGenerator {
   const names = keyNamesOf(keys);
   const chooseKey = createKeyChooser(names.length, distribution);
-  const above = largestNumber(script);
+  const largestScripted = largestNumber(script);
   const readFraction = mix.read / (mix.read + mix.write);
   const [minValue, maxValue] = length;
   const drawStep = (random: () => number, memory: ClientMemory): MicroOperation => {
-    const which = random();
+    const typeDraw = random();
     const key = names[chooseKey(random())]!;
-    return which < readFraction ? ["r", key, null] : [WRITES[style], key, freshNumber(memory, above)];
+    return typeDraw < readFraction
+      ? ["r", key, null]
+      : [WRITES[style], key, freshNumber(memory, largestScripted)];
   };
   return {
     draw(random, memory) {

@@ -12,7 +12,7 @@ export interface Update {
   /** The start time on the monotonic clock, in microseconds. */
   readonly startUs: number;
   /** The latency breakdown of the operations completed so far. */
-  readonly time: LatencyBreakdown;
+  readonly latency: LatencyBreakdown;
   readonly key: string;
   /**
    * Random numbers that select the target node and the backoff jitter. They are drawn for the first read and reused for
@@ -23,7 +23,7 @@ export interface Update {
   /** The number of failed compare-and-sets. */
   conflicts: number;
   /** The last backoff, in microseconds. */
-  waitedUs: number;
+  lastBackoffUs: number;
 }
 
 /**
@@ -32,12 +32,19 @@ export interface Update {
  */
 export function conflictBackoffUs(
   { policy, retry, backoffUs, ordinal }: ClientOptions,
-  { conflicts, waitedUs, jitter }: Update,
+  { conflicts, lastBackoffUs, jitter }: Update,
   id: number,
 ): number {
   const spread = callRandom(jitter, ordinal, id, 1);
   if (policy === undefined)
     return retry ? backoffUs * (1 << Math.min(conflicts - 1, 4)) * (0.5 + spread) : -1;
   if (policy.retry === undefined || conflicts >= policy.retry.maxAttempts) return -1;
-  return retryBackoffUs(policy.retry, conflicts, false, waitedUs, spread, callRandom(jitter, ordinal, id, 2));
+  return retryBackoffUs(
+    policy.retry,
+    conflicts,
+    false,
+    lastBackoffUs,
+    spread,
+    callRandom(jitter, ordinal, id, 2),
+  );
 }

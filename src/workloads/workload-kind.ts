@@ -6,7 +6,7 @@ export interface WorkloadKind<O = unknown> {
   /** The value of `workload.kind`. */
   readonly name: string;
   /** A one-sentence description for the reference. */
-  readonly says: string;
+  readonly description: string;
   /** A strict object schema. Its `kind` is a literal, which is optional only for the first kind in the registry. */
   readonly schema: z.ZodType<O>;
   /**

@@ -7,7 +7,7 @@ import type { Value } from "../history/index.ts";
 export interface Workload {
   readonly clients: number;
   readonly arrivals: Arrivals;
-  readonly choices: OperationGenerator;
+  readonly generator: OperationGenerator;
   /** Operations are generated in [`fromUs`, `untilUs`) on the monotonic clock. */
   readonly fromUs: number;
   readonly untilUs: number;

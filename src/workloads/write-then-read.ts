@@ -26,18 +26,18 @@ type OperationForm = z.output<(typeof registerForms)[keyof typeof registerForms]
  */
 export const writeThenRead: WorkloadKind<Options> = {
   name: "write-then-read",
-  says: "Clients repeatedly write a new key and read it after the write completes.",
+  description: "Clients repeatedly write a new key and read it after the write completes.",
   schema,
   operations: registerForms,
   toOperation: (form) => toOperation(form as OperationForm),
   clientNames: clientNamesOf,
   problems: clientProblems,
-  build: (options, surroundings) =>
-    buildClients(options, choices, (entry) => toOperation(entry as Options["script"][number]), surroundings),
+  build: (options, context) =>
+    buildClients(options, generator, (entry) => toOperation(entry as Options["script"][number]), context),
 };
 
 /** Uses `memory.written` as a step counter. Even steps write a key, and odd steps read it. */
-const choices: OperationGenerator = {
+const generator: OperationGenerator = {
   draw(_random, memory) {
     const step = memory.written++;
     const round = Math.floor(step / 2) + 1;

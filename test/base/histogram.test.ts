@@ -47,7 +47,7 @@ describe("histogram", () => {
         const sorted = small.toSorted((a, b) => a - b);
         expect(quantileValue(histogramOf(small), 0.5)).toBe(sorted[Math.ceil(small.length / 2) - 1]);
         const histogram = histogramOf(recorded);
-        expect([histogram.least, histogram.most]).toEqual([Math.min(...recorded), Math.max(...recorded)]);
+        expect([histogram.min, histogram.max]).toEqual([Math.min(...recorded), Math.max(...recorded)]);
       }),
     );
   });

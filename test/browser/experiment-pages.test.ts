@@ -11,7 +11,7 @@ browserTest("the matrix computes the same result as Node, and a cell opens its r
   const raft = MATRIX_STORES.find(({ id }) => id === "raft")!;
   const crash = MATRIX_FAULTS.find(({ id }) => id === "crash")!;
   const cell = runCell(raft, crash);
-  const share = `${Math.floor(cell.answeredDuring * 100)}% available`;
+  const share = `${Math.floor(cell.availabilityDuringFault * 100)}% available`;
   const button = page.getByRole("button", { name: /^Raft, Crash of one: / });
   await until("the cell is computed", async () => ((await button.textContent()) ?? "").includes("%"));
   expect(await button.textContent()).toContain(share);

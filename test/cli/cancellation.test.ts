@@ -8,7 +8,7 @@ it.each(["SIGINT", "SIGTERM"] as const)(
     const ending = new Cancellation();
     expect(ending.why).toBeUndefined();
     process.emit(signal);
-    await ending.reached;
+    await ending.whenCanceled;
     expect(ending.why).toBe("interrupted");
     ending.dispose();
     expect(process.listenerCount(signal)).toBe(before);

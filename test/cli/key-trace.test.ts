@@ -37,7 +37,7 @@ it("reads any column of a table and skips lines that lack it", () => {
 function read(text: string, column?: number | string): unknown {
   const trace = parseKeyTrace(encode(text), "trace", column);
   return trace.ok
-    ? [Array.from(trace.value.keys).join(""), trace.value.passedOver]
+    ? [Array.from(trace.value.keys).join(""), trace.value.skippedRows]
     : trace.error.map(({ line, problem }) => `${line} ${problem}`).join();
 }
 

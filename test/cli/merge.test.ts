@@ -102,7 +102,7 @@ describe("a sweep with --resume", () => {
     const shards = ShardFiles.open(parts.map((part) => join(path(), part)));
     if (!shards.ok) throw new Error("the parts are as they were");
     const rows = new RowsWriter(join(path(), name), {
-      ...shards.value.head,
+      ...shards.value.header,
       shard: { number: 1, of: 1 },
     });
     rows.write(takeRows(shards.value.rows(), Infinity));

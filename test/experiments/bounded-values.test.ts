@@ -91,7 +91,7 @@ metrics: [time-to-detect 1h]
   const replication = new Replication([{ kind: "metric", name: "time-to-detect 1h" }], {
     confidence: 0.95,
     precision: 0.2,
-    mostRuns: 1000,
+    maxRuns: 1000,
   });
   for (let count = 0; count < 20; count++) replication.take(rows);
   expect(replication.result().isPrecise).toBe(false);

@@ -7,7 +7,7 @@ const plan: CellSweepPlan = {
     ["servers", ["1", "2"]],
     ["load", ["a", "b", "c"]],
   ]),
-  replication: { confidence: 0.95, mostRuns: 40 },
+  replication: { confidence: 0.95, maxRuns: 40 },
 };
 
 /** Runs a sweep in which `measure` computes the metric of each run. */
@@ -46,7 +46,7 @@ it("repeats every combination with the same seeds", () => {
 it("computes paired differences from the baseline, in which common random numbers cancel out", () => {
   const added = { a: 0, b: 0.1, c: 0.2 };
   const cells = sweep(
-    { changes: { against: ["load", "b"] } },
+    { changes: { baseline: ["load", "b"] } },
     ({ load, servers }, luck) => luck + added[load as "a"] * Number(servers),
   );
   expect(cells.map(({ difference }) => difference?.["wait"]?.value?.toFixed(6))).toEqual([
@@ -63,7 +63,7 @@ it("computes paired differences from the baseline, in which common random number
 });
 
 it("pairs only seeds for which both combinations gave a value", () => {
-  const changes = { points: combinationsOf([["load", ["a", "b"]]]), against: ["load", "a"] } as const;
+  const changes = { points: combinationsOf([["load", ["a", "b"]]]), baseline: ["load", "a"] } as const;
   const cells = sweep({ changes }, ({ load }, luck) => (load === "a" && luck > 1 ? null : luck));
   const { runs } = cells[0]!.metrics["wait"]!;
   expect(runs).toBeLessThan(40);
@@ -73,7 +73,7 @@ it("pairs only seeds for which both combinations gave a value", () => {
 it("gives more runs to the combination with the higher relative variance", () => {
   const changes = {
     points: combinationsOf([["load", ["a", "b"]]]),
-    replication: { confidence: 0.95, precision: 0.1, mostRuns: 10_000 },
+    replication: { confidence: 0.95, precision: 0.1, maxRuns: 10_000 },
   } as const;
   const [steady, wild] = sweep({ changes }, ({ load }, luck) => (load === "a" ? 10 + luck : luck));
   expect([steady!.runs, steady!.isPrecise, wild!.isPrecise]).toEqual([30, true, true]);
@@ -83,8 +83,8 @@ it("gives more runs to the combination with the higher relative variance", () =>
 it("keeps nonzero interval widths for the proportion and the difference when all ten runs recover", () => {
   const changes = {
     points: combinationsOf([["load", ["a", "b"]]]),
-    against: ["load", "a"],
-    replication: { confidence: 0.95, mostRuns: 10 },
+    baseline: ["load", "a"],
+    replication: { confidence: 0.95, maxRuns: 10 },
   } as const;
   const [, { metrics, difference }] = sweep({ changes, metric: "recovered" }, () => 1) as [
     unknown,

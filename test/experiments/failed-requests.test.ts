@@ -23,9 +23,9 @@ run: { until: 1s }`;
     points: [[["services.s.serviceTime", work]]],
     cost: { kind: "known", of: () => 1 },
     condition,
-    share: 0.5,
+    probability: 0.5,
     confidence: 0.9,
-    mostRuns: 16,
+    maxRuns: 16,
   });
   for (let jobs = search.next(); jobs.length > 0; jobs = search.next()) {
     const rows = runJobs({ file: "a.yaml", text, set: conditionSettings(condition) }, jobs);

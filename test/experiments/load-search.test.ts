@@ -22,11 +22,11 @@ test("takes the range from the load parameter and holds the rest of the scenario
   expect(read.ok && read.value).toMatchObject({
     vary: ["load", { low: 10, high: 90, unit: "/s" }],
     load: 60,
-    held: [
+    constants: [
       ["fault", "crash shop1 for 1 s"],
       ["shop", "2 × 3 slots, maxInFlight 60"],
     ],
-    unharmed: [["faults[0].disabled", "true"]],
+    faultFreeSettings: [["faults[0].disabled", "true"]],
   });
 });
 

@@ -37,12 +37,12 @@ function boundary(text: string, condition: string, changes: Partial<ThresholdPla
   const search = new ThresholdSearch({
     parameter: "clients.users.rate",
     range: { low: 30, high: 70, unit: "/s" },
-    isWhole: false,
+    isInteger: false,
     condition: parseSearchCondition(condition),
-    share: 0.5,
+    probability: 0.5,
     confidence: 0.95,
     precision: 0.005,
-    mostRuns: 2_000,
+    maxRuns: 2_000,
     ...changes,
   });
   conduct(search, text, condition);
@@ -55,9 +55,9 @@ function cheapest(text: string, condition: string, path: string, values: string[
     points: combinationsOf([[path, values]]),
     cost: { kind: "known", of: (set) => values.indexOf(set[0]![1]) },
     condition: parseSearchCondition(condition),
-    share: 0.7,
+    probability: 0.7,
     confidence: 0.95,
-    mostRuns: 100,
+    maxRuns: 100,
   });
   conduct(search, text, condition);
   return search.result();

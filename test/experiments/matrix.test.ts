@@ -37,11 +37,11 @@ describe("the matrix of stores and faults", () => {
       ["linearizable"],
       ["linearizable"],
     ]);
-    expect(raft[2]!.answeredDuring).toBeLessThan(0.5);
+    expect(raft[2]!.availabilityDuringFault).toBeLessThan(0.5);
     const alone = cell("single-node", "none");
     expect(classifyCap(raft, alone)).toMatchObject({ partitioned: "C", otherwise: "C" });
     const sloppy = ["none", "minority", "majority"].map((fault) => cell("quorum-sloppy", fault));
-    expect(sloppy[2]!.answeredDuring).toBe(1);
+    expect(sloppy[2]!.availabilityDuringFault).toBe(1);
     expect(sloppy[2]!.verdicts["linearizable"]).toBe("invalid");
     expect(classifyCap(sloppy, alone)).toMatchObject({ partitioned: "A", otherwise: "L" });
   });

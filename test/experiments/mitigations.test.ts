@@ -10,7 +10,7 @@ function lesson(name: string, set: SweepSource["set"] = []): SweepSource {
 test("a lesson without mitigations uses those of the next lesson if it has the same services", () => {
   const asked = lesson("metastable-failure", [["load", "140/s"]]);
   const found = findMitigations(asked, lesson("retry-storm-mitigations"));
-  expect(found).toMatchObject({ isNext: true, load: 140 });
+  expect(found).toMatchObject({ isFromNextLesson: true, load: 140 });
   expect(found!.list).toHaveLength(10);
   expect(found!.list).toMatchObject(found!.list.map(() => ({ atUs: 14_000_000, isFromStart: false })));
   expect(findMitigations(asked, lesson("aggressive-timeouts"))).toBeUndefined();
@@ -40,7 +40,7 @@ claims:
   const helped = runMitigation(found.source, remedy!, "1");
   const alone = runMitigation(found.source, { ...remedy!, set: [] }, "1");
   expect(alone.recovery?.kind).toBe("not-recovered");
-  expect(alone.retries).toBeGreaterThan(alone.asked);
+  expect(alone.retries).toBeGreaterThan(alone.operations);
   // The fault starts at 3 s and ends at 4 s.
   expect(helped.recovery).toMatchObject({ kind: "recovered", faultEndUs: 4_000_000 });
   expect(helped.recovery).toHaveProperty(
@@ -49,8 +49,8 @@ claims:
   );
   expect(helped.retries).toBe(0);
   expect(helped.errors).toBeLessThan(alone.errors / 2);
-  const { ok, binUs } = helped.answered;
+  const { ok, binUs } = helped.successes;
   const successes = ok.slice(3_000_000 / binUs).reduce((sum, one) => sum + one, 0);
   // The remainder is in flight at the end.
-  expect(helped.asked - helped.errors - successes).toBeOneOf([0, 1, 2, 3]);
+  expect(helped.operations - helped.errors - successes).toBeOneOf([0, 1, 2, 3]);
 });

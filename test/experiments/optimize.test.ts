@@ -31,9 +31,9 @@ const plan: OptimizePlan = {
   ]),
   cost: cost("3*replicas + slots"),
   condition: parseSearchCondition("recovered"),
-  share: 0.9,
+  probability: 0.9,
   confidence: 0.95,
-  mostRuns: 1_000,
+  maxRuns: 1_000,
 };
 
 /** Runs the optimizer on synthetic results. `chance` gives the probability that a combination meets the constraint. */
@@ -123,7 +123,7 @@ describe("the search for the cheapest setting", () => {
 
   it("finds nothing if no combination meets the constraint, and is undecided with too few runs", () => {
     expect(search({}, () => 0.2).best).toBeUndefined();
-    expect(search({ mostRuns: 8 }, () => 1).best).toMatchObject({ verdict: "open", passed: 8, cost: 4 });
+    expect(search({ maxRuns: 8 }, () => 1).best).toMatchObject({ verdict: "open", passed: 8, cost: 4 });
   });
 
   it("confirms a more expensive combination if the runs do not decide a cheaper one", () => {
@@ -243,7 +243,7 @@ network: { latency: 0 }
 run: { until: 2s }`;
     const condition = parseSearchCondition("metric(availability) > 0.4");
     const set = [...conditionSettings(condition), ["metrics", `[${metric}]`] as const];
-    const cheapest = new Optimizer({ ...plan, points, condition, cost: cost(metric), share: 0.5 });
+    const cheapest = new Optimizer({ ...plan, points, condition, cost: cost(metric), probability: 0.5 });
     for (let jobs = cheapest.next(); jobs.length > 0; jobs = cheapest.next()) {
       const rows = runJobs({ file: "service.yaml", text, set }, jobs);
       if (!rows.ok) throw new Error(rows.error[0]!.problem);
@@ -310,7 +310,7 @@ describe("a cost that is known only within bounds", () => {
   ])("compares an upper bound of %d with a cost of 9", (high, kind) => {
     const result = searchWith(() => ({ price: 5, metricBounds: { price: [5, high] } }), { price: 9 });
     expect(result.kind).toBe(kind);
-    expect(result.runs).toBeLessThan(plan.mostRuns);
+    expect(result.runs).toBeLessThan(plan.maxRuns);
   });
 
   it("gets the bounds from the run", () => {

@@ -16,12 +16,12 @@ it("validates a sample of a large grid, in which any pair of values can occur", 
     ["run.until", Array.from({ length: 100 }, (_, index) => `${index + 1}s`)],
   ];
   const prepared = prepareSweep({ file: "two.yaml", text, set: [] }, vary, 40);
-  expect(prepared).toMatchObject({ ok: false, error: { tried: 2 + 10 + 40 + 40 } });
+  expect(prepared).toMatchObject({ ok: false, error: { checkedCount: 2 + 10 + 40 + 40 } });
   if (prepared.ok) return;
-  const { refused, accepted, errors } = prepared.error;
-  expect(refused).toBeGreaterThanOrEqual(1);
-  expect(refused).toBeLessThanOrEqual(4);
-  expect(accepted).toHaveLength(3);
+  const { invalidCount, validExamples, errors } = prepared.error;
+  expect(invalidCount).toBeGreaterThanOrEqual(1);
+  expect(invalidCount).toBeLessThanOrEqual(4);
+  expect(validExamples).toHaveLength(3);
   expect(errors[0]!.problem).toContain('no replica "n10"');
 });
 

@@ -28,7 +28,7 @@ function repeat(
 
 describe("a scenario repeated until its metrics are precise", () => {
   it("covers the true mean at the stated confidence despite sequential stopping", () => {
-    const plan = { confidence: 0.95, precision: 0.1, mostRuns: 10_000 };
+    const plan = { confidence: 0.95, precision: 0.1, maxRuns: 10_000 };
     const results = Array.from({ length: scaledRuns(500) }, (_, index) => {
       const random = new RandomStreams(String(index)).get("waits");
       return repeat(plan, () => ({ wait: drawExponential(random) }));
@@ -44,19 +44,19 @@ describe("a scenario repeated until its metrics are precise", () => {
 
   it("continues for the metric with the highest relative variance, and names it", () => {
     const random = new RandomStreams("two").get("metrics");
-    const both = repeat({ confidence: 0.95, precision: 0.05, mostRuns: 10_000 }, () => ({
+    const both = repeat({ confidence: 0.95, precision: 0.05, maxRuns: 10_000 }, () => ({
       steady: 10 + random(),
       wild: random() * random(),
     }));
     expect(both).toMatchObject({ isPrecise: true, slowest: "wild" });
     expect(both.runs).toBeGreaterThan(500);
-    const one = { confidence: 0.95, precision: 0.05, mostRuns: 10_000, metrics: ["steady"] };
+    const one = { confidence: 0.95, precision: 0.05, maxRuns: 10_000, metrics: ["steady"] };
     expect(repeat(one, () => ({ steady: 10 + random(), wild: random() }))).toMatchObject({ runs: 30 });
   });
 
   it("evaluates the stopping rule only a few times, first after 30 runs, and stops at the run limit", () => {
     const random = new RandomStreams("budget").get("metrics");
-    const { looks, isPrecise, runs } = repeat({ confidence: 0.95, precision: 0.001, mostRuns: 5000 }, () => ({
+    const { looks, isPrecise, runs } = repeat({ confidence: 0.95, precision: 0.001, maxRuns: 5000 }, () => ({
       wait: drawExponential(random),
     }));
     expect(looks[0]).toBe(30);
@@ -69,7 +69,7 @@ describe("a scenario repeated until its metrics are precise", () => {
     [1000, Infinity, false],
     [990, 1000, true],
   ])("counts bounds from %d to %d toward the error", (low, high, isPrecise) => {
-    const plan = { confidence: 0.95, precision: 0.2, mostRuns: 1000 };
+    const plan = { confidence: 0.95, precision: 0.2, maxRuns: 1000 };
     expect(repeat(plan, () => ({ time: 1000 }), { time: [low, high] })).toMatchObject({
       runs: 30,
       isPrecise,
@@ -79,7 +79,7 @@ describe("a scenario repeated until its metrics are precise", () => {
   it("needs more runs if bounds use up part of the precision", () => {
     const runsWith = (bounds?: SweepRow["metricBounds"]) =>
       repeat(
-        { confidence: 0.95, precision: 0.1, mostRuns: 10_000 },
+        { confidence: 0.95, precision: 0.1, maxRuns: 10_000 },
         (seed) => ({ time: 500 + 1000 * (Number(seed) % 2) }),
         bounds,
       ).runs;
@@ -88,7 +88,7 @@ describe("a scenario repeated until its metrics are precise", () => {
   });
 
   it("claims no precision for a metric that is always 0 or has no value", () => {
-    const plan = { confidence: 0.95, precision: 0.01, mostRuns: 1000 };
+    const plan = { confidence: 0.95, precision: 0.01, maxRuns: 1000 };
     const result = repeat(plan, () => ({ errors: 0, leader: null }));
     expect(result).toMatchObject({ runs: 300, isPrecise: false, unattainable: ["errors", "leader"] });
     expect(result.metrics).toEqual({
@@ -103,7 +103,7 @@ describe("a scenario repeated until its metrics are precise", () => {
   });
 
   it("accepts a constant only once differing runs must be rarer than the precision", () => {
-    const { runs, isPrecise } = repeat({ confidence: 0.95, precision: 0.02, mostRuns: 1000 }, () => ({
+    const { runs, isPrecise } = repeat({ confidence: 0.95, precision: 0.02, maxRuns: 1000 }, () => ({
       elections: 1,
     }));
     expect(isPrecise).toBe(true);
@@ -111,7 +111,7 @@ describe("a scenario repeated until its metrics are precise", () => {
   });
 
   it("needs 30 values, not 30 runs", () => {
-    const result = repeat({ confidence: 0.95, precision: 0.05, mostRuns: 100 }, (seed) => ({
+    const result = repeat({ confidence: 0.95, precision: 0.05, maxRuns: 100 }, (seed) => ({
       wait: Number(seed) % 10 === 0 ? 1000 + Number(seed) : null,
     }));
     expect(result).toMatchObject({ isPrecise: false, metrics: { wait: { runs: 10, missing: 90 } } });
@@ -129,15 +129,15 @@ describe("a scenario repeated until its metrics are precise", () => {
         ({ value, low = value!, high = value!, maxDifferingFraction = 0 }) =>
           base + probability < low || base + probability > high + maxDifferingFraction,
       ).length;
-    expect(misses({ confidence: 0.95, mostRuns: 30 })).toBeLessThanOrEqual(0.08 * scaledRuns(1000));
-    expect(misses({ confidence: 0.95, precision: 0.3, mostRuns: 5000 })).toBeLessThanOrEqual(
+    expect(misses({ confidence: 0.95, maxRuns: 30 })).toBeLessThanOrEqual(0.08 * scaledRuns(1000));
+    expect(misses({ confidence: 0.95, precision: 0.3, maxRuns: 5000 })).toBeLessThanOrEqual(
       0.08 * scaledRuns(1000),
     );
   });
 
   it("runs exactly the requested number of times if no precision is set", () => {
     const random = new RandomStreams("plain").get("metrics");
-    const { runs, isPrecise } = repeat({ confidence: 0.99, mostRuns: 7 }, () => ({ wait: random() }));
+    const { runs, isPrecise } = repeat({ confidence: 0.99, maxRuns: 7 }, () => ({ wait: random() }));
     expect([runs, isPrecise]).toEqual([7, undefined]);
   });
 });

@@ -85,8 +85,8 @@ it.each([
   const text = document("", "6s", policy, "faults: [{ at: 3s, crash: s }]\nmetrics: [availability]");
   const sweep = new CellSweep([{ kind: "metric", name: "availability" }], {
     points: [[["faults[0].at", "1s"]], [["faults[0].at", "5s"]]],
-    replication: { confidence: 0.95, mostRuns: 10 },
-    against: ["faults[0].at", "1s"],
+    replication: { confidence: 0.95, maxRuns: 10 },
+    baseline: ["faults[0].at", "1s"],
   });
   sweep.take(rowsOf({ file: "s.yaml", text, set: [] }, sweep.next()));
   const { metrics, difference } = sweep.result()[1]!;

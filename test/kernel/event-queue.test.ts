@@ -79,7 +79,7 @@ function replay(steps: readonly Step[]): void {
       const slot = queue.pop(untilUs);
       const popped = slot < 0 ? -1 : queue.extra[slot]!;
       expect(popped).toBe(naive.pop(untilUs));
-      if (slot >= 0) expect(queue.since[slot]).toBe(sinceUs.get(popped));
+      if (slot >= 0) expect(queue.scheduledAtUs[slot]).toBe(sinceUs.get(popped));
       if (slot >= 0) queue.release(slot);
       slots.delete(popped);
     } else if (step.do === "cancel" && slots.size > 0) {
@@ -100,7 +100,7 @@ function replay(steps: readonly Step[]): void {
     } else if (step.do === "copy") {
       queue = EventQueue.restore(queue.snapshot());
       slots.clear();
-      for (const slot of queue.waiting()) slots.set(queue.extra[slot]!, slot);
+      for (const slot of queue.pendingSlots()) slots.set(queue.extra[slot]!, slot);
     }
     expect(queue.count).toBe(naive.entries.length);
   }

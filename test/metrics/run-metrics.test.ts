@@ -46,9 +46,9 @@ describe("a run that records only metrics", () => {
     const history = valuesOf(full.history);
     const invocations = history.filter(({ type }) => type === "invoke");
     const total = sumCounts(metrics.tallies[0]!.counts);
-    expect(total.begun).toBe(invocations.length);
+    expect(total.started).toBe(invocations.length);
     expect(total.ok).toBe(history.filter(({ type }) => type === "ok").length);
-    expect(sumCounts(metrics.tallyOf(parts[1]!)!.counts).begun).toBe(
+    expect(sumCounts(metrics.tallyOf(parts[1]!)!.counts).started).toBe(
       invocations.filter(({ node }) => node === 4).length,
     );
   });

@@ -171,7 +171,7 @@ describe("policy layers", () => {
     lone.begin("read");
     lone.begin("read");
     expect(lone.fire("timeout", 1)).toMatchObject({ type: "fail", error: "bulkhead-full" });
-    expect(lone.caller.layers).toMatchObject({ inside: 1, waiting: 0 });
+    expect(lone.caller.layers).toMatchObject({ inFlight: 1, waiting: 0 });
   });
 
   it("count each attempt if inside the retry layer, and each call if outside it", () => {

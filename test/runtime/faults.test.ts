@@ -334,7 +334,7 @@ describe("overlapping faults", () => {
       [20_000, { do: "heal", what: "all" }],
     ]);
     expect(slowness(cluster)).toEqual([0, 1]);
-    expect(cluster.nodes[1]!.disk.lying).toBe(false);
+    expect(cluster.nodes[1]!.disk.isLosingWrites).toBe(false);
   });
 });
 

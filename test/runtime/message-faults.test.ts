@@ -184,9 +184,13 @@ describe("faults on in-flight messages", () => {
   function flightsAt(cluster: Cluster): Flight[] {
     const { queue } = cluster.kernel;
     return queue
-      .waiting()
+      .pendingSlots()
       .filter((slot) => queue.kind[slot] === EventKind.deliver)
-      .map((slot) => ({ from: queue.peer[slot]!, to: queue.node[slot]!, sentUs: queue.since[slot]! }));
+      .map((slot) => ({
+        from: queue.peer[slot]!,
+        to: queue.node[slot]!,
+        sentUs: queue.scheduledAtUs[slot]!,
+      }));
   }
 
   const strikes = fc.array(

@@ -78,7 +78,7 @@ describe.each(files)("%s", (file) => {
     }
   });
 
-  const others = new Map(scenario.claimsElsewhere.map(({ set }) => [JSON.stringify(set), set]));
+  const others = new Map(scenario.variantClaims.map(({ set }) => [JSON.stringify(set), set]));
   it.each(isThorough ? [...others] : [...others].slice(0, 1))("holds with %s", (_, set) => {
     const run = createRun(open(file, set));
     expect(run.advance()).toBe("done");

@@ -31,8 +31,8 @@ test("lists an operation's attempts with the node behind the load balancer, incl
       const end = history.find((entry) => entry.process === process && entry.type !== "invoke")!;
       const attempts = await session.attempts({ event, process, node, untilUs: end.timeUs });
       return attempts.map(
-        ({ number, to, answer, sentUs, respondedUs = Infinity }) =>
-          `${number} ${to} ${answer} after ${Math.round((respondedUs - sentUs) / 1000)} ms`,
+        ({ number, to, result, sentUs, respondedUs = Infinity }) =>
+          `${number} ${to} ${result} after ${Math.round((respondedUs - sentUs) / 1000)} ms`,
       );
     });
   expect(await Promise.all(told)).toEqual([

@@ -45,8 +45,8 @@ async function opened(text: string): Promise<{ session: SessionApi; info: RunInf
 
 const said = ({ nodes }: RunInfo, hops: readonly HopInfo[]): string[] =>
   hops.map(
-    ({ from, to, request, answer = "nothing" }) =>
-      `${nodes[from]!.name} ${nodes[to]!.name} ${request}: ${answer}`,
+    ({ from, to, request, result = "nothing" }) =>
+      `${nodes[from]!.name} ${nodes[to]!.name} ${request}: ${result}`,
   );
 
 test("follows an update through a queue to each consumer and to the store", async () => {
@@ -62,7 +62,7 @@ test("follows an update through a queue to each consumer and to the store", asyn
   expect(hops[2]!.sentUs - hops[1]!.sentUs).toBe(1_000_000);
   // The queue forwards the update as soon as it arrives. Resuming from that partial result returns the remaining hops,
   // including the response to the client.
-  const { answer: _, ...asked } = hops[0]!;
+  const { result: _, ...asked } = hops[0]!;
   const before = { hops: [asked], untilEvent: hops[1]!.event };
   expect(await session.follow({ ...of, before })).toEqual({ hops, untilEvent });
 });

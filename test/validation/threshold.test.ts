@@ -26,12 +26,12 @@ it.runIf(isThorough)(
     const plan: ThresholdPlan = {
       parameter: "rate",
       range: { low: 50, high: 290, unit: "/s" },
-      isWhole: false,
+      isInteger: false,
       condition,
-      share: 0.5,
+      probability: 0.5,
       confidence: 0.95,
       precision: 0.02,
-      mostRuns: 600,
+      maxRuns: 600,
     };
     const search = new ThresholdSearch(plan);
     for (let jobs = search.next(); jobs.length > 0; jobs = search.next()) search.take(rowsOf(jobs));

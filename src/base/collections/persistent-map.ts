@@ -175,7 +175,7 @@ export class PersistentMap<K, V> implements ReadonlyMap<K, V> {
    * Inserts a key that this map does not contain. `indexedSlot` is the slot that the index already has for the key, if
    * any. The index has one if another fork inserted the key or this map deleted it.
    */
-  #insert(key: K, value: V, taken: number | undefined): void {
+  #insert(key: K, value: V, indexedSlot: number | undefined): void {
     // Compact the map when deleted slots outnumber live ones.
     if (this.#keys.length > 2 * this.#size + WIDTH) {
       this.#become(new PersistentMap(this.entries()));
@@ -183,7 +183,7 @@ export class PersistentMap<K, V> implements ReadonlyMap<K, V> {
       return;
     }
     const slot = this.#keys.length;
-    if (taken !== undefined && taken !== slot && this.#index.isShared) this.#separateIndex();
+    if (indexedSlot !== undefined && indexedSlot !== slot && this.#index.isShared) this.#separateIndex();
     this.#index.slots.set(key, slot);
     pushTo(this.#keys, key);
     this.#size++;

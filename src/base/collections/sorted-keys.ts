@@ -21,13 +21,13 @@ interface KeyOrder {
 export interface KeyHashInput {
   readonly words: Int32Array;
   /** For each key, the offset in `words` of the two words reserved for its value. The hash function writes them. */
-  readonly rooms: Int32Array;
+  readonly valueOffsets: Int32Array;
   /** Whether one of the keys is `kind`. */
   readonly hasKind: boolean;
 }
 
 /** Cached shapes by first key. States and messages have few shapes, and a lookup is cheaper than a sort. */
-const known = new Map<string, KeyOrder[]>();
+const ordersByFirstKey = new Map<string, KeyOrder[]>();
 let count = 0;
 let last: KeyOrder = { keys: [], sorted: [], words: undefined, next: undefined };
 
@@ -56,26 +56,26 @@ export function keyOrder(record: object): Pick<KeyOrder, "sorted" | "words"> {
 /** Looks up or caches a shape. Returns undefined if it would exceed the cache limits. */
 function findOrder(keys: readonly string[]): KeyOrder | undefined {
   if (keys.length > MAX_KEYS) return undefined;
-  const orders = known.get(keys[0]!) ?? [];
+  const orders = ordersByFirstKey.get(keys[0]!) ?? [];
   for (const order of orders) if (isSame(order.keys, keys)) return order;
   if (orders.length >= MAX_ORDERS_PER_FIRST_KEY || count >= MAX_ORDERS) return undefined;
   count++;
   const sorted = keys.toSorted();
   const order = { keys, sorted, words: buildHashInput(sorted), next: undefined };
-  if (orders.push(order) === 1) known.set(keys[0]!, orders);
+  if (orders.push(order) === 1) ordersByFirstKey.set(keys[0]!, orders);
   return order;
 }
 
 function buildHashInput(sorted: readonly string[]): KeyHashInput {
   const words = [0x50 + sorted.length];
-  const rooms = sorted.map((key) => {
+  const valueOffsets = sorted.map((key) => {
     words.push(0x20 + key.length);
     for (let index = 0; index < key.length; index++) words.push(key.charCodeAt(index));
     return words.push(0, 0) - 2;
   });
   return {
     words: Int32Array.from(words),
-    rooms: Int32Array.from(rooms),
+    valueOffsets: Int32Array.from(valueOffsets),
     hasKind: sorted.includes("kind"),
   };
 }

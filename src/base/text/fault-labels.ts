@@ -3,23 +3,23 @@
  * affected nodes.
  */
 interface FaultParts {
-  readonly whom: string;
-  readonly rest: string;
-  readonly tail: string;
+  readonly target: string;
+  readonly args: string;
+  readonly suffix: string;
 }
 
 /** Formatters for fault kinds whose scenario keywords do not read as English. Other kinds are displayed unchanged. */
 const FORMATTERS: Readonly<Record<string, (told: FaultParts) => string>> = {
-  "clock-step": ({ whom, rest, tail }) => `clock of ${whom} steps ${rest}${tail}`,
-  "clock-drift": ({ whom, rest, tail }) =>
-    `clock of ${whom} ${rest === "none" ? "stops drifting" : `runs ${rest}`}${tail}`,
-  "slow-node": ({ whom, rest, tail }) => `slow CPU ${whom} ${rest}${tail}`,
-  "disk-stall": ({ whom, tail }) => `disk of ${whom} stalls${tail}`,
-  "disk-slow": ({ whom, rest, tail }) => `slow disk ${whom} ${rest}${tail}`,
-  "disk-lose-writes": ({ whom, tail }) => `disk of ${whom} loses writes${tail}`,
-  reseed: ({ whom }) => `switch to seed ${whom}`,
-  "drop-message": ({ whom, tail }) => `drop ${whom}${tail}`,
-  "delay-message": ({ whom, rest, tail }) => `delay ${whom} ${rest}${tail}`,
+  "clock-step": ({ target, args, suffix }) => `clock of ${target} steps ${args}${suffix}`,
+  "clock-drift": ({ target, args, suffix }) =>
+    `clock of ${target} ${args === "none" ? "stops drifting" : `runs ${args}`}${suffix}`,
+  "slow-node": ({ target, args, suffix }) => `slow CPU ${target} ${args}${suffix}`,
+  "disk-stall": ({ target, suffix }) => `disk of ${target} stalls${suffix}`,
+  "disk-slow": ({ target, args, suffix }) => `slow disk ${target} ${args}${suffix}`,
+  "disk-lose-writes": ({ target, suffix }) => `disk of ${target} loses writes${suffix}`,
+  reseed: ({ target }) => `switch to seed ${target}`,
+  "drop-message": ({ target, suffix }) => `drop ${target}${suffix}`,
+  "delay-message": ({ target, args, suffix }) => `delay ${target} ${args}${suffix}`,
 };
 
 /** Patterns that match the arguments after the target, by fault kind. */
@@ -39,12 +39,15 @@ export function formatFaultLabel(description: string): string {
   const text = withoutRedundantNode(description);
   const [, ended, after, nodes = ""] = /^end of (.*) for (\S+?)( \[.*\])?$/.exec(text) ?? [];
   if (ended !== undefined) return withUnits(formatFaultEnd(ended, after!)) + nodes;
-  const [, kind = "", about = "", tail = ""] = /^(\S+) (.*?)((?: for \S+)?(?: \[.*\])?)$/.exec(text) ?? [];
+  const [, kind = "", details = "", suffix = ""] =
+    /^(\S+) (.*?)((?: for \S+)?(?: \[.*\])?)$/.exec(text) ?? [];
   const formatter = Object.hasOwn(FORMATTERS, kind) ? FORMATTERS[kind]! : undefined;
   if (formatter === undefined) return kind === "operation" ? text : withUnits(text);
-  const parts = about.replace(/ sent at \S+/, "");
+  const parts = details.replace(/ sent at \S+/, "");
   const rest = ARGUMENT_PATTERNS[kind]?.exec(parts)?.[0] ?? "";
-  return withUnits(formatter({ whom: parts.slice(0, parts.length - rest.length), rest: rest.trim(), tail }));
+  return withUnits(
+    formatter({ target: parts.slice(0, parts.length - rest.length), args: rest.trim(), suffix }),
+  );
 }
 
 /** Formats the end of a fault, such as `partition n1 | n2 ends after 1200ms`. */

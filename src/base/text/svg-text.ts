@@ -19,21 +19,21 @@ export function escapeText(text: string): string {
 export interface SvgImage {
   readonly width: number;
   readonly height: number;
-  readonly paper: string;
+  readonly background: string;
   /** Description for screen readers. */
   readonly title: string;
   readonly body: string;
 }
 
 /** Returns a standalone SVG document with no external stylesheets, scripts or fonts. */
-export function svgDocument({ width, height, paper, title, body }: SvgImage, styles = ""): string {
+export function svgDocument({ width, height, background, title, body }: SvgImage, styles = ""): string {
   const [w, h] = [String(width), String(height)];
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<svg xmlns="http://www.w3.org/2000/svg" width="${w}" height="${h}" viewBox="0 0 ${w} ${h}" role="img">`,
     `<title>${escapeText(title)}</title>`,
     ...(styles === "" ? [] : [`<style>${styles}</style>`]),
-    element("rect", { width: w, height: h, fill: paper }),
+    element("rect", { width: w, height: h, fill: background }),
     body,
     "</svg>",
     "",

@@ -84,10 +84,10 @@ const FIRST_ROUND_STEPS = 4096;
  */
 function runRoundRobin(checks: readonly PartitionCheck[], budget: Budget): PartitionCheck | undefined {
   let waiting = checks.toSorted((a, b) => sizeOf(a) - sizeOf(b));
-  for (let turn = FIRST_ROUND_STEPS; waiting.length > 0; turn *= 2) {
+  for (let quota = FIRST_ROUND_STEPS; waiting.length > 0; quota *= 2) {
     const next: PartitionCheck[] = [];
     for (const check of waiting) {
-      const result = budget.run(check, turn);
+      const result = budget.run(check, quota);
       if (result === "invalid") return check;
       if (budget.exceeded !== undefined) return undefined;
       if (result === "running") next.push(check);

@@ -50,12 +50,12 @@ export class LinearizationSearch {
   /**
    * The highest level that the search has reached, that is, the number of leading completions that can be linearized.
    */
-  reached = 0;
+  maxLevel = 0;
   /**
    * The last operation, in completion order, that `Lookahead` found unable to take effect in some configuration. It is
    * -1 if lookahead has pruned nothing.
    */
-  doomed = -1;
+  lastBlocked = -1;
 
   readonly problem: SearchProblem;
   readonly #lookahead: Lookahead | undefined;
@@ -74,7 +74,7 @@ export class LinearizationSearch {
    * counts the read-only operations that were applied while building that configuration.
    */
   readonly #bits: Int32Array;
-  #seen = 0;
+  #observersApplied = 0;
   readonly #isDone = (operation: number): boolean => this.#isSet(operation);
 
   constructor(problem: SearchProblem, options: { looksAhead: boolean } = { looksAhead: true }) {
@@ -86,8 +86,8 @@ export class LinearizationSearch {
     this.#pendingWords = (problem.slots + 31) >> 5;
     this.#configurations = new Configurations(this.#pendingWords, openWords);
     this.#bits = new Int32Array(this.#pendingWords + openWords);
-    this.doomed = this.#lookahead?.findUnsatisfiable() ?? -1;
-    if (this.doomed < 0) this.#enter(-1, -1, problem.transitions.initial, 0);
+    this.lastBlocked = this.#lookahead?.findUnsatisfiable() ?? -1;
+    if (this.lastBlocked < 0) this.#enter(-1, -1, problem.transitions.initial, 0);
   }
 
   /** The estimated memory use. */
@@ -104,7 +104,7 @@ export class LinearizationSearch {
   run(steps: number): "found" | "exhausted" | "running" {
     const stop = this.steps + steps;
     while (this.#current >= 0) {
-      if (this.reached >= this.problem.levels) return "found";
+      if (this.maxLevel >= this.problem.levels) return "found";
       if (this.steps >= stop) return "running";
       this.steps++;
       this.#advance();
@@ -151,14 +151,14 @@ export class LinearizationSearch {
 
   /** Makes the configuration in `#bits` current, unless lookahead prunes it or another configuration subsumes it. */
   #enter(parent: number, operation: number, state: number, from: number): void {
-    this.#seen = 0;
+    this.#observersApplied = 0;
     const level = this.#settle(from, state, undefined);
-    if (level > this.reached) this.reached = level;
+    if (level > this.maxLevel) this.maxLevel = level;
     if (level < this.problem.levels) {
       if (this.#isDeadEnd(level, state, parent) || this.#configurations.covers(level, state, this.#bits))
         return;
     }
-    const isUnobserved = operation >= this.problem.levels && this.#seen === 0;
+    const isUnobserved = operation >= this.problem.levels && this.#observersApplied === 0;
     this.#current = this.#configurations.add(level, state, parent, operation, isUnobserved, this.#bits);
   }
 
@@ -167,9 +167,9 @@ export class LinearizationSearch {
     if (this.#lookahead === undefined) return false;
     const { words, stride } = this.#configurations;
     const before = parent < 0 ? state : words[parent * stride + STATE]!;
-    const lost = this.#lookahead.findBlocked(level, before, state, this.#isDone);
-    if (lost > this.doomed) this.doomed = lost;
-    return lost >= 0;
+    const blocked = this.#lookahead.findBlocked(level, before, state, this.#isDone);
+    if (blocked > this.lastBlocked) this.lastBlocked = blocked;
+    return blocked >= 0;
   }
 
   /**
@@ -223,7 +223,7 @@ export class LinearizationSearch {
         const observer = items[index]!;
         if (this.#isSet(observer) || transitions.step(state, observer) < 0) continue;
         this.#set(observer);
-        this.#seen++;
+        this.#observersApplied++;
         log?.push(observer);
       }
       if (!this.#isSet(level)) break;

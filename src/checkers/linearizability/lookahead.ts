@@ -29,7 +29,7 @@ export class Lookahead {
     const { model } = problem.transitions;
     this.#problem = problem;
     this.#mutators = mutators;
-    this.#neededValues = model.holding === undefined ? undefined : new NeededValues(problem);
+    this.#neededValues = model.singleValue === undefined ? undefined : new NeededValues(problem);
     this.#nextObserver = model.canLeadTo === undefined ? new Int32Array(0) : findNextObservers(problem);
     this.#overwritesUpTo = countOverwrites(problem);
     this.#hasOpenOverwrites = problem.overwrites.subarray(problem.levels).includes(1);

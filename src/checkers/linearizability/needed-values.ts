@@ -19,18 +19,18 @@ export class NeededValues {
    * For each value, the completed operations that need it, in completion order. `#writers` lists the operations that
    * write the value, also in completion order, with indeterminate operations last.
    */
-  readonly #needers: number[][] = [];
-  readonly #sources: number[][] = [];
+  readonly #readers: number[][] = [];
+  readonly #writers: number[][] = [];
 
   constructor(problem: SearchProblem) {
     const { operations, levels } = problem;
-    const { needs, leaves } = problem.transitions.model.holding!;
+    const { needs, leaves } = problem.transitions.model.singleValue!;
     this.#problem = problem;
     for (let index = 0; index < operations.length; index++) {
       const needed = index < levels ? needs(operations[index]!) : undefined;
-      if (needed !== undefined) this.#needers[this.#number(needed)]!.push(index);
-      const left = leaves(operations[index]!);
-      if (left !== undefined) this.#sources[this.#number(left)]!.push(index);
+      if (needed !== undefined) this.#readers[this.#number(needed)]!.push(index);
+      const written = leaves(operations[index]!);
+      if (written !== undefined) this.#writers[this.#number(written)]!.push(index);
     }
   }
 
@@ -41,18 +41,18 @@ export class NeededValues {
    */
   findBlockedReader(state: number, level: number, isDone: (operation: number) => boolean): number {
     const { transitions, invoked, completed } = this.#problem;
-    const value = this.#numbers.get(transitions.model.holding!.held(transitions.stateOf(state)));
+    const value = this.#numbers.get(transitions.model.singleValue!.held(transitions.stateOf(state)));
     if (value === undefined) return -1;
     const { levels } = this.#problem;
     const hasTakenEffect = (operation: number): boolean =>
       (operation >= levels || invoked[operation]! < completed[level]!) && isDone(operation);
-    const reader = firstNotDone(this.#needers[value]!, level, hasTakenEffect);
+    const reader = firstNotDone(this.#readers[value]!, level, hasTakenEffect);
     if (reader < 0) return -1;
-    const sources = this.#sources[value]!;
+    const writers = this.#writers[value]!;
     let examined = 0;
-    for (let at = lowerBound(sources, level); at < sources.length; at++) {
+    for (let at = lowerBound(writers, level); at < writers.length; at++) {
       if (++examined > MAX_WRITERS_EXAMINED) return -1;
-      if (invoked[sources[at]!]! < completed[reader]! && !hasTakenEffect(sources[at]!)) return -1;
+      if (invoked[writers[at]!]! < completed[reader]! && !hasTakenEffect(writers[at]!)) return -1;
     }
     return reader;
   }
@@ -63,15 +63,15 @@ export class NeededValues {
    */
   findUnsatisfiableReader(): number {
     const { transitions, invoked, completed } = this.#problem;
-    const initial = this.#numbers.get(transitions.model.holding!.held(transitions.model.init));
+    const initial = this.#numbers.get(transitions.model.singleValue!.held(transitions.model.init));
     let first = -1;
-    this.#needers.forEach((needers, value) => {
+    this.#readers.forEach((readers, value) => {
       if (value === initial) return;
-      const firstInvoked = this.#sources[value]!.reduce(
-        (least, source) => Math.min(least, invoked[source]!),
+      const firstInvoked = this.#writers[value]!.reduce(
+        (min, source) => Math.min(min, invoked[source]!),
         Infinity,
       );
-      const reader = needers.find((operation) => completed[operation]! < firstInvoked);
+      const reader = readers.find((operation) => completed[operation]! < firstInvoked);
       if (reader !== undefined && (first < 0 || reader < first)) first = reader;
     });
     return first;
@@ -80,9 +80,9 @@ export class NeededValues {
   #number(value: string): number {
     const known = this.#numbers.get(value);
     if (known !== undefined) return known;
-    this.#numbers.set(value, this.#needers.length);
-    this.#sources.push([]);
-    return this.#needers.push([]) - 1;
+    this.#numbers.set(value, this.#readers.length);
+    this.#writers.push([]);
+    return this.#readers.push([]) - 1;
   }
 }
 

@@ -13,7 +13,7 @@ export class PartitionCheck implements Interruptible<"valid" | "invalid"> {
   readonly #model: AnyModel;
   readonly #wantsOrder: boolean;
   #search: LinearizationSearch | undefined;
-  #decided = 0;
+  #decisionSteps = 0;
   /** Whether the verdict is known. */
   isDone = false;
 
@@ -25,7 +25,7 @@ export class PartitionCheck implements Interruptible<"valid" | "invalid"> {
   }
 
   get steps(): number {
-    return this.#decided + (this.#search?.steps ?? 0);
+    return this.#decisionSteps + (this.#search?.steps ?? 0);
   }
 
   get bytes(): number {
@@ -37,7 +37,7 @@ export class PartitionCheck implements Interruptible<"valid" | "invalid"> {
       const decide = this.#wantsOrder ? undefined : this.#model.decide?.(this.partition.operations);
       const isLinearizable = decide?.(Infinity);
       if (isLinearizable !== undefined) {
-        this.#decided = this.partition.operations.length;
+        this.#decisionSteps = this.partition.operations.length;
         this.isDone = true;
         return isLinearizable ? "valid" : "invalid";
       }
@@ -64,8 +64,8 @@ export class PartitionCheck implements Interruptible<"valid" | "invalid"> {
  * to the states that these operations need.
  */
 export function createTransitions(operations: readonly Operation[], model: AnyModel): Transitions {
-  const one = modelForKey(model, operations[0]?.key);
-  return new Transitions(one.narrow?.(operations) ?? one, operations);
+  const keyModel = modelForKey(model, operations[0]?.key);
+  return new Transitions(keyModel.narrow?.(operations) ?? keyModel, operations);
 }
 
 /**
@@ -73,7 +73,7 @@ export function createTransitions(operations: readonly Operation[], model: AnyMo
  * partition's operations need.
  */
 export function createSearch(partition: Partition, model: AnyModel): LinearizationSearch {
-  const one = modelForKey(model, partition.key);
-  const narrowed = one.narrow?.([...partition.completed, ...partition.open]) ?? one;
+  const keyModel = modelForKey(model, partition.key);
+  const narrowed = keyModel.narrow?.([...partition.completed, ...partition.open]) ?? keyModel;
   return new LinearizationSearch(toSearchProblem(partition, narrowed));
 }

@@ -25,10 +25,10 @@ export class PendingOperations {
 
   /** Builds any missing lists up to and including `level`. Requires 0 <= level < levels. */
   buildThrough(level: number): void {
-    while (this.#levels <= level) this.#make(this.#levels++);
+    while (this.#levels <= level) this.#buildLevel(this.#levels++);
   }
 
-  #make(level: number): void {
+  #buildLevel(level: number): void {
     const { invokedUpTo, byInvoke } = this.#schedule;
     const from = level === 0 ? 0 : invokedUpTo[level - 1]!;
     const until = invokedUpTo[level]!;

@@ -33,7 +33,7 @@ export function findShortestBadPrefix(
   const isLinearizable = (entries: number): boolean | undefined =>
     decide?.(entries) ?? searchPrefix(operations, key, model, entries, budget);
   const ends = findEnds(operations);
-  let low = failed === undefined ? -1 : ends.indexOf(completionAt(failed, failed.reached - 1) + 1);
+  let low = failed === undefined ? -1 : ends.indexOf(completionAt(failed, failed.maxLevel - 1) + 1);
   let high = ends.length - 1;
   let probe = failed === undefined ? (low + high) >> 1 : initialProbe(failed, ends);
   for (let stride = 1; high - low > 1; stride *= 4) {
@@ -52,7 +52,7 @@ export function findShortestBadPrefix(
  * search could not pass. If lookahead pruned the search because of a later completion, the prefix ends there instead.
  */
 function initialProbe(failed: LinearizationSearch, ends: readonly number[]): number {
-  return ends.indexOf(completionAt(failed, Math.max(failed.reached, failed.doomed)) + 1);
+  return ends.indexOf(completionAt(failed, Math.max(failed.maxLevel, failed.lastBlocked)) + 1);
 }
 
 /**

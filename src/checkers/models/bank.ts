@@ -30,10 +30,10 @@ function createBank(
 ): Model<Total> {
   return {
     name,
-    about: `transfer {from, to, amount}, read all balances: their sum is constant, ${balanceRule}`,
+    description: `transfer {from, to, amount}, read all balances: their sum is constant, ${balanceRule}`,
     noun: "the bank",
     operations: [...READS, "transfer"],
-    misfit: findMismatch,
+    validate: findMismatch,
     init: { amount },
     startingWith: (value) =>
       createBank(
@@ -59,7 +59,7 @@ function createBank(
       isRead(operation) ? blame(operation, amount ?? totalOf(operations), hasOverdraft) : undefined,
     isObserver: (operation) => !isRead(operation) || amount !== undefined,
     decide: (operations) => decide(operations, amount, hasOverdraft),
-    learn(operations) {
+    inferInitial(operations) {
       return createBank(name, balanceRule, hasOverdraft, amount ?? totalOf(operations));
     },
   };
@@ -82,8 +82,8 @@ function blame({ output }: Operation, total: number | undefined, hasOverdraft: b
   const balances = balancesOf(output);
   const sum = sumOf(balances);
   if (total !== undefined && sum !== total) return `adds up to ${sum}, but the bank's total is ${total}`;
-  const isBelow = !hasOverdraft && balances.some((one) => typeof one === "number" && one < 0);
-  return isBelow ? "has an account below 0" : undefined;
+  const hasNegativeBalance = !hasOverdraft && balances.some((one) => typeof one === "number" && one < 0);
+  return hasNegativeBalance ? "has an account below 0" : undefined;
 }
 
 function read(total: Total, { type, output }: Operation, hasOverdraft: boolean): Total | undefined {
@@ -122,11 +122,11 @@ function decide(
     .filter((one) => isRead(one) && one.type === "ok")
     .sort((a, b) => a.completeEntry - b.completeEntry);
   let total: Total | undefined = { amount };
-  const wrong = reads.find((one) => {
+  const invalidRead = reads.find((one) => {
     total = total && read(total, one, hasOverdraft);
     return total === undefined;
   });
-  return (entries) => wrong === undefined || wrong.completeEntry >= entries;
+  return (entries) => invalidRead === undefined || invalidRead.completeEntry >= entries;
 }
 
 function findMismatch(operation: Operation): ModelMismatch | undefined {

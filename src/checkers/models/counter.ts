@@ -11,10 +11,10 @@ export const counter = createCounter(0);
 function createCounter(init: number): Model<number> {
   return {
     name: "counter",
-    about: "add to a number (also inc, dec), read it",
+    description: "add to a number (also inc, dec), read it",
     noun: "the counter",
     operations: [...READS, "add", ...INCREMENTS, ...DECREMENTS],
-    misfit: findMismatch,
+    validate: findMismatch,
     init,
     startingWith: (value) => createCounter(typeof value === "number" ? value : 0),
     rejectInitial: (value) =>

@@ -101,7 +101,7 @@ interface BlockOperation {
   readonly block: number;
   readonly invoked: number;
   readonly completed: number;
-  readonly isFree: boolean;
+  readonly isDuplicate: boolean;
 }
 
 function blocksFit(
@@ -110,35 +110,36 @@ function blocksFit(
   firstSizes: Float64Array,
   entries: number,
 ): boolean {
-  const placed: BlockOperation[] = reads.map(({ elements, invoked, completed }) => {
-    return { block: 2 * elements.size + 1, invoked, completed, isFree: false };
+  const blockOperations: BlockOperation[] = reads.map(({ elements, invoked, completed }) => {
+    return { block: 2 * elements.size + 1, invoked, completed, isDuplicate: false };
   });
   const isAdded = new Uint8Array(firstSizes.length);
   for (const { element, invoked, completed } of adds) {
     const size = firstSizes[element]!;
     const isOpen = completed >= entries;
     if (size === Infinity && isOpen) continue;
-    placed.push({
+    blockOperations.push({
       block: 2 * size,
       invoked,
       completed: isOpen ? Infinity : completed,
-      isFree: isAdded[element] === 1,
+      isDuplicate: isAdded[element] === 1,
     });
     isAdded[element] = 1;
   }
   if (firstSizes.some((size, element) => size < Infinity && isAdded[element] === 0)) return false;
-  return isInOrder(placed.sort((a, b) => (a.block === b.block ? 0 : a.block - b.block)));
+  return isInOrder(blockOperations.sort((a, b) => (a.block === b.block ? 0 : a.block - b.block)));
 }
 
-function isInOrder(placed: readonly BlockOperation[]): boolean {
+function isInOrder(blockOperations: readonly BlockOperation[]): boolean {
   let invokedBefore = -1;
-  for (let start = 0; start < placed.length;) {
-    const { block } = placed[start]!;
+  for (let start = 0; start < blockOperations.length;) {
+    const { block } = blockOperations[start]!;
     let invokedHere = invokedBefore;
     let index = start;
-    for (; index < placed.length && placed[index]!.block === block; index++) {
-      if (placed[index]!.completed < invokedBefore) return false;
-      if (!placed[index]!.isFree) invokedHere = Math.max(invokedHere, placed[index]!.invoked);
+    for (; index < blockOperations.length && blockOperations[index]!.block === block; index++) {
+      if (blockOperations[index]!.completed < invokedBefore) return false;
+      if (!blockOperations[index]!.isDuplicate)
+        invokedHere = Math.max(invokedHere, blockOperations[index]!.invoked);
     }
     invokedBefore = invokedHere;
     start = index;

@@ -19,10 +19,10 @@ export const kv: Model<string> = createKv("");
 function createKv(init: string): Model<string> {
   return {
     name: "kv",
-    about: "get, put, append text to and compare-and-set the value under a key",
+    description: "get, put, append text to and compare-and-set the value under a key",
     noun: "the value",
     operations: [...GETS, ...PUTS, "append", "cas"],
-    misfit: findMismatch,
+    validate: findMismatch,
     init,
     startingWith: (value) => createKv(encodeAppendable(value)),
     step,

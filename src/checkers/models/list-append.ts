@@ -14,10 +14,10 @@ const READS = ["read", "get"];
  */
 export const listAppend: Model<string> = {
   name: "list-append",
-  about: "append one element to a list, read the whole list",
+  description: "append one element to a list, read the whole list",
   noun: "the list",
   operations: [...READS, "append"],
-  misfit: findMismatch,
+  validate: findMismatch,
   transactions: "list-append",
   init: "",
   step,

@@ -33,10 +33,10 @@ function createMultiRegister(initialOf: (name: string) => string): Model<Registe
   const held = (state: Registers, name: string): string => state.get(name) ?? initialOf(name);
   return {
     name: "multi-register",
-    about: "read and write several registers at once",
+    description: "read and write several registers at once",
     noun: "the registers",
     operations: [...READS, ...WRITES, TRANSACTION],
-    misfit: findMismatch,
+    validate: findMismatch,
     init: new Map(),
     startingWith: (value) => createMultiRegister(toInitial(value)),
     partsOf: (operation) => stepsOf(operation).map(({ name }) => name),

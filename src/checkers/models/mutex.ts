@@ -9,10 +9,10 @@ const ACQUIRES = ["acquire", "lock"];
  */
 export const mutex: Model<boolean> = {
   name: "mutex",
-  about: "acquire and release an exclusive lock (also lock, unlock)",
+  description: "acquire and release an exclusive lock (also lock, unlock)",
   noun: "the lock",
   operations: [...ACQUIRES, "release", "unlock"],
-  misfit: () => undefined,
+  validate: () => undefined,
   init: false,
   step(isHeld, operation) {
     const acquires = isAcquire(operation);

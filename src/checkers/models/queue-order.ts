@@ -34,7 +34,7 @@ export function decideQueue(
   );
   if (enqueueIndexes.size < enqueues.length) return undefined;
   const dequeues = operations.filter(({ f }) => f === "dequeue");
-  const takes = Int32Array.from(dequeues, ({ type, output }) =>
+  const enqueueIndexByDequeue = Int32Array.from(dequeues, ({ type, output }) =>
     type === "ok" && output !== null ? (enqueueIndexes.get(toCanonicalJson(output)) ?? -1) : -1,
   );
   return (entries) => {
@@ -48,10 +48,10 @@ export function decideQueue(
       if (isOpen) firstOpen = Math.min(firstOpen, invokeEntry);
       else if (type === "ok" && output === null) empty.push(dequeue);
       else if (type === "ok") {
-        const enqueue = enqueues[takes[index]!];
-        if (enqueue === undefined || taken[takes[index]!] !== undefined) return false;
+        const enqueue = enqueues[enqueueIndexByDequeue[index]!];
+        if (enqueue === undefined || taken[enqueueIndexByDequeue[index]!] !== undefined) return false;
         if (enqueue.invokeEntry > completeEntry || hasFailed(enqueue, entries)) return false;
-        taken[takes[index]!] = dequeue;
+        taken[enqueueIndexByDequeue[index]!] = dequeue;
       }
     }
     const elements = enqueues.flatMap((enqueue, enqueueIndex): Element[] =>
@@ -82,17 +82,17 @@ function isInOrder(elements: readonly Element[], entries: number, firstOpen: num
     .sort((a, b) => a.enqueue.completeEntry - b.enqueue.completeEntry);
   let next = 0;
   let latest = -1;
-  let hasLeft = false;
+  let hasUndequeued = false;
   let result: boolean | undefined = true;
   for (const { enqueue, dequeue } of elements) {
     for (; next < byEnd.length && byEnd[next]!.enqueue.completeEntry < enqueue.invokeEntry; next++) {
       const before = byEnd[next]!.dequeue;
-      if (before === undefined) hasLeft = true;
+      if (before === undefined) hasUndequeued = true;
       else latest = Math.max(latest, before.invokeEntry);
     }
     if (dequeue === undefined) continue;
     if (latest > dequeue.completeEntry) return false;
-    if (!hasLeft) continue;
+    if (!hasUndequeued) continue;
     if (firstOpen > dequeue.completeEntry) return false;
     result = undefined;
   }
@@ -111,11 +111,11 @@ function couldBeEmpty(
     .map(({ enqueue, dequeue }) => [endOf(enqueue, entries), dequeue?.invokeEntry ?? NEVER] as const)
     .filter(([from, to]) => from < to)
     .sort(([a], [b]) => a - b);
-  const isPossible = (zones: readonly (readonly [from: number, to: number])[]): boolean => {
-    const joined = mergeIntervals(zones);
+  const isPossible = (intervals: readonly (readonly [from: number, to: number])[]): boolean => {
+    const joined = mergeIntervals(intervals);
     return empty.every(({ invokeEntry, completeEntry }) => {
-      const zone = joined[lastStartingBefore(joined, invokeEntry)];
-      return zone === undefined || zone[1] < completeEntry;
+      const interval = joined[lastStartingBefore(joined, invokeEntry)];
+      return interval === undefined || interval[1] < completeEntry;
     });
   };
   if (isPossible(occupied)) return true;
@@ -124,9 +124,9 @@ function couldBeEmpty(
 }
 
 /** Merges overlapping intervals. */
-function mergeIntervals(zones: readonly (readonly [number, number])[]): [number, number][] {
+function mergeIntervals(intervals: readonly (readonly [number, number])[]): [number, number][] {
   const joined: [number, number][] = [];
-  for (const [from, to] of zones) {
+  for (const [from, to] of intervals) {
     const last = joined.at(-1);
     if (last !== undefined && from < last[1]) last[1] = Math.max(last[1], to);
     else joined.push([from, to]);
@@ -135,6 +135,6 @@ function mergeIntervals(zones: readonly (readonly [number, number])[]): [number,
 }
 
 /** Returns the index of the last interval that starts before `entry`, or -1. */
-function lastStartingBefore(zones: readonly (readonly [number, number])[], entry: number): number {
-  return countLeading(zones.length, (index) => zones[index]![0] < entry) - 1;
+function lastStartingBefore(intervals: readonly (readonly [number, number])[], entry: number): number {
+  return countLeading(intervals.length, (index) => intervals[index]![0] < entry) - 1;
 }

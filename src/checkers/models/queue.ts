@@ -10,10 +10,10 @@ import { decideQueue } from "./queue-order.ts";
  */
 export const queue: Model<readonly string[]> = {
   name: "queue",
-  about: "enqueue an element, dequeue the oldest (nil when empty); drain the rest",
+  description: "enqueue an element, dequeue the oldest (nil when empty); drain the rest",
   noun: "the queue",
   operations: ["enqueue", "dequeue", "drain"],
-  misfit: findQueueMismatch,
+  validate: findQueueMismatch,
   init: [],
   step: (state, operation) =>
     operation.f === "enqueue" ? [...state, toCanonicalJson(operation.input)] : dequeue(state, operation),
@@ -100,11 +100,11 @@ interface OrderedQueueState {
  * drains down to them, after trying every order of the operations in between.
  */
 function withOrderPruning(operations: readonly Operation[]): Model<unknown> {
-  const takes = findDequeueWindows(operations);
-  const due = [...takes]
-    .filter(([, take]) => take.enqueues === 1 && take.dequeues === 1)
+  const dequeueWindows = findDequeueWindows(operations);
+  const inDequeueOrder = [...dequeueWindows]
+    .filter(([, dequeueWindow]) => dequeueWindow.enqueues === 1 && dequeueWindow.dequeues === 1)
     .sort(([, a], [, b]) => a.latest - b.latest);
-  const ranks = new Map(due.map(([element], rank) => [element, rank]));
+  const ranks = new Map(inDequeueOrder.map(([element], rank) => [element, rank]));
   const narrowed: Model<OrderedQueueState> = {
     ...(queue as unknown as Model<OrderedQueueState>),
     init: { items: [], next: 0, ahead: [] },
@@ -113,8 +113,8 @@ function withOrderPruning(operations: readonly Operation[]): Model<unknown> {
       if (after === undefined || operation.f !== "enqueue") return after && { items: after, next, ahead };
       const element = toCanonicalJson(operation.input);
       const progress = advance(next, ahead, ranks.get(element));
-      const firstMissing = due[progress.next]?.[1].latest ?? Infinity;
-      return firstMissing < takes.get(element)!.earliest ? undefined : { items: after, ...progress };
+      const firstMissing = inDequeueOrder[progress.next]?.[1].latest ?? Infinity;
+      return firstMissing < dequeueWindows.get(element)!.earliest ? undefined : { items: after, ...progress };
     },
     key: ({ items, next, ahead }) => `${next} ${ahead.join(" ")}: ${items.join(",")}`,
   };
@@ -146,25 +146,30 @@ interface DequeueWindow {
  * indeterminate dequeue, or never.
  */
 function findDequeueWindows(operations: readonly Operation[]): Map<string, DequeueWindow> {
-  const takes = new Map<string, DequeueWindow>();
+  const dequeueWindows = new Map<string, DequeueWindow>();
   let earliestUnknown = Infinity;
   for (const operation of operations) {
     const { f, type, input, output, invokeEntry, completeEntry } = operation;
     const element = toCanonicalJson(f === "enqueue" ? input : output);
-    const take = takes.get(element) ?? { enqueues: 0, dequeues: 0, earliest: Infinity, latest: -1 };
-    takes.set(element, take);
+    const dequeueWindow = dequeueWindows.get(element) ?? {
+      enqueues: 0,
+      dequeues: 0,
+      earliest: Infinity,
+      latest: -1,
+    };
+    dequeueWindows.set(element, dequeueWindow);
     if (f === "enqueue") {
-      take.enqueues++;
+      dequeueWindow.enqueues++;
     } else if (type === "info") {
       earliestUnknown = Math.min(earliestUnknown, invokeEntry);
     } else {
-      take.dequeues++;
-      take.earliest = Math.min(take.earliest, invokeEntry);
-      take.latest = Math.max(take.latest, completeEntry);
+      dequeueWindow.dequeues++;
+      dequeueWindow.earliest = Math.min(dequeueWindow.earliest, invokeEntry);
+      dequeueWindow.latest = Math.max(dequeueWindow.latest, completeEntry);
     }
   }
-  for (const take of takes.values()) {
+  for (const take of dequeueWindows.values()) {
     if (take.enqueues > take.dequeues) take.earliest = Math.min(take.earliest, earliestUnknown);
   }
-  return takes;
+  return dequeueWindows;
 }

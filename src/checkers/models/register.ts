@@ -21,16 +21,16 @@ export const keyValue = createRegister(
 );
 
 /** Creates a register model whose state is the canonical text of its value. */
-function createRegister(name: string, about: string, hasCas: boolean, init = "null"): Model<string> {
+function createRegister(name: string, description: string, hasCas: boolean, init = "null"): Model<string> {
   const operations = [...READS, ...WRITES, ...(hasCas ? ["cas"] : [])];
   return {
     name,
-    about,
+    description,
     noun: "the register",
     operations,
-    misfit: findModelMismatch,
+    validate: findModelMismatch,
     init,
-    startingWith: (value) => createRegister(name, about, hasCas, toCanonicalJson(value)),
+    startingWith: (value) => createRegister(name, description, hasCas, toCanonicalJson(value)),
     step,
     key: (state) => state,
     describe: abbreviateJson,
@@ -40,11 +40,11 @@ function createRegister(name: string, about: string, hasCas: boolean, init = "nu
     findUseful,
     overwrites: isWrite,
     texts: {
-      seen: (operation) => (operation.f === "cas" ? expectedBy(operation) : needs(operation)),
-      written: leaves,
+      seen: (operation) => (operation.f === "cas" ? expectedBy(operation) : requiredValue(operation)),
+      written: writtenValue,
       appends: () => false,
     },
-    holding: { held: (state) => state, needs, leaves },
+    singleValue: { held: (state) => state, needs: requiredValue, leaves: writtenValue },
   };
 }
 
@@ -64,12 +64,12 @@ function isMismatch(operation: Operation): boolean {
  * Returns the value that an operation must observe. A failed cas accepts any value except the expected one, so it needs
  * no specific value.
  */
-function needs(operation: Operation): string | undefined {
+function requiredValue(operation: Operation): string | undefined {
   if (isRead(operation)) return toCanonicalJson(operation.output);
   return operation.f === "cas" && operation.type === "ok" ? expectedBy(operation) : undefined;
 }
 
-function leaves(operation: Operation): string | undefined {
+function writtenValue(operation: Operation): string | undefined {
   if (isWrite(operation)) return toCanonicalJson(operation.input);
   return operation.f === "cas" && operation.type !== "fail" ? newValueOf(operation) : undefined;
 }
@@ -112,7 +112,7 @@ function narrow(operations: readonly Operation[], init: string): Model<string> {
   const observed = findObserved(operations);
   const merge = (text: string): string => (observed.has(text) ? text : "unobserved");
   const merged = (operation: Operation): string | undefined => {
-    const left = leaves(operation);
+    const left = writtenValue(operation);
     return left === undefined ? undefined : merge(left);
   };
   return {
@@ -124,10 +124,10 @@ function narrow(operations: readonly Operation[], init: string): Model<string> {
     },
     action(operation) {
       const mismatch = isMismatch(operation) ? expectedBy(operation) : "";
-      const needed = operation.f === "cas" ? expectedBy(operation) : needs(operation);
+      const needed = operation.f === "cas" ? expectedBy(operation) : requiredValue(operation);
       return `${mismatch} ${needed ?? ""} ${merged(operation) ?? ""}`;
     },
-    holding: { held: (state) => state, needs, leaves: merged },
+    singleValue: { held: (state) => state, needs: requiredValue, leaves: merged },
   };
 }
 
@@ -142,5 +142,5 @@ function narrow(operations: readonly Operation[], init: string): Model<string> {
 function findUseful(operations: readonly Operation[]): (info: Operation) => boolean {
   if (operations.some(isMismatch)) return () => true;
   const observed = findObserved(operations);
-  return (info) => observed.has(leaves(info)!);
+  return (info) => observed.has(writtenValue(info)!);
 }

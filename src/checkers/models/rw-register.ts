@@ -7,10 +7,10 @@ import type { Model } from "../model.ts";
  */
 export const rwRegister: Model<Value> = {
   name: "rw-register",
-  about: "transactions that read and write several registers",
+  description: "transactions that read and write several registers",
   noun: "the register",
   operations: [],
-  misfit: () => undefined,
+  validate: () => undefined,
   transactions: "rw-register",
   init: null,
   startingWith: (value) => ({ ...rwRegister, init: value }),

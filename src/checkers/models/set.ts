@@ -10,10 +10,10 @@ const READS = ["read", "get"];
 /** An initially empty grow-only set that is read as a whole. The state is the sorted canonical text of its elements. */
 export const set: Model<readonly string[]> = {
   name: "set",
-  about: "add an element to a set, read the whole set",
+  description: "add an element to a set, read the whole set",
   noun: "the set",
   operations: [...READS, "add"],
-  misfit: findMismatch,
+  validate: findMismatch,
   init: [],
   step,
   key: (state) => state.join(","),

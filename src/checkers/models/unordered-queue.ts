@@ -18,17 +18,17 @@ const TAKEN = "";
  */
 export const unorderedQueue: Model<readonly string[]> = {
   name: "unordered-queue",
-  about: "enqueue elements, dequeue them in any order, each at most once; drain the rest",
+  description: "enqueue elements, dequeue them in any order, each at most once; drain the rest",
   noun: "the queue",
   operations: ["enqueue", "dequeue", "drain"],
-  misfit: findQueueMismatch,
+  validate: findQueueMismatch,
   init: [],
   step(state, operation) {
     if (operation.f === "enqueue") return enqueue(state, toCanonicalJson(operation.input));
     if (isEmptyDequeue(operation)) return state.length === 0 ? state : undefined;
     const next =
       operation.type === "info" ? [...state, TAKEN] : take(state, toCanonicalJson(operation.output));
-    return next === undefined ? undefined : settle(next);
+    return next === undefined ? undefined : normalize(next);
   },
   key: (state) => state.join(","),
   describe: (state) => abbreviateJson(`{${state.filter((element) => element !== TAKEN).join(",")}}`),
@@ -52,11 +52,11 @@ function take(state: readonly string[], element: string): readonly string[] | un
 }
 
 /** Normalizes a state. Returns undefined if more elements were dequeued than were available. */
-function settle(state: readonly string[]): readonly string[] | undefined {
-  let left = 0;
+function normalize(state: readonly string[]): readonly string[] | undefined {
+  let remaining = 0;
   for (const element of state) {
-    left += element === TAKEN ? -1 : 1;
-    if (left < 0) return undefined;
+    remaining += element === TAKEN ? -1 : 1;
+    if (remaining < 0) return undefined;
   }
-  return left === 0 ? [] : state;
+  return remaining === 0 ? [] : state;
 }

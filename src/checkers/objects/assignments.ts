@@ -11,7 +11,7 @@ export type AssignmentResult =
   /** The operations in `violation` violate the level under every assignment of the ambiguous reads. */
   | { readonly verdict: "invalid"; readonly history: ObservedHistory; readonly violation: Violation }
   /** Every assignment fails, but no single violation is common to all of them. */
-  | { readonly verdict: "exhausted"; readonly ways: number }
+  | { readonly verdict: "exhausted"; readonly attempts: number }
   | { readonly verdict: "unknown" };
 
 /**
@@ -20,21 +20,21 @@ export type AssignmentResult =
  * is not extended, because ignoring a read never makes a valid history invalid.
  */
 export function tryAssignments(
-  readings: ReadCandidates,
+  readCandidates: ReadCandidates,
   find: FindViolation,
   budget: Budget,
 ): AssignmentResult {
-  const certain = applyAssignment(readings, new Map());
+  const certain = applyAssignment(readCandidates, new Map());
   const violation = find(certain.history, budget);
   if (violation !== undefined) return { verdict: "invalid", history: certain.history, violation };
   if (budget.exceeded !== undefined) return { verdict: "unknown" };
-  if (certain.uncertain === undefined) return { verdict: "valid", isCertain: true };
+  if (certain.firstUnassigned === undefined) return { verdict: "valid", isCertain: true };
   for (const entryField of ["completeEntry", "invokeEntry"] as const) {
-    const likely = toObserved(readings, (read) => findLikeliest(readings, read, entryField));
+    const likely = toObserved(readCandidates, (read) => findLikeliest(readCandidates, read, entryField));
     if (find(likely, budget) === undefined && budget.exceeded === undefined)
       return { verdict: "valid", isCertain: false };
   }
-  return budget.within(SEARCH_STEPS, (childBudget) => search(readings, find, childBudget));
+  return budget.within(SEARCH_STEPS, (childBudget) => search(readCandidates, find, childBudget));
 }
 
 /** The step limit for the assignment search. It corresponds to roughly one second per consistency level. */
@@ -43,24 +43,24 @@ const SEARCH_STEPS = 3_000_000;
 interface PartialAssignment {
   readonly history: ObservedHistory;
   /** The earliest unassigned read, if any. */
-  readonly uncertain: number | undefined;
+  readonly firstUnassigned: number | undefined;
 }
 
 /** Builds the history for a partial assignment. Unassigned ambiguous reads are treated as observing nothing. */
 export function applyAssignment(
-  readings: ReadCandidates,
+  readCandidates: ReadCandidates,
   chosen: ReadonlyMap<number, number>,
 ): PartialAssignment {
-  const { operations } = readings.layout;
-  let uncertain: number | undefined;
-  const history = toObserved(readings, (operation) => {
+  const { operations } = readCandidates.layout;
+  let firstUnassigned: number | undefined;
+  const history = toObserved(readCandidates, (operation) => {
     const version = chosen.get(operation);
     if (version !== undefined) return version;
-    if (uncertain === undefined || isEarlier(operations[operation]!, operations[uncertain]!))
-      uncertain = operation;
+    if (firstUnassigned === undefined || isEarlier(operations[operation]!, operations[firstUnassigned]!))
+      firstUnassigned = operation;
     return NOTHING;
   });
-  return { history, uncertain };
+  return { history, firstUnassigned };
 }
 
 function isEarlier(a: { readonly invokeEntry: number }, b: { readonly invokeEntry: number }): boolean {
@@ -68,12 +68,12 @@ function isEarlier(a: { readonly invokeEntry: number }, b: { readonly invokeEntr
 }
 
 /** Runs a backtracking search that assigns reads in invocation order, trying the most likely write first. */
-function search(readings: ReadCandidates, find: FindViolation, budget: Budget): AssignmentResult {
+function search(readCandidates: ReadCandidates, find: FindViolation, budget: Budget): AssignmentResult {
   const chosen = new Map<number, number>();
   const stack: { read: number; left: number[] }[] = [];
-  let ways = 0;
-  const first = applyAssignment(readings, chosen).uncertain!;
-  stack.push({ read: first, left: sortByLikelihood(readings, first) });
+  let attempts = 0;
+  const first = applyAssignment(readCandidates, chosen).firstUnassigned!;
+  stack.push({ read: first, left: sortByLikelihood(readCandidates, first) });
   for (let top = stack.at(-1); top !== undefined; top = stack.at(-1)) {
     const version = top.left.pop();
     chosen.delete(top.read);
@@ -82,15 +82,15 @@ function search(readings: ReadCandidates, find: FindViolation, budget: Budget): 
       continue;
     }
     chosen.set(top.read, version);
-    ways++;
-    const { history, uncertain } = applyAssignment(readings, chosen);
+    attempts++;
+    const { history, firstUnassigned } = applyAssignment(readCandidates, chosen);
     const isViolated = find(history, budget) !== undefined;
     if (!budget.spend(history.reads.length)) return { verdict: "unknown" };
     if (isViolated) continue;
-    if (uncertain === undefined) return { verdict: "valid", isCertain: false };
-    stack.push({ read: uncertain, left: sortByLikelihood(readings, uncertain) });
+    if (firstUnassigned === undefined) return { verdict: "valid", isCertain: false };
+    stack.push({ read: firstUnassigned, left: sortByLikelihood(readCandidates, firstUnassigned) });
   }
-  return { verdict: "exhausted", ways };
+  return { verdict: "exhausted", attempts };
 }
 
 /**
@@ -98,17 +98,17 @@ function search(readings: ReadCandidates, find: FindViolation, budget: Budget): 
  * candidate list is already in invocation order, so it is binary-searched instead of sorted.
  */
 function findLikeliest(
-  readings: ReadCandidates,
+  readCandidates: ReadCandidates,
   read: number,
   entryField: "completeEntry" | "invokeEntry",
 ): number {
-  const { layout, versions, candidates } = readings;
+  const { layout, versions, candidates } = readCandidates;
   const all = candidates[read]!;
-  if (all.length <= MAX_DECOMPOSITIONS) return sortByLikelihood(readings, read, entryField).at(-1)!;
-  const returned = layout.operations[read]![entryField];
+  if (all.length <= MAX_DECOMPOSITIONS) return sortByLikelihood(readCandidates, read, entryField).at(-1)!;
+  const cutoffEntry = layout.operations[read]![entryField];
   const begun = countLeading(all.length, (at) => {
     const write = versions.lastOf(all[at]!);
-    return write < 0 || layout.operations[write]!.invokeEntry < returned;
+    return write < 0 || layout.operations[write]!.invokeEntry < cutoffEntry;
   });
   return all[Math.max(0, begun - 1)]!;
 }
@@ -122,11 +122,11 @@ function sortByLikelihood(
   read: number,
   entryField: "completeEntry" | "invokeEntry" = "completeEntry",
 ): number[] {
-  const returned = layout.operations[read]![entryField];
+  const cutoffEntry = layout.operations[read]![entryField];
   const begun = (version: number): number => {
     const write = versions.lastOf(version);
     const entry = write < 0 ? -1 : layout.operations[write]!.invokeEntry;
-    return entry < returned ? entry : -2 - entry;
+    return entry < cutoffEntry ? entry : -2 - entry;
   };
   return candidates[read]!.toSorted((a, b) => begun(a) - begun(b));
 }

@@ -24,11 +24,11 @@ function cycleThrough(history: ObservedHistory, start: number): number[] {
   for (let at = 0; at < queue.length; at++) {
     const entry = queue[at]!;
     const process = layout.process[entry]!;
-    const own = layout.byProcess[process]!;
+    const processOperations = layout.byProcess[process]!;
     const until = walked.get(process) ?? -1;
     walked.set(process, Math.max(until, layout.position[entry]!));
     for (let position = layout.position[entry]!; position > until; position--) {
-      const reader = own[position]!;
+      const reader = processOperations[position]!;
       for (const write of writesSeen(history, reader)) {
         if (isSelfOrLater(history, start, write)) return [...collect(reader, entry, cameFrom), write];
         if (cameFrom.has(write)) continue;

@@ -23,7 +23,7 @@ const MAX_CAUSAL_OPERATIONS = 300;
 export interface SearchVerdict {
   readonly verdict: "valid" | "invalid";
   readonly why: string;
-  readonly stranger?: Operation;
+  readonly culprit?: Operation;
   readonly pattern?: string;
 }
 
@@ -37,7 +37,7 @@ export function checkPramBySearch(
   options: LevelOptions,
   callerOf: (operation: Operation) => string,
 ): SearchVerdict | undefined {
-  if (operations.length > MAX_PRAM_OPERATIONS || model.under !== undefined) return undefined;
+  if (operations.length > MAX_PRAM_OPERATIONS || model.forKey !== undefined) return undefined;
   const budget = new Budget(options);
   const process = findUnexplainedProcess(operations, model, budget);
   if (budget.exceeded !== undefined) return undefined;
@@ -68,9 +68,9 @@ export function checkCausalBySearch(
     return {
       verdict: "invalid",
       why: `${describeOperation(wrong)} ${model.blame!(wrong, operations)}, regardless of which operations it observed.`,
-      stranger: wrong,
+      culprit: wrong,
     };
-  if (operations.length > MAX_CAUSAL_OPERATIONS || model.under !== undefined) return undefined;
+  if (operations.length > MAX_CAUSAL_OPERATIONS || model.forKey !== undefined) return undefined;
   const budget = new Budget(options).child(CAUSALITY_STEPS);
   const found = new CausalitySearch(operations, model, level, budget).run();
   if (found === "running") return undefined;
@@ -94,10 +94,10 @@ export function checkByContent(
 ): SearchVerdict | undefined {
   const { amountOf, elementOf } = model;
   if (elementOf !== undefined && name.startsWith("causal")) {
-    const stranger = findThinAirDequeue(operations, elementOf);
-    if (stranger === undefined) return undefined;
-    const why = `${toCanonicalJson(stranger.output)} was dequeued but never enqueued.`;
-    return { verdict: "invalid", why, stranger, pattern: "ThinAirRead" };
+    const culprit = findThinAirDequeue(operations, elementOf);
+    if (culprit === undefined) return undefined;
+    const why = `${toCanonicalJson(culprit.output)} was dequeued but never enqueued.`;
+    return { verdict: "invalid", why, culprit, pattern: "ThinAirRead" };
   }
   if (amountOf === undefined) return undefined;
   const counter = {

@@ -89,9 +89,11 @@ class ObjectChecker {
   readonly #model: AnyModel;
   readonly #options: LevelOptions;
   readonly #verdictOnly: boolean;
-  readonly #known = new Map<string, LevelResult>();
+  readonly #results = new Map<string, LevelResult>();
   #sets: SetChecker | undefined;
-  #found: { readonly readings: ReadCandidates | UnknownReadsFrom; readonly isCertain: boolean } | undefined;
+  #cachedCandidates:
+    | { readonly readings: ReadCandidates | UnknownReadsFrom; readonly isCertain: boolean }
+    | undefined;
 
   /**
    * @param verdictOnly - Whether the operations are a subset being tested during shrinking, so that only the verdict is
@@ -100,25 +102,26 @@ class ObjectChecker {
   constructor(operations: readonly Operation[], model: AnyModel, options: LevelOptions, verdictOnly = false) {
     this.#verdictOnly = verdictOnly;
     this.#operations = model.expand?.(operations) ?? operations;
-    this.#model = model.learn?.(operations) ?? model;
+    this.#model = model.inferInitial?.(operations) ?? model;
     this.#options = options;
   }
 
   /** Returns the candidate writes for each read and whether they are unambiguous. Computed on first use. */
-  #readings(): { readonly readings: ReadCandidates | UnknownReadsFrom; readonly isCertain: boolean } {
-    if (this.#found === undefined) {
+  #readCandidates(): { readonly readings: ReadCandidates | UnknownReadsFrom; readonly isCertain: boolean } {
+    if (this.#cachedCandidates === undefined) {
       const readings = findReadCandidates(this.#operations, this.#model);
-      const isCertain = !("why" in readings) && applyAssignment(readings, new Map()).uncertain === undefined;
-      this.#found = { readings, isCertain };
+      const isCertain =
+        !("why" in readings) && applyAssignment(readings, new Map()).firstUnassigned === undefined;
+      this.#cachedCandidates = { readings, isCertain };
     }
-    return this.#found;
+    return this.#cachedCandidates;
   }
 
   check(name: string): LevelResult {
-    const known = this.#known.get(name);
+    const known = this.#results.get(name);
     if (known !== undefined) return known;
     const result = this.#inferValid(name) ?? this.#inferFromCheapLevels(name) ?? this.#checkDirectly(name);
-    this.#known.set(name, result);
+    this.#results.set(name, result);
     return result;
   }
 
@@ -127,7 +130,7 @@ class ObjectChecker {
     const result = this.check(name);
     if (result.verdict !== "unknown") return result;
     for (const weaker of weakerThan(OBJECT_LEVELS, name)) {
-      const other = this.#known.get(weaker);
+      const other = this.#results.get(weaker);
       if (other?.verdict !== "invalid") continue;
       return this.#inferInvalid(weaker, other);
     }
@@ -140,12 +143,12 @@ class ObjectChecker {
    */
   #inferFromCheapLevels(name: string): LevelResult | undefined {
     if (name === "linearizable" || this.#operations.length < LONG_HISTORY_OPERATIONS) return undefined;
-    const isCertain = this.#model.isSetRead !== undefined || this.#readings().isCertain;
+    const isCertain = this.#model.isSetRead !== undefined || this.#readCandidates().isCertain;
     const weaker = isCertain
       ? weakerThan(OBJECT_LEVELS, name).filter((one) => CHEAP_LEVELS.includes(one))
       : [];
     const violated = weaker.find((one) => this.check(one).verdict === "invalid");
-    return violated === undefined ? undefined : this.#inferInvalid(violated, this.#known.get(violated)!);
+    return violated === undefined ? undefined : this.#inferInvalid(violated, this.#results.get(violated)!);
   }
 
   #inferInvalid(weaker: string, result: LevelResult): LevelResult {
@@ -155,7 +158,7 @@ class ObjectChecker {
 
   /** Returns a `valid` result if a stronger level is known to hold. */
   #inferValid(name: string): LevelResult | undefined {
-    for (const [stronger, { verdict, why }] of this.#known) {
+    for (const [stronger, { verdict, why }] of this.#results) {
       if (verdict !== "valid" || !weakerThan(OBJECT_LEVELS, stronger).includes(name)) continue;
       return {
         verdict: "valid",
@@ -174,7 +177,7 @@ class ObjectChecker {
       this.#sets ??= new SetChecker(this.#operations, isSetRead, this.#options, nameOf);
       return this.#sets.checkLevel(name);
     }
-    const { readings, isCertain } = this.#readings();
+    const { readings, isCertain } = this.#readCandidates();
     // With ambiguous reads, check the strongest levels first, because finding a total order is faster than proving that
     // none exists. If one of those levels holds, it implies this level.
     for (const other of isCertain ? [] : STRONGEST_LEVELS) {
@@ -214,12 +217,12 @@ class ObjectChecker {
             ? checkCausalBySearch(this.#operations, this.#model, name, this.#options)
             : undefined));
     if (found === undefined) return { verdict: "unknown", why };
-    const { stranger, pattern, ...result } = found;
+    const { culprit, pattern, ...result } = found;
     if (result.verdict === "valid") return result;
-    if (stranger === undefined) return this.#withWitness(result.why, name);
+    if (culprit === undefined) return this.#withWitness(result.why, name);
     return {
       ...result,
-      witness: { operations: [stranger], relations: [], ...(pattern === undefined ? {} : { pattern }) },
+      witness: { operations: [culprit], relations: [], ...(pattern === undefined ? {} : { pattern }) },
     };
   }
 
@@ -227,20 +230,20 @@ class ObjectChecker {
     const budget = new Budget(this.#options);
     // A linearization also respects process order, and it is much faster to find.
     const quick = budget.child(PROBE_STEPS_PER_OPERATION * this.#operations.length);
-    const mayBeLinearizable = !this.#verdictOnly && this.#known.get("linearizable")?.verdict !== "invalid";
+    const mayBeLinearizable = !this.#verdictOnly && this.#results.get("linearizable")?.verdict !== "invalid";
     if (mayBeLinearizable && isLinearizable(this.#operations, this.#model, quick))
       return { verdict: "valid", why: this.#orderFound() };
-    const { readings, isCertain } = this.#readings();
+    const { readings, isCertain } = this.#readCandidates();
     if (!("why" in readings)) {
-      const { refused, candidates } = readings;
+      const { failedCas, candidates } = readings;
       const { history } = applyAssignment(readings, new Map());
       const first = isCertain ? budget : budget.child(MAX_RELAXED_SEARCH_STEPS);
       const violation = findSequentialViolation(history, first);
       if (violation !== undefined) return this.#explain(history, violation, findSequentialViolation, budget);
       if (isCertain && budget.exceeded === undefined) {
         const isBad =
-          refused.length > 0 &&
-          findTotalOrderViolation(history, { refused, candidates }, budget) !== undefined;
+          failedCas.length > 0 &&
+          findTotalOrderViolation(history, { failedCas, candidates }, budget) !== undefined;
         if (isBad) return this.#withWitness(FAILED_CAS_EXPLANATION, "sequential");
         if (budget.exceeded === undefined) return { verdict: "valid", why: this.#orderFound() };
       }
@@ -266,10 +269,10 @@ class ObjectChecker {
     if (this.#verdictOnly) return { verdict: "invalid", why };
     const options = { ...this.#options, maxSteps: SHRINK_STEPS };
     let tries = 0;
-    const operations = shrinkOperations(this.#operations, this.#model, (some) =>
+    const operations = shrinkOperations(this.#operations, this.#model, (subset) =>
       ++tries > MAX_SHRINK_ATTEMPTS || this.#options.shouldStop?.() === true
         ? undefined
-        : new ObjectChecker(some, this.#model, options, true).check(name).verdict === "invalid",
+        : new ObjectChecker(subset, this.#model, options, true).check(name).verdict === "invalid",
     );
     const named = operations.map((operation) => this.#nameOf(operation)).join("; ");
     return {
@@ -304,7 +307,7 @@ class ObjectChecker {
         return this.#explain(tried.history, tried.violation, find, budget);
       case "exhausted":
         return this.#withWitness(
-          `Some values were written more than once, and each of the ${tried.ways} assignments of reads to writes contradicts ${name}.`,
+          `Some values were written more than once, and each of the ${tried.attempts} assignments of reads to writes contradicts ${name}.`,
           name,
         );
       case "unknown":
@@ -318,12 +321,12 @@ class ObjectChecker {
 
   #explain(history: ObservedHistory, violation: Violation, find: FindViolation, budget: Budget): LevelResult {
     if (this.#verdictOnly) return { verdict: "invalid", why: violation.pattern };
-    const small = shrink(history, violation, find, budget);
-    const { operations } = small.history.layout;
+    const shrunk = shrink(history, violation, find, budget);
+    const { operations } = shrunk.history.layout;
     return {
       verdict: "invalid",
-      why: small.violation.explain((operation) => this.#nameOf(operations[operation]!)),
-      witness: toWitness(small),
+      why: shrunk.violation.explain((operation) => this.#nameOf(operations[operation]!)),
+      witness: toWitness(shrunk),
     };
   }
 

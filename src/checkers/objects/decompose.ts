@@ -20,7 +20,7 @@ export class Decomposer {
   readonly #versions: Versions;
   readonly #texts: WritesByText;
   readonly #key: number;
-  readonly #known = new Map<string, readonly number[] | undefined>();
+  readonly #cache = new Map<string, readonly number[] | undefined>();
   /** The distinct lengths of the appended strings, used to look up candidate substrings. */
   readonly #lengths: readonly number[];
   /**
@@ -31,7 +31,7 @@ export class Decomposer {
   /** The last string decomposed, with the end offset and version of each piece. The next string usually extends it. */
   #last = "";
   readonly #ends: number[] = [];
-  readonly #reached: number[] = [];
+  readonly #pieceVersions: number[] = [];
 
   constructor(versions: Versions, key: number, texts: WritesByText) {
     this.#versions = versions;
@@ -48,8 +48,8 @@ export class Decomposer {
    * limits.
    */
   versionsOf(text: string): readonly number[] | undefined {
-    if (!this.#known.has(text)) this.#known.set(text, this.#find(text));
-    return this.#known.get(text);
+    if (!this.#cache.has(text)) this.#cache.set(text, this.#find(text));
+    return this.#cache.get(text);
   }
 
   #find(text: string): readonly number[] | undefined {
@@ -92,25 +92,25 @@ export class Decomposer {
     const common = countLeading(ends.length, (index) => text.startsWith(this.#last.slice(0, ends[index])));
     // If the only shared piece is an empty base, start over, because the new string may have a different base.
     const shared = common === 1 && ends[0] === 0 ? 0 : common;
-    ends.length = this.#reached.length = shared;
+    ends.length = this.#pieceVersions.length = shared;
     this.#last = text;
     if (shared === 0) {
       const start = this.#starts(text).at(-1);
       if (start === undefined) return [];
-      this.#reach(start[0], start[1]);
+      this.#pushPiece(start[0], start[1]);
     }
     while (ends.at(-1)! < text.length) {
-      const version = this.#reached.at(-1)!;
+      const version = this.#pieceVersions.at(-1)!;
       const step = this.#steps(text, ends.at(-1)!)[0];
       if (step === undefined || this.#versions.contains(version, step[0])) return [];
-      this.#reach(this.#versions.append(version, step[0]), ends.at(-1)! + step[1]);
+      this.#pushPiece(this.#versions.append(version, step[0]), ends.at(-1)! + step[1]);
     }
-    return [this.#reached.at(-1)!];
+    return [this.#pieceVersions.at(-1)!];
   }
 
-  #reach(version: number, end: number): void {
+  #pushPiece(version: number, end: number): void {
     this.#ends.push(end);
-    this.#reached.push(version);
+    this.#pieceVersions.push(version);
   }
 
   /** Returns every decomposition that uses no write twice. */

@@ -23,12 +23,12 @@ export class Explanation {
   readonly #history: ObservedHistory;
   readonly #graph: Graph;
   /** The inferred edges, indexed by label. Each depends only on earlier ones. */
-  readonly #concluded: readonly InferredEdge[];
+  readonly #inferredEdges: readonly InferredEdge[];
 
-  constructor(history: ObservedHistory, graph: Graph, concluded: readonly InferredEdge[]) {
+  constructor(history: ObservedHistory, graph: Graph, inferredEdges: readonly InferredEdge[]) {
     this.#history = history;
     this.#graph = graph;
-    this.#concluded = concluded;
+    this.#inferredEdges = inferredEdges;
   }
 
   /** Explains a write that precedes a read of the initial value. */
@@ -66,7 +66,7 @@ export class Explanation {
         for (const node of [from, to]) if (this.#isOperation(node)) operations.add(node);
         if (label < 0 || shown.has(label)) continue;
         shown.add(label);
-        const { read, since } = this.#concluded[label]!;
+        const { read, since } = this.#inferredEdges[label]!;
         operations.add(read);
         if (since[0] === since[1]) continue;
         visit(this.#graph.findPath(since[0], since[1], (other) => other < label) ?? []);
@@ -82,18 +82,18 @@ export class Explanation {
   }
 
   #arrows(path: readonly Step[]): Arrow[] {
-    return this.#conclusionsOf(path).map(({ from, to }) => ({ from, to, kind: "write order" }));
+    return this.#inferredEdgesOf(path).map(({ from, to }) => ({ from, to, kind: "write order" }));
   }
 
   #reasons(path: readonly Step[], name: (operation: number) => string): string {
-    const reasons = this.#conclusionsOf(path).map(
+    const reasons = this.#inferredEdgesOf(path).map(
       ({ from, to, read }) =>
         `the result of ${name(read)} puts ${from === read ? "it" : name(from)} before ${name(to)}`,
     );
     return reasons.length === 0 ? "" : ` This is because ${joinTruncated(reasons, "; ")}.`;
   }
 
-  #conclusionsOf(path: readonly Step[]): InferredEdge[] {
-    return path.flatMap(({ label }) => (label >= 0 ? [this.#concluded[label]!] : []));
+  #inferredEdgesOf(path: readonly Step[]): InferredEdge[] {
+    return path.flatMap(({ label }) => (label >= 0 ? [this.#inferredEdges[label]!] : []));
   }
 }

@@ -49,23 +49,23 @@ export class Graph {
    */
   sort(): { readonly order: readonly number[]; readonly cyclic: readonly number[] } {
     const inDegrees = new Int32Array(this.#edges.length);
-    const each = (operation: number, visit: (to: number) => void): void => {
+    const forEachSuccessor = (operation: number, visit: (to: number) => void): void => {
       for (const { to } of this.#edges[operation]!) visit(to);
       const next = this.nextOf(operation);
       if (next >= 0) visit(next);
     };
     for (let operation = 0; operation < inDegrees.length; operation++)
-      each(operation, (to) => inDegrees[to]!++);
+      forEachSuccessor(operation, (to) => inDegrees[to]!++);
     const order = Array.from(inDegrees.keys()).filter((operation) => inDegrees[operation] === 0);
     for (let at = 0; at < order.length; at++) {
-      each(order[at]!, (to) => {
+      forEachSuccessor(order[at]!, (to) => {
         if (--inDegrees[to]! === 0) order.push(to);
       });
     }
-    const isLeft = order.length < inDegrees.length;
+    const hasCycle = order.length < inDegrees.length;
     return {
       order,
-      cyclic: isLeft ? Array.from(inDegrees.keys()).filter((node) => inDegrees[node]! > 0) : [],
+      cyclic: hasCycle ? Array.from(inDegrees.keys()).filter((node) => inDegrees[node]! > 0) : [],
     };
   }
 

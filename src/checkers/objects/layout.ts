@@ -25,7 +25,7 @@ export class Layout {
     this.operations = operations;
     this.process = numberOf(operations.map(({ process }) => process));
     this.key = numberOf(operations.map(({ key }) => key));
-    this.keys = this.key.reduce((most, key) => Math.max(most, key + 1), 0);
+    this.keys = this.key.reduce((max, key) => Math.max(max, key + 1), 0);
     this.position = new Int32Array(count);
     this.rank = new Int32Array(count).fill(-1);
     for (let index = 0; index < count; index++) {

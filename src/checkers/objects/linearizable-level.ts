@@ -42,7 +42,7 @@ export function explainLinearizable(
         witness: toLevelWitness(
           model.expand?.(operations) ?? operations,
           result.witness!,
-          model.learn?.(operations) ?? model,
+          model.inferInitial?.(operations) ?? model,
           options,
         ),
       };
@@ -79,9 +79,9 @@ function toLevelWitness(
   options: LevelOptions,
 ): LevelWitness {
   const budget = new Budget({ ...options, maxSteps: SHRINK_STEPS });
-  const isViolated = (some: readonly Operation[]): boolean | undefined => {
-    if (!budget.spend(some.length)) return undefined;
-    const check = new PartitionCheck(toPartition(culprit.key, some, model), model, false);
+  const isViolated = (subset: readonly Operation[]): boolean | undefined => {
+    if (!budget.spend(subset.length)) return undefined;
+    const check = new PartitionCheck(toPartition(culprit.key, subset, model), model, false);
     const outcome = budget.finish(check);
     budget.release(check);
     return outcome === "running" ? undefined : outcome === "invalid";
@@ -90,13 +90,13 @@ function toLevelWitness(
   const onKey = operations.filter(({ key }) => key === culprit.key);
   const before = historyPrefix(onKey, culprit.completeEntry + 1);
   const { isSetRead } = model;
-  const fewest = isSetRead === undefined ? undefined : shrinkLinearizable(before, isSetRead, budget);
-  if (fewest !== undefined) return { operations: fewest, relations: orderRelations(fewest, true) };
+  const minimal = isSetRead === undefined ? undefined : shrinkLinearizable(before, isSetRead, budget);
+  if (minimal !== undefined) return { operations: minimal, relations: orderRelations(minimal, true) };
   const last = removeWithDependents(before, before.slice(0, -SHRINK_WINDOW), model);
   const isEnough = last.length < before.length && isViolated(last) === true;
-  const kept = new Set(
+  const retained = new Set(
     shrinkOperations(isEnough ? last : before, model, isViolated).map(({ index }) => index),
   );
-  const small = onKey.filter(({ index }) => kept.has(index));
-  return { operations: small, relations: orderRelations(small, true) };
+  const shrunk = onKey.filter(({ index }) => retained.has(index));
+  return { operations: shrunk, relations: orderRelations(shrunk, true) };
 }

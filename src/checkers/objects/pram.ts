@@ -13,8 +13,8 @@ export function findPramViolation(history: ObservedHistory, budget: Budget): Vio
   if (thinAir !== undefined) return thinAir;
   const { operations, processes, byProcess } = history.layout;
   if (!budget.reserveMemory(4 * operations.length * processes)) return undefined;
-  for (const own of byProcess) {
-    const readers = own.filter((operation) => history.reads[operation] !== NOTHING);
+  for (const processOperations of byProcess) {
+    const readers = processOperations.filter((operation) => history.reads[operation] !== NOTHING);
     if (readers.length === 0) continue;
     if (!budget.spend(operations.length)) return undefined;
     const saturation = new Saturation(history, budget);

@@ -19,7 +19,7 @@ export interface ReadCandidates {
    */
   readonly candidates: readonly (readonly number[] | undefined)[];
   /** The failed cas operations. Only levels that require a single global order must explain them. */
-  readonly refused: FailedCasConstraints["refused"];
+  readonly failedCas: FailedCasConstraints["failedCas"];
 }
 
 /** A sentence that explains why the reads-from relation cannot be determined. */
@@ -72,7 +72,7 @@ export function findReadCandidates(
     layout,
     versions,
     candidates,
-    refused: findFailedCas(operations, layout, versionsOf, texts.seen),
+    failedCas: findFailedCas(operations, layout, versionsOf, texts.seen),
   };
 }
 
@@ -85,13 +85,13 @@ function findFailedCas(
   layout: Layout,
   versionsOf: (key: number, text: string) => ReadonlySet<number>,
   seen: TextAccess["seen"],
-): FailedCasConstraints["refused"] {
+): FailedCasConstraints["failedCas"] {
   if (!operations.some(isObservedMismatch)) return [];
   const layoutIndexes = new Map(layout.operations.map((operation, index) => [operation, index]));
   const processes = new Map(layout.operations.map(({ process }, index) => [process, layout.process[index]!]));
   const keys = new Map(layout.operations.map(({ key }, index) => [key, layout.key[index]!]));
   const latest = new Map<number, number>();
-  const refused: FailedCasConstraints["refused"][number][] = [];
+  const failedCas: FailedCasConstraints["failedCas"][number][] = [];
   for (const operation of operations) {
     const layoutIndex = layoutIndexes.get(operation);
     if (layoutIndex !== undefined) latest.set(operation.process, layoutIndex);
@@ -100,9 +100,9 @@ function findFailedCas(
     const key = numberIn(keys, operation.key);
     const after = latest.get(operation.process) ?? -1;
     const versions = versionsOf(key, seen(operation)!);
-    refused.push({ process, after, key, versions, completeEntry: operation.completeEntry });
+    failedCas.push({ process, after, key, versions, completeEntry: operation.completeEntry });
   }
-  return refused;
+  return failedCas;
 }
 
 function numberIn<Name>(numbers: Map<Name, number>, name: Name): number {

@@ -36,15 +36,15 @@ export class Saturation {
   readonly #processes: number;
   readonly #budget: Budget;
   /** The inferred edges, indexed by label. */
-  readonly #concluded: InferredEdge[] = [];
+  readonly #inferredEdges: InferredEdge[] = [];
   /**
    * The versions built by appends that have their own graph node. The node's number is the operation count plus the
    * version number.
    */
-  readonly #isNode = new Set<number>();
-  readonly #known = new Set<number>();
+  readonly #versionsWithNode = new Set<number>();
+  readonly #edgeKeys = new Set<number>();
   /** The versions whose writes have already been ordered. */
-  readonly #isShown = new Set<number>();
+  readonly #orderedVersions = new Set<number>();
 
   /** Initializes the order to process order. */
   constructor(history: ObservedHistory, budget: Budget) {
@@ -75,10 +75,10 @@ export class Saturation {
     if (seen < 0 || versions.lastOf(seen) < 0) return;
     for (
       let at = seen;
-      this.#nodeOf(at) !== versions.lastOf(at) && !this.#isNode.has(at);
+      this.#nodeOf(at) !== versions.lastOf(at) && !this.#versionsWithNode.has(at);
       at = versions.parentOf(at)
     ) {
-      this.#isNode.add(at);
+      this.#versionsWithNode.add(at);
       const before = this.#nodeOf(versions.parentOf(at));
       this.#clocks.set(order.clockOfVersion(at)!, this.#nodeOf(at) * this.#processes);
       this.#graph.add(versions.lastOf(at), this.#nodeOf(at), READS_FROM);
@@ -106,8 +106,12 @@ export class Saturation {
     if (version < 0 || versions.lastOf(version) < 0) return;
     this.#graph.add(versions.lastOf(version), reader, READS_FROM);
     // Stop at a prefix that an earlier reader has already ordered.
-    for (let at = version; versions.parentOf(at) >= 0 && !this.#isShown.has(at); at = versions.parentOf(at)) {
-      this.#isShown.add(at);
+    for (
+      let at = version;
+      versions.parentOf(at) >= 0 && !this.#orderedVersions.has(at);
+      at = versions.parentOf(at)
+    ) {
+      this.#orderedVersions.add(at);
       const before = versions.lastOf(versions.parentOf(at));
       if (before >= 0)
         this.#infer({ from: before, to: versions.lastOf(at), read: reader, since: [reader, reader] });
@@ -132,13 +136,13 @@ export class Saturation {
   }
 
   /** Adds an inferred edge. Returns whether it is new. */
-  #infer(conclusion: InferredEdge): boolean {
-    const { from, to } = conclusion;
-    const name = from * this.#history.reads.length + to;
-    if (from === to || this.#reaches(from, to) || this.#known.has(name)) return false;
-    this.#known.add(name);
-    this.#graph.add(from, to, this.#concluded.length);
-    this.#concluded.push(conclusion);
+  #infer(edge: InferredEdge): boolean {
+    const { from, to } = edge;
+    const edgeKey = from * this.#history.reads.length + to;
+    if (from === to || this.#reaches(from, to) || this.#edgeKeys.has(edgeKey)) return false;
+    this.#edgeKeys.add(edgeKey);
+    this.#graph.add(from, to, this.#inferredEdges.length);
+    this.#inferredEdges.push(edge);
     return true;
   }
 
@@ -150,7 +154,7 @@ export class Saturation {
       if (next >= 0) this.#joinClock(node, next);
       for (const { to } of this.#graph.edgesOf(node)) this.#joinClock(node, to);
     }
-    this.#budget.spend(((order.length + this.#concluded.length) * this.#processes) >> 3);
+    this.#budget.spend(((order.length + this.#inferredEdges.length) * this.#processes) >> 3);
     return cyclic;
   }
 
@@ -175,15 +179,15 @@ export class Saturation {
   saturate(readers: readonly number[], names: SaturationNames, isGlobalOrder = false): Violation | undefined {
     for (let isGrowing = true; isGrowing;) {
       const cyclic = this.#propagate();
-      const explanation = new Explanation(this.#history, this.#graph, this.#concluded);
+      const explanation = new Explanation(this.#history, this.#graph, this.#inferredEdges);
       if (cyclic.length > 0)
         return explanation.explainCycle(cyclic, names.cyclic, this.#budget.child(MAX_CYCLE_SEARCH_STEPS));
       isGrowing = false;
       const onNew = (): boolean => (isGrowing = true);
       for (const reader of readers) {
-        const initial = this.#growAt(reader, onNew);
+        const initial = this.#inferBeforeRead(reader, onNew);
         if (initial >= 0) return explanation.explainInitialRead(initial, reader, names.initial);
-        if (isGlobalOrder) this.#growAfter(reader, onNew);
+        if (isGlobalOrder) this.#inferAfterRead(reader, onNew);
         if (!this.#budget.spend(this.#processes)) return undefined;
       }
     }
@@ -197,7 +201,7 @@ export class Saturation {
    * If the value starts with the initial value instead, such a write is a violation and is returned. Otherwise, returns
    * -1.
    */
-  #growAt(reader: number, onNew: () => void): number {
+  #inferBeforeRead(reader: number, onNew: () => void): number {
     const { layout, versions, reads } = this.#history;
     const version = reads[reader]!;
     const base = versions.baseOf(version);
@@ -215,7 +219,7 @@ export class Saturation {
     return -1;
   }
 
-  #growAfter(reader: number, onNew: () => void): void {
+  #inferAfterRead(reader: number, onNew: () => void): void {
     const { layout, versions, reads } = this.#history;
     const version = reads[reader]!;
     const base = versions.baseOf(version);

@@ -53,9 +53,9 @@ export class SequentialSearch {
   readonly #before: number[] = [];
   /** The dead-end nodes. Nodes on the current path need no entry because they cannot be reached again. */
   readonly #exhausted = new Set<string>();
-  readonly #total: number;
+  readonly #requiredCount: number;
   /** The number of required operations that have taken effect. */
-  #settled = 0;
+  #requiredDone = 0;
 
   constructor(machine: Machine) {
     const all = machine.byProcess.flat();
@@ -64,37 +64,38 @@ export class SequentialSearch {
     this.#states = Int32Array.from({ length: machine.keys }, (_, key) => machine.initialOf(key));
     this.#done = new Uint8Array(machine.key.length);
     this.#processOf = new Int32Array(machine.key.length);
-    machine.byProcess.forEach((own, process) => {
-      for (const operation of own) this.#processOf[operation] = process;
+    machine.byProcess.forEach((processOperations, process) => {
+      for (const operation of processOperations) this.#processOf[operation] = process;
     });
-    this.#total = all.filter((operation) => !machine.isOptional(operation)).length;
+    this.#requiredCount = all.filter((operation) => !machine.isOptional(operation)).length;
     for (const operation of all) this.#countNeed(operation, 1);
   }
 
   /** Runs the search. Returns `running` if the budget is exhausted. */
   run(budget: Budget): "found" | "exhausted" | "running" {
-    this.#settle();
-    const stack: SearchFrame[] = [this.#open()];
+    this.#applyObservers();
+    const stack: SearchFrame[] = [this.#createFrame()];
     for (let frame = stack.at(-1); frame !== undefined; frame = stack.at(-1)) {
-      if (this.#settled === this.#total) return "found";
+      if (this.#requiredDone === this.#requiredCount) return "found";
       if (!budget.spend(this.#positions.length)) return "running";
       this.#backtrack(frame.length);
       const operation = frame.candidates[frame.tried++];
       if (operation === undefined) {
-        const name = this.#memoKey();
-        this.#exhausted.add(name);
-        if (!budget.reserveMemory(2 * name.length + 64)) return "running";
+        const memoKey = this.#memoKey();
+        this.#exhausted.add(memoKey);
+        if (!budget.reserveMemory(2 * memoKey.length + 64)) return "running";
         stack.pop();
         continue;
       }
       this.#take(operation);
-      this.#settle();
-      if (this.#exhausted.size === 0 || !this.#exhausted.has(this.#memoKey())) stack.push(this.#open());
+      this.#applyObservers();
+      if (this.#exhausted.size === 0 || !this.#exhausted.has(this.#memoKey()))
+        stack.push(this.#createFrame());
     }
     return "exhausted";
   }
 
-  #open(): SearchFrame {
+  #createFrame(): SearchFrame {
     const { byProcess } = this.#machine;
     const candidates: number[] = [];
     for (let process = 0; process < byProcess.length; process++) {
@@ -110,7 +111,7 @@ export class SequentialSearch {
   }
 
   /** Applies every read-only operation that can take effect. */
-  #settle(): void {
+  #applyObservers(): void {
     const { byProcess } = this.#machine;
     for (let isMoving = true; isMoving;) {
       isMoving = false;
@@ -158,7 +159,7 @@ export class SequentialSearch {
     this.#positions[this.#processOf[operation]!]! += by;
     this.#done[operation] = by === 1 ? 1 : 0;
     this.#countNeed(operation, by === 1 ? -1 : 1);
-    if (!this.#machine.isOptional(operation)) this.#settled += by;
+    if (!this.#machine.isOptional(operation)) this.#requiredDone += by;
   }
 
   #countNeed(operation: number, by: 1 | -1): void {

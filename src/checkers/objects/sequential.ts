@@ -14,13 +14,13 @@ import { findThinAir, type Violation } from "./violation.ts";
  * order.
  */
 export function findSequentialViolation(history: ObservedHistory, budget: Budget): Violation | undefined {
-  return findTotalOrderViolation(history, { refused: [], candidates: [] }, budget);
+  return findTotalOrderViolation(history, { failedCas: [], candidates: [] }, budget);
 }
 
 /** Additional operations that the total order must explain. Weaker levels ignore them. */
 export interface FailedCasConstraints {
   /** The failed cas operations. `after` is the preceding operation of the same process, or -1. */
-  readonly refused: readonly FailedCas[];
+  readonly failedCas: readonly FailedCas[];
   /**
    * For each unobserved indeterminate cas, the versions that it could have read if it took effect. Indexed by
    * operation.
@@ -79,7 +79,7 @@ const UNSEEN = 0x7fffffff;
  */
 function toMachine(
   { layout, versions, reads }: ObservedHistory,
-  { refused, candidates }: FailedCasConstraints,
+  { failedCas, candidates }: FailedCasConstraints,
   saturation: Saturation,
 ): Machine {
   const count = layout.operations.length;
@@ -87,12 +87,12 @@ function toMachine(
   const isUnread = (operation: number): boolean =>
     operation < count && layout.operations[operation]!.type === "info" && seen[operation] === 0;
   return {
-    byProcess: withFailedCas(layout.byProcess, refused, count, isUnread),
-    key: [...layout.key, ...refused.map(({ key }) => key)],
-    keys: refused.reduce((most, { key }) => Math.max(most, key + 1), layout.keys),
+    byProcess: withFailedCas(layout.byProcess, failedCas, count, isUnread),
+    key: [...layout.key, ...failedCas.map(({ key }) => key)],
+    keys: failedCas.reduce((max, { key }) => Math.max(max, key + 1), layout.keys),
     initialOf: (key) => versions.initial(key),
     step(state, operation) {
-      if (operation >= count) return refused[operation - count]!.versions.has(state) ? -1 : state;
+      if (operation >= count) return failedCas[operation - count]!.versions.has(state) ? -1 : state;
       const wanted = reads[operation]!;
       if (wanted >= 0 && wanted !== state) return -1;
       if (isUnread(operation) && candidates[operation]?.includes(state) === false) return -1;
@@ -104,7 +104,9 @@ function toMachine(
     isObserver: (operation) => operation >= count || !layout.isWrite(operation),
     isOptional: isUnread,
     rankOf: (operation) =>
-      rankOf((operation < count ? layout.operations[operation]! : refused[operation - count]!).completeEntry),
+      rankOf(
+        (operation < count ? layout.operations[operation]! : failedCas[operation - count]!).completeEntry,
+      ),
     mustWait: (operation, isDone) => operation < count && saturation.mustWait(operation, isDone),
     needs: (operation) => (operation < count && reads[operation]! >= 0 ? reads[operation]! : undefined),
   };
@@ -140,19 +142,22 @@ function rankOf(completeEntry: number): number {
 
 function withFailedCas(
   byProcess: readonly (readonly number[])[],
-  refused: readonly FailedCas[],
+  failedCas: readonly FailedCas[],
   count: number,
   isUnread: (operation: number) => boolean,
 ): readonly (readonly number[])[] {
-  if (refused.length === 0) return byProcess.map((own) => own.filter((operation) => !isUnread(operation)));
+  if (failedCas.length === 0)
+    return byProcess.map((processOperations) =>
+      processOperations.filter((operation) => !isUnread(operation)),
+    );
   const after = new Map<string, number[]>();
-  for (const [index, one] of refused.entries()) {
+  for (const [index, one] of failedCas.entries()) {
     const groupKey = `${one.process} ${one.after}`;
     const group = after.get(groupKey);
     if (group === undefined) after.set(groupKey, [count + index]);
     else group.push(count + index);
   }
-  const processes = refused.reduce((most, { process }) => Math.max(most, process + 1), byProcess.length);
+  const processes = failedCas.reduce((max, { process }) => Math.max(max, process + 1), byProcess.length);
   return Array.from({ length: processes }, (_, process) =>
     [-1, ...(byProcess[process] ?? [])].flatMap((operation) => [
       ...(operation < 0 ? [] : [operation]),

@@ -46,19 +46,19 @@ export function removeWithDependents(
     const elements = new Set(unwanted.map((one) => `${one.key} ${elementOf(one)}`));
     return operations.filter((one) => !elements.has(`${one.key} ${elementOf(one)}`));
   }
-  const out = new Set<Operation>();
+  const removed = new Set<Operation>();
   const waiting = [...unwanted];
   let dependents: WriteDependents | undefined;
   for (let operation = waiting.pop(); operation !== undefined; operation = waiting.pop()) {
-    if (out.has(operation)) continue;
+    if (removed.has(operation)) continue;
     const isObserver = model.isObserver(operation) || isObservedMismatch(operation);
     if (!isObserver && model.texts === undefined) continue;
-    out.add(operation);
+    removed.add(operation);
     if (isObserver) continue;
     dependents ??= new WriteDependents(operations, model.texts!);
     pushAll(waiting, dependents.take(operation));
   }
-  return operations.filter((operation) => !out.has(operation));
+  return operations.filter((operation) => !removed.has(operation));
 }
 
 /**
@@ -78,10 +78,10 @@ class WriteDependents {
     const { written, appends } = this.#texts;
     let group = this.#byKey.get(operation.key);
     if (group === undefined)
-      this.#byKey.set(operation.key, (group = { refused: [], byText: new Map(), hasAppends: false }));
+      this.#byKey.set(operation.key, (group = { failedCas: [], byText: new Map(), hasAppends: false }));
     group.hasAppends ||= appends(operation);
     if (isObservedMismatch(operation)) {
-      group.refused.push(operation);
+      group.failedCas.push(operation);
       return;
     }
     for (const text of new Set([this.#seenBy(operation), written(operation)])) {
@@ -102,7 +102,7 @@ class WriteDependents {
     const text = this.#texts.written(write);
     const group = this.#byKey.get(write.key);
     if (text === undefined || text === "" || group === undefined) return [];
-    const found = group.refused.splice(0);
+    const found = group.failedCas.splice(0);
     for (const [other, operations] of group.hasAppends
       ? group.byText
       : ([[text, group.byText.get(text)]] as const)) {
@@ -118,7 +118,7 @@ class WriteDependents {
 }
 
 interface KeyGroup {
-  readonly refused: Operation[];
+  readonly failedCas: Operation[];
   /** The operations that read or wrote each text. */
   readonly byText: Map<string, Operation[]>;
   hasAppends: boolean;

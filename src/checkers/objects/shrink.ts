@@ -26,19 +26,19 @@ export function shrink(
   budget: Budget,
 ): ShrunkViolation {
   const childBudget = budget.child(MAX_STEPS);
-  let small = attempt(whole, withBases(whole, found.operations), find, childBudget) ?? {
+  let shrunk = attempt(whole, withBases(whole, found.operations), find, childBudget) ?? {
     history: whole,
     violation: found,
   };
-  for (let size = small.history.reads.length >> 1; size >= 1; size >>= 1) {
+  for (let size = shrunk.history.reads.length >> 1; size >= 1; size >>= 1) {
     let isSmaller = true;
     while (isSmaller) {
-      const smaller = removeChunk(small, size, find, childBudget);
+      const smaller = removeChunk(shrunk, size, find, childBudget);
       isSmaller = smaller !== undefined;
-      small = smaller ?? small;
+      shrunk = smaller ?? shrunk;
     }
   }
-  return small;
+  return shrunk;
 }
 
 function removeChunk(
@@ -84,8 +84,10 @@ function withBases({ versions, reads }: ObservedHistory, operations: readonly nu
 /** Builds a witness from a shrunk violation, with process-order, reads-from and inferred edges. */
 export function toWitness({ history, violation }: ShrunkViolation): LevelWitness {
   const { layout } = history;
-  const relations: Relation[] = layout.byProcess.flatMap((own) =>
-    own.slice(1).map((to, index) => ({ from: own[index]!, to, kind: "process order" })),
+  const relations: Relation[] = layout.byProcess.flatMap((processOperations) =>
+    processOperations
+      .slice(1)
+      .map((to, index) => ({ from: processOperations[index]!, to, kind: "process order" })),
   );
   for (let reader = 0; reader < history.reads.length; reader++)
     pushAll(

@@ -49,17 +49,17 @@ export class Versions {
 
   /** Returns the version that an overwriting write produces. */
   base(write: number): number {
-    return this.#intern(nameOf(-1, write), -1, write, write);
+    return this.#intern(packKey(-1, write), -1, write, write);
   }
 
   /** Returns `version` extended by one write. */
   append(version: number, write: number): number {
-    return this.#intern(nameOf(version, write), version, write, this.#bases[version]!);
+    return this.#intern(packKey(version, write), version, write, this.#bases[version]!);
   }
 
   /** Returns `version` extended by one write if that version has been observed, or else -1. */
   seenAfter(version: number, write: number): number {
-    return this.#numbers.get(nameOf(version, write)) ?? -1;
+    return this.#numbers.get(packKey(version, write)) ?? -1;
   }
 
   parentOf(version: number): number {
@@ -130,9 +130,9 @@ export class Versions {
     if (rank > newest) return rank;
     const runFrom = this.#rows[version]?.get(process)?.runFrom ?? newest;
     if (rank >= runFrom) return newest + 1;
-    const held = new Set(this.#ranksOf(version, process));
+    const presentRanks = new Set(this.#ranksOf(version, process));
     let missing = rank;
-    while (held.has(missing)) missing++;
+    while (presentRanks.has(missing)) missing++;
     return missing;
   }
 
@@ -180,9 +180,9 @@ export class Versions {
   }
 
   #findMissing(version: number, process: number, limit: number): number {
-    const held = new Set(this.#ranksOf(version, process));
+    const presentRanks = new Set(this.#ranksOf(version, process));
     let rank = limit;
-    while (held.has(rank)) rank--;
+    while (presentRanks.has(rank)) rank--;
     return rank;
   }
 
@@ -209,14 +209,14 @@ interface Row {
 type Rows = Map<number, Row>;
 
 function toRow(ranks: readonly number[], fromInitial: boolean): Row {
-  const held = new Set(ranks);
+  const presentRanks = new Set(ranks);
   const sorted = ranks.toSorted((a, b) => a - b);
   const oldest = sorted[0]!;
   const newest = sorted.at(-1)!;
   let runFrom = newest;
-  while (held.has(runFrom - 1)) runFrom--;
+  while (presentRanks.has(runFrom - 1)) runFrom--;
   let firstGap = fromInitial ? 0 : oldest;
-  while (held.has(firstGap)) firstGap++;
+  while (presentRanks.has(firstGap)) firstGap++;
   return { oldest, newest, runFrom, firstGap };
 }
 
@@ -234,6 +234,6 @@ function extendRow({ oldest, newest, runFrom, firstGap }: Row, rank: number): Ro
 const MAX_WRITES = 1 << 26;
 
 /** Packs a version (or -1 for none) and the write that extends it into one number. */
-function nameOf(version: number, write: number): number {
+function packKey(version: number, write: number): number {
   return (version + 1) * MAX_WRITES + write;
 }

@@ -49,14 +49,14 @@ import { reportStaleness } from "./staleness.ts";
 export function checkHistoryFile(
   source: OneFile | readonly HistoryFile[],
   file: string,
-  question: HistoryCheckOptions,
+  checkOptions: HistoryCheckOptions,
   clock: Clock | undefined,
 ): Result<CheckReport, InputError[]> {
-  const optionErrors = validateCheckOptions(question);
+  const optionErrors = validateCheckOptions(checkOptions);
   if (optionErrors.length > 0) return err(optionErrors);
-  const read = readSource(source, file, question);
+  const read = readSource(source, file, checkOptions);
   if (!read.ok) return read;
-  const checked = checkRecording(read.value, file, question, clock);
+  const checked = checkRecording(read.value, file, checkOptions, clock);
   if (!checked.ok || checked.value.verdict !== "invalid" || !UNDELIMITED_FORMATS.has(read.value.format))
     return checked;
   const ends = (isOneFile(source) ? [source] : source.map(({ bytes }) => bytes)).map(lastCharacter);
@@ -65,12 +65,15 @@ export function checkHistoryFile(
     const complete = isOneFile(source)
       ? withoutCutLine(source)
       : source.map(({ name, bytes }) => ({ name, bytes: bytesWithoutCutLine(bytes) }));
-    const reread = readSource(complete, file, question);
-    const again = reread.ok ? checkRecording(reread.value, file, question, clock) : reread;
-    if (!again.ok || again.value.verdict !== "invalid") return ok(toUnknown(checked.value));
+    const reread = readSource(complete, file, checkOptions);
+    const rechecked = reread.ok ? checkRecording(reread.value, file, checkOptions, clock) : reread;
+    if (!rechecked.ok || rechecked.value.verdict !== "invalid") return ok(toUnknown(checked.value));
   }
-  const reading = checked.value.read;
-  return ok({ ...checked.value, read: { ...reading, notes: [...reading.notes, MAY_BE_TRUNCATED] } });
+  const parseSummary = checked.value.read;
+  return ok({
+    ...checked.value,
+    read: { ...parseSummary, notes: [...parseSummary.notes, MAY_BE_TRUNCATED] },
+  });
 }
 
 type OneFile = string | Uint8Array | TextChunks;
@@ -173,22 +176,22 @@ function toUnknown({
 function checkRecording(
   recording: Recording,
   file: string,
-  question: HistoryCheckOptions,
+  checkOptions: HistoryCheckOptions,
   clock: Clock | undefined,
 ): Result<CheckReport, InputError[]> {
   const { entries } = recording;
-  if (question.independent === true && !isEntryFormat(recording.format))
+  if (checkOptions.independent === true && !isEntryFormat(recording.format))
     return err([keysAlreadyPresentError(file)]);
   const operations = toOperations(entries);
-  const expected = resolveExpectation(question, operations, recording.initial);
+  const expected = resolveExpectation(checkOptions, operations, recording.initial);
   if (!expected.ok) return expected;
   const { model, guess, initial } = expected.value;
   const mismatches = validateHistoryForModel(file, entries, operations, model);
   if (mismatches.length > 0) return err(mismatches);
   const family = familyOf(operations, model);
-  const names = levelsFor(question, family, model);
+  const names = levelsFor(checkOptions, family, model);
   if (!names.ok) return names;
-  const outcome = runLevelChecks({ ...expected.value, operations, names: names.value, question, clock });
+  const outcome = runLevelChecks({ ...expected.value, operations, names: names.value, checkOptions, clock });
   const { levels, linearization, hints } = outcome;
   const { shouldStop } = outcome.limits;
   const checked = annotateLevels(levels, {
@@ -198,7 +201,7 @@ function checkRecording(
     initial: initial ?? null,
     shouldStop,
   });
-  const facts = computeReportDetails(outcome, { operations, entries, model, initial: initial ?? null });
+  const details = computeReportDetails(outcome, { operations, entries, model, initial: initial ?? null });
   const verdict = worstLevelVerdict(levels);
   return ok({
     file,
@@ -213,10 +216,14 @@ function checkRecording(
     hints,
     read: summarizeRecording(recording, operations, model),
     faults: toFaults(recording.faults),
-    ...(question.operations === undefined
+    ...(checkOptions.operations === undefined
       ? {}
-      : { operations: operations.slice(0, question.operations).map((one) => locateOperation(one, entries)) }),
-    ...facts,
+      : {
+          operations: operations
+            .slice(0, checkOptions.operations)
+            .map((one) => locateOperation(one, entries)),
+        }),
+    ...details,
     ...(linearization === undefined ? {} : { linearization }),
   });
 }

@@ -45,9 +45,9 @@ const DEFAULT_LEVELS: Readonly<Record<Family, string>> = {
 export function validateCheckOptions({ model, level, initial }: HistoryCheckOptions): InputError[] {
   const errors: InputError[] = [];
   const named = model === undefined ? undefined : findModel(model);
-  const started =
+  const initialized =
     named?.ok === true && initial !== undefined ? withInitialValue(named.value, initial) : named;
-  if (started?.ok === false) errors.push(started.error);
+  if (initialized?.ok === false) errors.push(initialized.error);
   const levels = parseLevelList(level, undefined);
   if (!levels.ok) pushAll(errors, levels.error);
   return errors;
@@ -75,9 +75,9 @@ export function resolveExpectation(
   const given = initial === undefined ? undefined : resolveInitialValue(initial, operations, model.value);
   if (given?.ok === false) return err([given.error]);
   const value = given === undefined ? recorded : given.value;
-  const started = value === undefined ? model : withInitialValue(model.value, value);
-  if (started.ok) return ok({ model: started.value, ...guess, initial: value });
-  return initial === undefined ? ok({ model: model.value, ...guess, initial }) : err([started.error]);
+  const initialized = value === undefined ? model : withInitialValue(model.value, value);
+  if (initialized.ok) return ok({ model: initialized.value, ...guess, initial: value });
+  return initial === undefined ? ok({ model: model.value, ...guess, initial }) : err([initialized.error]);
 }
 
 /** Returns the names of the requested levels, strongest first. */
@@ -105,6 +105,6 @@ const STALENESS_NOT_APPLICABLE: InputError = {
  * Returns whether the model is a register or a string key-value store, in which a read identifies the write that it
  * observed.
  */
-export function isRegisterLike({ holding, name }: AnyModel): boolean {
-  return holding !== undefined || name === "kv";
+export function isRegisterLike({ singleValue, name }: AnyModel): boolean {
+  return singleValue !== undefined || name === "kv";
 }

@@ -53,15 +53,15 @@ export function checkHistory(
     throw new InvalidInputError([{ file: "timeUs", line: 0, column: 0, problem }]);
   }
   const source = typeof history === "string" || history instanceof Uint8Array ? history : toLines(history);
-  const question = {
+  const options = {
     ...more,
     ...(model === undefined ? {} : { model }),
     ...(level === undefined ? {} : { level }),
   };
-  const judged = checkHistoryFile(source, "history", question, clock);
-  if (judged.ok) return judged.value;
+  const result = checkHistoryFile(source, "history", options, clock);
+  if (result.ok) return result.value;
   throw new InvalidInputError(
-    judged.error.map((error) => ({
+    result.error.map((error) => ({
       ...error,
       file: error.file.replace(/^--/, "").replace("max-staleness", "maxStaleness"),
     })),

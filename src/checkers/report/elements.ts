@@ -53,23 +53,25 @@ type LocateFn = (operation: Operation) => ReportedOperation;
 
 export function reportElements(operations: readonly Operation[], locate: LocateFn): ElementsSummary {
   const { elements, ...counts } = describeElements(operations);
-  const ranked = RANKS.flatMap((rank) => elements.filter((story) => rankOf(story) === rank));
+  const ranked = RANKS.flatMap((rank) =>
+    elements.filter((elementHistory) => rankOf(elementHistory) === rank),
+  );
   const at = (name: string, index: number | undefined): object =>
     index === undefined ? {} : { [name]: locate(operations[index]!) };
   return {
     ...counts,
-    elements: ranked.slice(0, MAX_ELEMENTS).map((story) => ({
-      ...(story.key === undefined ? {} : { key: story.key }),
-      text: describeValue(story.element),
-      outcome: story.outcome,
-      isStale: story.isStale,
-      ...(story.latencyUs === undefined ? {} : { latencyUs: story.latencyUs }),
-      ...at("add", story.add),
-      ...at("firstRead", story.firstRead),
-      ...at("lastRead", story.lastRead),
-      ...at("lastMissing", story.lastMissing),
-      ...at("reappeared", story.reappeared),
-      ...at("duplicated", story.duplicated),
+    elements: ranked.slice(0, MAX_ELEMENTS).map((elementHistory) => ({
+      ...(elementHistory.key === undefined ? {} : { key: elementHistory.key }),
+      text: describeValue(elementHistory.element),
+      outcome: elementHistory.outcome,
+      isStale: elementHistory.isStale,
+      ...(elementHistory.latencyUs === undefined ? {} : { latencyUs: elementHistory.latencyUs }),
+      ...at("add", elementHistory.add),
+      ...at("firstRead", elementHistory.firstRead),
+      ...at("lastRead", elementHistory.lastRead),
+      ...at("lastMissing", elementHistory.lastMissing),
+      ...at("reappeared", elementHistory.reappeared),
+      ...at("duplicated", elementHistory.duplicated),
     })),
   };
 }
@@ -92,9 +94,9 @@ export function reportConvergence(
   return {
     keys: checked.length,
     agreeing: checked.length - diverged.length,
-    disagreements: diverged.slice(0, MAX_KEYS).map(({ key, answers }) => ({
+    disagreements: diverged.slice(0, MAX_KEYS).map(({ key, results }) => ({
       ...(key === undefined ? {} : { key }),
-      results: answers.map(({ value, reads }) => ({
+      results: results.map(({ value, reads }) => ({
         text: describeValue(value),
         reads: reads.slice(0, MAX_READS).map((index) => locate(operations[index]!)),
       })),

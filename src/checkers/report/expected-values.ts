@@ -110,7 +110,8 @@ function findCandidates(
 ): ExpectedValueCandidate[] {
   const { model, operations, initial, witness } = context;
   if (model.name === "set") return findMissingElements(operation, operations);
-  if (model.learn !== undefined) return [invariantCandidate(operation, model.learn(operations))];
+  if (model.inferInitial !== undefined)
+    return [invariantCandidate(operation, model.inferInitial(operations))];
   if (operation.f !== TRANSACTION && !VERSIONED_MODELS.includes(model.name)) return [];
   const observed = witness.operations.flatMap(readsOf).filter(({ key }) => key === read.key);
   const versions = distinctVersions(
@@ -151,8 +152,8 @@ function distinctVersions(
     after?.type === "info" ? 2 : after === undefined || after.completeEntry < read.invokeEntry ? 0 : 1;
   const byCertainty = Array.from(found.values()).sort((a, b) => uncertaintyOf(a) - uncertaintyOf(b));
   const rankOf = ({ value }: Version): number => Number(!observed.has(toCanonicalJson(value)));
-  const kept = new Set(byCertainty.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, MAX_CANDIDATES));
-  return byCertainty.filter((version) => kept.has(version));
+  const retained = new Set(byCertainty.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, MAX_CANDIDATES));
+  return byCertainty.filter((version) => retained.has(version));
 }
 
 /**

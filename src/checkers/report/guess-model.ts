@@ -8,9 +8,11 @@ export function guessModel(operations: readonly Operation[]): {
   readonly name: string;
   readonly why: string;
 } {
-  const seen = operations.slice(0, SAMPLE_SIZE);
-  const names = Array.from(new Set(seen.map(({ f }) => f)));
-  const name = names.includes(TRANSACTION) ? modelOfTransactions(seen) : modelOfObjects(seen, new Set(names));
+  const sample = operations.slice(0, SAMPLE_SIZE);
+  const names = Array.from(new Set(sample.map(({ f }) => f)));
+  const name = names.includes(TRANSACTION)
+    ? modelOfTransactions(sample)
+    : modelOfObjects(sample, new Set(names));
   const shown = names.length === 0 ? "no operations" : names.slice(0, 6).join(", ");
   return { name, why: `The model was inferred from the operations (${shown}): ${name}.` };
 }

@@ -24,8 +24,8 @@ export function findHints(
   const initial = hasInitial ? undefined : suggestInitial(operations);
   const resolved = initial === undefined ? undefined : resolveInitialValue(initial, operations, model);
   if (resolved?.ok === true) {
-    const started = withInitialValue(model, resolved.value);
-    if (started.ok && recheck(operations, started.value) === "valid") {
+    const initialized = withInitialValue(model, resolved.value);
+    if (initialized.ok && recheck(operations, initialized.value) === "valid") {
       const text = resolved.value !== initial ? formatPerKeyInitial(initial!) : toKeyString(initial);
       const read = text === toKeyString(initial!) ? `${text} was` : "each of these values was";
       hints.push(`With --initial ${text} the history is valid: ${read} read, but no operation wrote it.`);

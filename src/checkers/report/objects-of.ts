@@ -14,9 +14,9 @@ export function sharedObjects(operations: readonly Operation[]): ReadonlySet<str
   const seen = new Set<string | undefined>();
   const shared = new Set<string | undefined>();
   for (const operation of operations) {
-    const own = new Set(objectsOf(operation));
-    for (const key of own) if (seen.has(key)) shared.add(key);
-    for (const key of own) seen.add(key);
+    const keys = new Set(objectsOf(operation));
+    for (const key of keys) if (seen.has(key)) shared.add(key);
+    for (const key of keys) seen.add(key);
   }
   return shared;
 }

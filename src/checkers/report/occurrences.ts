@@ -77,8 +77,8 @@ function countUnwritten(operations: readonly Operation[], initial: Initial): Fou
       if (type === "ok") reads.push(operation);
       continue;
     }
-    const own = written.get(key) ?? initialValues(key);
-    written.set(key, own.add(toCanonicalJson(f === "cas" ? (input as readonly Value[])[1]! : input)));
+    const values = written.get(key) ?? initialValues(key);
+    written.set(key, values.add(toCanonicalJson(f === "cas" ? (input as readonly Value[])[1]! : input)));
   }
   const unwritten = reads.filter(
     ({ key, output }) => !(written.get(key) ?? initialValues(key)).has(toCanonicalJson(output)),

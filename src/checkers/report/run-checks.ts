@@ -31,7 +31,7 @@ const DEFAULT_TIME_LIMIT_US = 60_000_000;
 interface CheckInput extends Expectation {
   readonly operations: readonly Operation[];
   readonly names: readonly string[];
-  readonly question: HistoryCheckOptions;
+  readonly checkOptions: HistoryCheckOptions;
   /** Without a clock, the check is limited by step count and gives the same result on every machine. */
   readonly clock: Clock | undefined;
 }
@@ -50,15 +50,15 @@ export function runLevelChecks({
   model,
   initial,
   names,
-  question,
+  checkOptions,
   clock,
 }: CheckInput): CheckOutcome {
   const family = familyOf(operations, model);
-  const time = clock === undefined ? undefined : createTimeLimit(question, clock);
+  const time = clock === undefined ? undefined : createTimeLimit(checkOptions, clock);
   const limits: LevelOptions = { ...time, callerOf: callerName };
-  const nothing = checkEmptyHistory(operations);
-  if (nothing !== undefined) {
-    const results = Object.fromEntries(names.map((name) => [name, nothing]));
+  const emptyResult = checkEmptyHistory(operations);
+  if (emptyResult !== undefined) {
+    const results = Object.fromEntries(names.map((name) => [name, emptyResult]));
     return { levels: { family, results }, hints: [], limits };
   }
   const isLinearizableOnly = family === "objects" && names.length === 1 && names[0] === "linearizable";
@@ -68,9 +68,9 @@ export function runLevelChecks({
     linearization === undefined
       ? checkLevelsWithLimits(operations, model, names, limits)
       : { family, results: { linearizable: explainLinearizable(linearization, operations, model, limits) } };
-  const levels = withStalenessBound(checked, operations, question.staleBy, initial);
-  const recheck = (some: readonly Operation[], other: AnyModel): LevelResult["verdict"] =>
-    worstLevelVerdict(checkLevels(some, other, names, limits));
+  const levels = withStalenessBound(checked, operations, checkOptions.staleBy, initial);
+  const recheck = (subset: readonly Operation[], other: AnyModel): LevelResult["verdict"] =>
+    worstLevelVerdict(checkLevels(subset, other, names, limits));
   const isInvalid = worstLevelVerdict(levels) === "invalid";
   const hints = isInvalid
     ? findHints(operations, model, initial !== undefined, recheck)

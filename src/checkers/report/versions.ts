@@ -44,10 +44,10 @@ export function findVersions(
   const newest = certain.reduce((latest, { writer }) => Math.max(latest, writer.invokeEntry), -1);
   const possible = writes.filter(({ writer }) => writer.type !== "ok" || writer.completeEntry > newest);
   const longest = writes.some(({ isAppend }) => isAppend) ? findLongest(near, key) : undefined;
-  const positionOf = ({ value }: Write): number => longest?.places.get(toCanonicalJson(value)) ?? Infinity;
+  const positionOf = ({ value }: Write): number => longest?.positions.get(toCanonicalJson(value)) ?? Infinity;
   const unread = writes.filter((write) => longest !== undefined && positionOf(write) === Infinity);
-  const places = certain.map(positionOf).filter(Number.isFinite);
-  const settled = places.reduce((highest, position) => Math.max(highest, position), -1);
+  const positions = certain.map(positionOf).filter(Number.isFinite);
+  const settled = positions.reduce((highest, position) => Math.max(highest, position), -1);
   const versions = possible
     .filter((write) => positionOf(write) >= settled)
     .reverse()
@@ -80,12 +80,12 @@ function writeOf(writer: Operation, key: string | undefined): Write | undefined 
 /** The longest list that was read, with the index of each element. */
 interface LongestRead {
   readonly list: readonly Value[];
-  readonly places: ReadonlyMap<string, number>;
+  readonly positions: ReadonlyMap<string, number>;
 }
 
 function findLongest(operations: readonly Operation[], key: string | undefined): LongestRead {
   let longest: readonly Value[] = [];
-  for (const { f, key: own, type, output } of operations) {
+  for (const { f, key: operationKey, type, output } of operations) {
     if (type !== "ok") continue;
     const reads =
       f === TRANSACTION
@@ -93,11 +93,12 @@ function findLongest(operations: readonly Operation[], key: string | undefined):
             ([step, name]) => step === "r" && toKeyString(name) === key,
           )
         : [];
-    const values = f === TRANSACTION ? reads.map(([, , value]) => value) : own === key ? [output] : [];
+    const values =
+      f === TRANSACTION ? reads.map(([, , value]) => value) : operationKey === key ? [output] : [];
     for (const value of values)
       if (Array.isArray(value) && value.length > longest.length) longest = value as readonly Value[];
   }
-  return { list: longest, places: new Map(longest.map((element, at) => [toCanonicalJson(element), at])) };
+  return { list: longest, positions: new Map(longest.map((element, at) => [toCanonicalJson(element), at])) };
 }
 
 /**
@@ -111,8 +112,8 @@ function toVersion(
   isOnlyUnread: boolean,
 ): Version | undefined {
   if (!isAppend) return { value, after: writer, isList: false };
-  const { list, places } = longest!;
-  const position = places.get(toCanonicalJson(value));
+  const { list, positions } = longest!;
+  const position = positions.get(toCanonicalJson(value));
   if (position === undefined && !isOnlyUnread) return undefined;
   const whole = position === undefined ? [...list, value] : list.slice(0, position + 1);
   return { value: whole, after: writer, isList: true };

@@ -62,9 +62,9 @@ class CausalSweep {
     // Visit adds by invocation time and reads by completion time. An add is visible only after its invocation and a
     // read observes nothing after its completion, so in this order few reads have to wait for an add.
     for (const operation of this.#inOrder()) {
-      const own = process[operation]!;
-      this.#limits[own] = position[operation]! + 1;
-      const woken = [own];
+      const ownProcess = process[operation]!;
+      this.#limits[ownProcess] = position[operation]! + 1;
+      const woken = [ownProcess];
       for (let next = woken.pop(); next !== undefined; next = woken.pop()) this.#advance(next, woken);
       if (this.#violation !== undefined || this.#budget.exceeded !== undefined) return this.#violation;
     }
@@ -80,14 +80,14 @@ class CausalSweep {
     return keys.sort().map((key) => key % count);
   }
 
-  #advance(own: number, woken: number[]): void {
+  #advance(ownProcess: number, woken: number[]): void {
     const { layout, reads } = this.#history;
-    const operations = layout.byProcess[own]!;
-    while (this.#done[own]! < this.#limits[own]! && this.#violation === undefined) {
-      const operation = operations[this.#done[own]!]!;
-      if (reads[operation] === undefined) this.#add(operation, own);
-      else if (!this.#read(operation, own)) return;
-      this.#done[own]!++;
+    const operations = layout.byProcess[ownProcess]!;
+    while (this.#done[ownProcess]! < this.#limits[ownProcess]! && this.#violation === undefined) {
+      const operation = operations[this.#done[ownProcess]!]!;
+      if (reads[operation] === undefined) this.#add(operation, ownProcess);
+      else if (!this.#read(operation, ownProcess)) return;
+      this.#done[ownProcess]!++;
       const waiting = this.#waiting.get(operation);
       if (waiting === undefined) continue;
       for (const process of waiting) woken.push(process);
@@ -95,29 +95,29 @@ class CausalSweep {
     }
   }
 
-  #add(operation: number, own: number): void {
+  #add(operation: number, ownProcess: number): void {
     const { position, processes } = this.#history.layout;
-    const start = own * processes;
-    this.#clocks[start + own] = position[operation]! + 1;
+    const start = ownProcess * processes;
+    this.#clocks[start + ownProcess] = position[operation]! + 1;
     this.#addClocks.set(this.#clocks.subarray(start, start + processes), this.#clockCount * processes);
     this.#clockIndexOf[operation] = this.#clockCount++;
   }
 
   /** Processes a read. Returns false if it must wait for an add that it observed. */
-  #read(read: number, own: number): boolean {
+  #read(read: number, ownProcess: number): boolean {
     const { layout, reads, writersOf } = this.#history;
     const tally = this.#tally;
     tally.loadRead(read);
-    const source = this.#findUndone();
+    const source = this.#findUnvisitedAdd();
     if (source >= 0) {
       const waiting = this.#waiting.get(source);
-      if (waiting === undefined) this.#waiting.set(source, [own]);
-      else waiting.push(own);
+      if (waiting === undefined) this.#waiting.set(source, [ownProcess]);
+      else waiting.push(ownProcess);
       return false;
     }
-    const start = own * layout.processes;
+    const start = ownProcess * layout.processes;
     for (const writer of tally.writers) this.#join(start, writer, tally.newestOf(writer));
-    this.#clocks[start + own] = layout.position[read]! + 1;
+    this.#clocks[start + ownProcess] = layout.position[read]! + 1;
     const key = layout.key[read]!;
     for (const writer of writersOf[key]!) {
       const count = this.#clocks[start + writer]!;
@@ -128,7 +128,7 @@ class CausalSweep {
     return true;
   }
 
-  #findUndone(): number {
+  #findUnvisitedAdd(): number {
     const { position } = this.#history.layout;
     for (const writer of this.#tally.writers) {
       const newest = this.#tally.newestOf(writer);
@@ -195,14 +195,14 @@ function findCausalPath(history: SetHistory, choose: ChooseAdd, add: number, rea
   const tally = new Tally(history, choose);
   /** The number of operations of each process that have been visited or queued. */
   const reached = new Int32Array(processes);
-  const looked = new Int32Array(processes);
+  const scanned = new Int32Array(processes);
   const next = new Map<number, readonly number[]>();
   const entries = [read];
   for (const entry of entries) {
-    const own = process[entry]!;
-    if (own === process[add] && position[entry]! >= position[add]!) return collect(add, entry, next);
-    for (; looked[own]! <= position[entry]!; looked[own]!++) {
-      const operation = byProcess[own]![looked[own]!]!;
+    const ownProcess = process[entry]!;
+    if (ownProcess === process[add] && position[entry]! >= position[add]!) return collect(add, entry, next);
+    for (; scanned[ownProcess]! <= position[entry]!; scanned[ownProcess]!++) {
+      const operation = byProcess[ownProcess]![scanned[ownProcess]!]!;
       if (history.reads[operation] === undefined) continue;
       tally.loadRead(operation);
       for (const writer of tally.writers) {

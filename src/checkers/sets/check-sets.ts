@@ -45,7 +45,7 @@ export class SetChecker {
   readonly #nameOf: (operation: Operation) => string;
   #history: SetHistory | undefined;
   /** Results cached by checker function, because some levels use the same one. */
-  readonly #known = new Map<FindSetViolation, LevelResult>();
+  readonly #results = new Map<FindSetViolation, LevelResult>();
 
   constructor(
     operations: readonly Operation[],
@@ -61,8 +61,8 @@ export class SetChecker {
 
   checkLevel(name: string): LevelResult {
     const find = setFinders[name]!;
-    const result = this.#known.get(find) ?? this.#find(find);
-    this.#known.set(find, result);
+    const result = this.#results.get(find) ?? this.#find(find);
+    this.#results.set(find, result);
     return result;
   }
 
@@ -90,13 +90,13 @@ export class SetChecker {
   }
 
   #explain(history: SetHistory, violation: Violation, find: FindSetViolation, budget: Budget): LevelResult {
-    const small = shrinkSets(history, violation, find, this.#isRead, budget) ?? { history, violation };
-    const wanted = new Set(small.history.layout.operations.map(({ index }) => index));
+    const shrunk = shrinkSets(history, violation, find, this.#isRead, budget) ?? { history, violation };
+    const wanted = new Set(shrunk.history.layout.operations.map(({ index }) => index));
     const originals = history.layout.operations.filter(({ index }) => wanted.has(index));
     return {
       verdict: "invalid",
-      why: small.violation.explain((operation) => this.#nameOf(originals[operation]!)),
-      witness: toWitness(small, originals),
+      why: shrunk.violation.explain((operation) => this.#nameOf(originals[operation]!)),
+      witness: toWitness(shrunk, originals),
     };
   }
 }
@@ -133,8 +133,10 @@ function toWitness(
   operations: readonly Operation[],
 ): LevelWitness {
   const { layout, reads } = history;
-  const relations: Relation[] = layout.byProcess.flatMap((own) =>
-    own.slice(1).map((to, index) => ({ from: own[index]!, to, kind: "process order" })),
+  const relations: Relation[] = layout.byProcess.flatMap((processOperations) =>
+    processOperations
+      .slice(1)
+      .map((to, index) => ({ from: processOperations[index]!, to, kind: "process order" })),
   );
   for (let read = 0; read < reads.length; read++) {
     const count = reads[read]?.copyTo(history.buffer) ?? 0;

@@ -1,6 +1,6 @@
 import type { Budget } from "../budget.ts";
 import type { Violation } from "../objects/violation.ts";
-import { addOf, twinsOf, type SetHistory } from "./set-history.ts";
+import { addOf, duplicatesOf, type SetHistory } from "./set-history.ts";
 import type { ChooseAdd } from "./tally.ts";
 
 /**
@@ -22,7 +22,7 @@ export function withAssignmentSearch(
 ): FindSetViolation {
   return (history, budget) => {
     const certain = find(history, budget, () => -1);
-    if (certain !== undefined || !history.hasTwins || budget.exceeded !== undefined) return certain;
+    if (certain !== undefined || !history.hasDuplicates || budget.exceeded !== undefined) return certain;
     const holds = (choose: ChooseAdd): boolean => find(history, budget, choose) === undefined;
     if (holds((read, first) => findOwn(history, read, first))) return undefined;
     const ambiguous = findAmbiguousReads(history);
@@ -42,9 +42,9 @@ export function withAssignmentSearch(
 }
 
 /** Returns an earlier add of the element by the reader's own process, or else the first add. */
-function findOwn({ layout, twins }: SetHistory, read: number, first: number): number {
+function findOwn({ layout, nextDuplicate }: SetHistory, read: number, first: number): number {
   const { process, position } = layout;
-  for (let add = first; add >= 0; add = twins[add]!)
+  for (let add = first; add >= 0; add = nextDuplicate[add]!)
     if (process[add] === process[read] && position[add]! < position[read]!) return add;
   return first;
 }
@@ -56,15 +56,15 @@ interface AmbiguousRead {
 
 /** Returns the ambiguous reads with their candidate adds, or undefined if there are too many combinations. */
 function findAmbiguousReads(history: SetHistory): AmbiguousRead[] | undefined {
-  const { reads, twins, buffer } = history;
+  const { reads, nextDuplicate, buffer } = history;
   const ambiguous: AmbiguousRead[] = [];
   let assignmentCount = 1;
   for (let read = 0; read < reads.length; read++) {
     const count = reads[read]?.copyTo(buffer) ?? 0;
     for (let index = 0; index < count; index++) {
       const first = addOf(history, read, buffer[index]!);
-      if (first < 0 || twins[first]! < 0) continue;
-      const adds = twinsOf(history, first);
+      if (first < 0 || nextDuplicate[first]! < 0) continue;
+      const adds = duplicatesOf(history, first);
       ambiguous.push({ read, adds });
       if ((assignmentCount *= adds.length) > MAX_ASSIGNMENTS) return undefined;
     }

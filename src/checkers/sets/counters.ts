@@ -32,22 +32,22 @@ export function isCounterConsistent(
 ): boolean | undefined {
   const adds = operations.filter((one) => counter.amountOf(one) !== undefined && one.type !== "fail");
   const reads = operations.filter((one) => counter.amountOf(one) === undefined && one.type === "ok");
-  const seen: Operation[] = [];
+  const assignedReads: Operation[] = [];
   let tried = 0;
   const isPossible = (): boolean | undefined => {
-    const read = reads[seen.length];
+    const read = reads[assignedReads.length];
     if (read === undefined) return true;
     const all = adds.filter(({ key }) => key === read.key);
     if (all.length > MAX_ADDS) return undefined;
-    for (const some of subsetsOf(all, read, counter)) {
+    for (const subset of subsetsOf(all, read, counter)) {
       if (++tried > MAX_ATTEMPTS || !budget.spend(operations.length)) return undefined;
-      seen.push({ ...read, output: some.map(({ index }) => index) });
-      const isValid = find(toHistory(adds, seen), budget) === undefined;
+      assignedReads.push({ ...read, output: subset.map(({ index }) => index) });
+      const isValid = find(toHistory(adds, assignedReads), budget) === undefined;
       // `find` also returns undefined if it exhausts the budget.
       if (isValid && budget.exceeded !== undefined) return undefined;
       const result = isValid ? isPossible() : false;
       if (result !== false) return result;
-      seen.pop();
+      assignedReads.pop();
     }
     return false;
   };

@@ -99,13 +99,13 @@ export function describeElements(operations: readonly Operation[]): ElementsRepo
       if (adds[elementIndex]! >= 0 && layout.operations[adds[elementIndex]!]!.type === "ok") acknowledged++;
       counts[outcome === "never-read" ? "neverRead" : outcome]++;
       if (isStale) counts.stale++;
-      if (columns.returned[elementIndex]! >= 0) counts.reappeared++;
+      if (columns.reappeared[elementIndex]! >= 0) counts.reappeared++;
       if (columns.duplicated.has(elementIndex)) counts.duplicated++;
       if (latencyUs !== undefined) latencies[outcome === "lost" ? "lost" : "stable"].push(latencyUs);
       const isPlain =
         outcome === "stable" &&
         !isStale &&
-        columns.returned[elementIndex]! < 0 &&
+        columns.reappeared[elementIndex]! < 0 &&
         !columns.duplicated.has(elementIndex);
       if (!isPlain)
         histories.push(toElementHistory(history, columns, elementIndex, outcome, isStale, latencyUs));
@@ -129,7 +129,7 @@ function toElementHistory(
   isStale: boolean,
   latencyUs: number | undefined,
 ): ElementHistory {
-  const { firstRead, lastRead, lastMissing, returned, duplicated } = columns;
+  const { firstRead, lastRead, lastMissing, reappeared, duplicated } = columns;
   const optionalIndex = (name: string, operation: number | undefined): object =>
     operation === undefined || operation < 0 ? {} : { [name]: layout.operations[operation]!.index };
   const add = layout.operations[adds[elementIndex]!];
@@ -144,7 +144,7 @@ function toElementHistory(
     ...optionalIndex("lastRead", lastRead[elementIndex]),
     ...optionalIndex("lastMissing", lastMissing[elementIndex]),
     isStale,
-    ...optionalIndex("reappeared", returned[elementIndex]),
+    ...optionalIndex("reappeared", reappeared[elementIndex]),
     ...optionalIndex("duplicated", duplicated.get(elementIndex)),
     ...(latencyUs === undefined ? {} : { latencyUs }),
   };

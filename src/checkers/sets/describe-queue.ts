@@ -17,10 +17,10 @@ interface QueueElement {
  * dequeued more often than it was enqueued.
  */
 export function describeQueue(operations: readonly Operation[]): ElementsReport {
-  const { stories, isDrained } = collect(expandDrains(operations));
+  const { queueElements, isDrained } = collect(expandDrains(operations));
   const counts = { taken: 0, lost: 0, neverRead: 0, unexpected: 0, duplicated: 0 };
   const elements: ElementHistory[] = [];
-  for (const queueElement of stories) {
+  for (const queueElement of queueElements) {
     const outcome = outcomeOf(queueElement, isDrained(queueElement.key));
     const { key, element, enqueues, dequeues } = queueElement;
     const surplus = enqueues.length === 0 ? undefined : dequeues[enqueues.length];
@@ -44,8 +44,8 @@ export function describeQueue(operations: readonly Operation[]): ElementsReport 
     });
   }
   return {
-    attempted: stories.reduce((sum, { enqueues }) => sum + enqueues.length, 0),
-    acknowledged: stories.reduce((sum, { acknowledged }) => sum + acknowledged, 0),
+    attempted: queueElements.reduce((sum, { enqueues }) => sum + enqueues.length, 0),
+    acknowledged: queueElements.reduce((sum, { acknowledged }) => sum + acknowledged, 0),
     stable: 0,
     stale: 0,
     reappeared: 0,
@@ -61,10 +61,10 @@ function outcomeOf({ enqueues, dequeues, acknowledged }: QueueElement, isDrained
 }
 
 function collect(operations: readonly Operation[]): {
-  stories: QueueElement[];
+  queueElements: QueueElement[];
   isDrained: (key: string | undefined) => boolean;
 } {
-  const stories = new Map<string, QueueElement>();
+  const queueElements = new Map<string, QueueElement>();
   const lastEnqueue = new Map<string | undefined, number>();
   const lastEmpty = new Map<string | undefined, number>();
   for (const { f, key, type, input, output, index, invokeEntry, completeEntry } of operations) {
@@ -75,8 +75,14 @@ function collect(operations: readonly Operation[]): {
     }
     const element = f === "enqueue" ? input : output;
     const name = `${key ?? ""} ${toCanonicalJson(element)}`;
-    const queueElement = stories.get(name) ?? { key, element, enqueues: [], dequeues: [], acknowledged: 0 };
-    stories.set(name, queueElement);
+    const queueElement = queueElements.get(name) ?? {
+      key,
+      element,
+      enqueues: [],
+      dequeues: [],
+      acknowledged: 0,
+    };
+    queueElements.set(name, queueElement);
     if (f === "dequeue") {
       queueElement.dequeues.push(index);
       continue;
@@ -86,7 +92,7 @@ function collect(operations: readonly Operation[]): {
     lastEnqueue.set(key, Math.max(lastEnqueue.get(key) ?? -1, invokeEntry, completeEntry));
   }
   return {
-    stories: Array.from(stories.values()),
+    queueElements: Array.from(queueElements.values()),
     isDrained: (key) => (lastEmpty.get(key) ?? -1) > (lastEnqueue.get(key) ?? -1),
   };
 }

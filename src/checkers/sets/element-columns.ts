@@ -13,7 +13,7 @@ export class ElementColumns {
   readonly lastRead: Int32Array;
   readonly lastMissing: Int32Array;
   /** The read in which the element reappeared. */
-  readonly returned: Int32Array;
+  readonly reappeared: Int32Array;
   /** A read that returned the element more than once. */
   readonly duplicated = new Map<number, number>();
   readonly #history: SetHistory;
@@ -24,7 +24,7 @@ export class ElementColumns {
     this.firstRead = new Int32Array(count).fill(-1);
     this.lastRead = new Int32Array(count).fill(-1);
     this.lastMissing = new Int32Array(count).fill(-1);
-    this.returned = new Int32Array(count).fill(-1);
+    this.reappeared = new Int32Array(count).fill(-1);
     const byKey: number[][] = Array.from({ length: history.layout.keys }, () => []);
     history.reads.forEach((set, read) => {
       if (set !== undefined) byKey[history.layout.key[read]!]!.push(read);
@@ -47,9 +47,9 @@ export class ElementColumns {
         const element = buffer[index]!;
         const elementIndex = start + element;
         const first = this.firstRead[elementIndex]!;
-        const isGap = first >= 0 && last[element]! < readIndex - 1 && this.returned[elementIndex]! < 0;
+        const isGap = first >= 0 && last[element]! < readIndex - 1 && this.reappeared[elementIndex]! < 0;
         if (isGap && operations[reads[readIndex - 1]!]!.invokeEntry > operations[first]!.completeEntry)
-          this.returned[elementIndex] = read;
+          this.reappeared[elementIndex] = read;
         if (first < 0 || operations[read]!.completeEntry < operations[first]!.completeEntry)
           this.firstRead[elementIndex] = read;
         last[element] = readIndex;
@@ -76,29 +76,32 @@ export class ElementColumns {
   #findMissing(key: number, reads: readonly number[]): void {
     const { startOf, reads: sets } = this.#history;
     const start = startOf[key]!;
-    let left = Int32Array.from({ length: startOf[key + 1]! - start }, (_, element) => element);
-    for (let readIndex = reads.length - 1; readIndex >= 0 && left.length > 0; readIndex--) {
+    let remaining = Int32Array.from({ length: startOf[key + 1]! - start }, (_, element) => element);
+    for (let readIndex = reads.length - 1; readIndex >= 0 && remaining.length > 0; readIndex--) {
       const read = reads[readIndex]!;
       const set = sets[read]!;
       if (set.size === startOf[key + 1]! - start) continue;
-      left = left.filter((element) => {
-        const isThere = set.has(element);
-        if (!isThere) this.lastMissing[start + element] = read;
-        return isThere;
+      remaining = remaining.filter((element) => {
+        const isPresent = set.has(element);
+        if (!isPresent) this.lastMissing[start + element] = read;
+        return isPresent;
       });
     }
   }
 
   outcomeOf(elementIndex: number): ElementOutcome {
     if (this.#history.adds[elementIndex]! < 0) return "unexpected";
-    const missing = this.#begin(this.lastMissing[elementIndex]!);
-    const present = this.#begin(this.lastRead[elementIndex]!);
+    const missing = this.#invokeEntryOf(this.lastMissing[elementIndex]!);
+    const present = this.#invokeEntryOf(this.lastRead[elementIndex]!);
     if (present > missing) return "stable";
-    return this.#known(elementIndex) < missing ? "lost" : "never-read";
+    return this.#knownEntry(elementIndex) < missing ? "lost" : "never-read";
   }
 
   isStale(elementIndex: number, outcome: ElementOutcome): boolean {
-    return outcome === "stable" && this.#begin(this.lastMissing[elementIndex]!) > this.#known(elementIndex);
+    return (
+      outcome === "stable" &&
+      this.#invokeEntryOf(this.lastMissing[elementIndex]!) > this.#knownEntry(elementIndex)
+    );
   }
 
   /** Returns the latency of a stable or lost element, or undefined if the history has no timestamps. */
@@ -118,16 +121,16 @@ export class ElementColumns {
     return values.find((value) => startOf[layout.key[read]!]! + numberOf(read, value) === elementIndex)!;
   }
 
-  #begin(operation: number): number {
+  #invokeEntryOf(operation: number): number {
     return operation < 0 ? -1 : this.#history.layout.operations[operation]!.invokeEntry;
   }
 
   /** Returns the entry at which the element is first known to be present, or Infinity if it never is. */
-  #known(elementIndex: number): number {
-    const { layout, adds, twins } = this.#history;
+  #knownEntry(elementIndex: number): number {
+    const { layout, adds, nextDuplicate } = this.#history;
     const first = layout.operations[this.firstRead[elementIndex]!];
     let known = first?.completeEntry ?? Infinity;
-    for (let add = adds[elementIndex]!; add >= 0; add = twins[add]!) {
+    for (let add = adds[elementIndex]!; add >= 0; add = nextDuplicate[add]!) {
       const { type, completeEntry } = layout.operations[add]!;
       if (type === "ok") known = Math.min(known, completeEntry);
     }
@@ -135,9 +138,9 @@ export class ElementColumns {
   }
 
   #knownUs(elementIndex: number): number | undefined {
-    const { layout, adds, twins } = this.#history;
+    const { layout, adds, nextDuplicate } = this.#history;
     let knownUs = layout.operations[this.firstRead[elementIndex]!]?.completeUs;
-    for (let add = adds[elementIndex]!; add >= 0; add = twins[add]!) {
+    for (let add = adds[elementIndex]!; add >= 0; add = nextDuplicate[add]!) {
       const { type, completeUs } = layout.operations[add]!;
       if (type === "ok" && completeUs !== undefined) knownUs = Math.min(knownUs ?? Infinity, completeUs);
     }

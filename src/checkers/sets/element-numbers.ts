@@ -28,8 +28,8 @@ export class ElementNumbers {
 
   #add(name: Value): number {
     const number = this.count++;
-    const isWhole = typeof name === "number" && name >= 0 && name % 1 === 0;
-    if (isWhole && name < this.count * SPARSENESS + MARGIN) {
+    const isNonNegativeInteger = typeof name === "number" && name >= 0 && name % 1 === 0;
+    if (isNonNegativeInteger && name < this.count * SPARSENESS + MARGIN) {
       if (name >= this.#small.length) this.#grow(name);
       this.#small[name] = number + 1;
     } else {

@@ -45,9 +45,9 @@ export class NumberSet {
       for (const number of this.#list) if (before?.has(number) !== true) buffer[count++] = number;
       return count;
     }
-    const out = (before === undefined ? undefined : before.#bits) ?? NO_NUMBERS;
+    const excluded = (before === undefined ? undefined : before.#bits) ?? NO_NUMBERS;
     for (let word = 0; word < this.#bits.length; word++) {
-      let bits = word < out.length ? this.#bits[word]! & ~out[word]! : this.#bits[word]!;
+      let bits = word < excluded.length ? this.#bits[word]! & ~excluded[word]! : this.#bits[word]!;
       for (; bits !== 0; bits &= bits - 1) buffer[count++] = (word << 5) + 31 - Math.clz32(bits & -bits);
     }
     return before === undefined || before.#bits !== undefined ? count : removeMembers(buffer, count, before);
@@ -69,10 +69,11 @@ export class NumberSet {
 const NO_NUMBERS = new Int32Array(0);
 
 /** Removes the members of `excluded` from the first `count` entries of `buffer` and returns the new count. */
-function removeMembers(buffer: Int32Array, count: number, out: NumberSet): number {
-  let left = 0;
-  for (let index = 0; index < count; index++) if (!out.has(buffer[index]!)) buffer[left++] = buffer[index]!;
-  return left;
+function removeMembers(buffer: Int32Array, count: number, excluded: NumberSet): number {
+  let retained = 0;
+  for (let index = 0; index < count; index++)
+    if (!excluded.has(buffer[index]!)) buffer[retained++] = buffer[index]!;
+  return retained;
 }
 
 function setBits(bits: Int32Array, numbers: Int32Array, count: number): number {

@@ -2,7 +2,7 @@ import { pushAll } from "../../base/index.ts";
 import type { Budget } from "../budget.ts";
 import { joinTruncated } from "../describe.ts";
 import type { Violation } from "../objects/violation.ts";
-import { twinsOf, type SetHistory } from "./set-history.ts";
+import { duplicatesOf, type SetHistory } from "./set-history.ts";
 import { findVersions, type KeyVersions } from "./set-versions.ts";
 
 /**
@@ -53,27 +53,28 @@ class GreedyScheduler {
 
   run(): Violation | undefined {
     const { byProcess, operations } = this.#history.layout;
-    for (let own = this.#ready.pop(); own !== undefined; own = this.#ready.pop()) this.#advance(own);
+    for (let process = this.#ready.pop(); process !== undefined; process = this.#ready.pop())
+      this.#advance(process);
     // An unobserved indeterminate add need not have happened.
-    const left = byProcess.flatMap((all, own) => all[this.#done[own]!] ?? []);
-    const certain = left.find((operation) => operations[operation]!.type !== "info");
+    const blocked = byProcess.flatMap((all, own) => all[this.#done[own]!] ?? []);
+    const certain = blocked.find((operation) => operations[operation]!.type !== "info");
     return certain === undefined ? undefined : this.#explain(certain);
   }
 
-  #advance(own: number): void {
+  #advance(process: number): void {
     const { layout } = this.#history;
-    const operations = layout.byProcess[own]!;
-    while (this.#done[own]! < operations.length) {
-      const operation = operations[this.#done[own]!]!;
+    const operations = layout.byProcess[process]!;
+    while (this.#done[process]! < operations.length) {
+      const operation = operations[this.#done[process]!]!;
       const key = layout.key[operation]!;
       if (!this.#isPossible(operation)) {
         const gate = this.#gateOf(key, this.#versions[operation]!, layout.isWrite(operation));
         const waiting = this.#waiting.get(gate);
-        if (waiting === undefined) this.#waiting.set(gate, [own]);
-        else waiting.push(own);
+        if (waiting === undefined) this.#waiting.set(gate, [process]);
+        else waiting.push(process);
         return;
       }
-      this.#done[own]!++;
+      this.#done[process]!++;
       if (layout.isWrite(operation)) this.#add(operation, key);
       else this.#unread[key]!--;
       this.#advanceVersion(key);
@@ -138,25 +139,27 @@ class GreedyScheduler {
   /** Returns the operations that an unscheduled operation is waiting for. */
   #findReasons(operation: number): readonly number[] {
     const { layout, startOf, adds } = this.#history;
-    const own = layout.process[operation]!;
-    if (layout.position[operation]! > this.#done[own]!) return [layout.byProcess[own]![this.#done[own]!]!];
+    const process = layout.process[operation]!;
+    if (layout.position[operation]! > this.#done[process]!)
+      return [layout.byProcess[process]![this.#done[process]!]!];
     const key = layout.key[operation]!;
     const { reads, readsFrom, elements, elementsFrom } = this.#keys[key]!;
     if (layout.isWrite(operation)) {
       const current = this.#current[key]!;
-      const isLeft = (read: number): boolean => layout.position[read]! >= this.#done[layout.process[read]!]!;
-      return [reads.slice(readsFrom[current], readsFrom[current + 1]).find(isLeft)!];
+      const isUnscheduled = (read: number): boolean =>
+        layout.position[read]! >= this.#done[layout.process[read]!]!;
+      return [reads.slice(readsFrom[current], readsFrom[current + 1]).find(isUnscheduled)!];
     }
     const version = this.#versions[operation]!;
     const missing = elements
       .slice(elementsFrom[version], elementsFrom[version + 1])
       .find((element) => this.#isPresent[startOf[key]! + element] === 0)!;
-    return twinsOf(this.#history, adds[startOf[key]! + missing]!);
+    return duplicatesOf(this.#history, adds[startOf[key]! + missing]!);
   }
 }
 
 function findVersionsOf(
-  { layout, adds, twins, startOf }: SetHistory,
+  { layout, adds, nextDuplicate, startOf }: SetHistory,
   keys: readonly KeyVersions[],
 ): Int32Array {
   const versions = new Int32Array(layout.operations.length);
@@ -165,7 +168,7 @@ function findVersionsOf(
       for (let at = readsFrom[version]!; at < (readsFrom[version + 1] ?? 0); at++)
         versions[reads[at]!] = version;
       for (let at = elementsFrom[version]!; at < elementsFrom[version + 1]!; at++)
-        for (let add = adds[startOf[key]! + elements[at]!]!; add >= 0; add = twins[add]!)
+        for (let add = adds[startOf[key]! + elements[at]!]!; add >= 0; add = nextDuplicate[add]!)
           versions[add] = version;
     }
   }

@@ -1,6 +1,6 @@
 import type { Budget } from "../budget.ts";
 import type { Violation } from "../objects/violation.ts";
-import { addOf, twinsOf, type SetHistory } from "./set-history.ts";
+import { addOf, duplicatesOf, type SetHistory } from "./set-history.ts";
 import { findMissingAdd, Tally } from "./tally.ts";
 
 /**
@@ -112,9 +112,9 @@ export function findWritesFollowReadsViolation(history: SetHistory, budget: Budg
       const earlierRead = past.findMissed(read, dependentAdd);
       if (earlierRead >= 0) return toWritesFollowReadsViolation(history, read, dependentAdd, earlierRead);
     }
-    const reply = findUnexplained(history, read, (add) => past.findMissed(read, add) >= 0);
-    if (reply !== undefined)
-      return toWritesFollowReadsViolation(history, read, reply, past.findMissed(read, reply));
+    const ambiguousAdd = findUnexplained(history, read, (add) => past.findMissed(read, add) >= 0);
+    if (ambiguousAdd !== undefined)
+      return toWritesFollowReadsViolation(history, read, ambiguousAdd, past.findMissed(read, ambiguousAdd));
     if (!budget.spend(1 + (set.size >> 4) + (layout.processes >> 3))) return undefined;
   }
   return undefined;
@@ -145,11 +145,13 @@ function findUnexplained(
   read: number,
   isWrong: (add: number) => boolean,
 ): number | undefined {
-  if (!history.hasTwins) return undefined;
+  if (!history.hasDuplicates) return undefined;
   const elements = new Int32Array(history.reads[read]!.size);
   history.reads[read]!.copyTo(elements);
   const first = Array.from(elements, (element) => addOf(history, read, element));
-  return first.find((add) => add >= 0 && history.twins[add]! >= 0 && twinsOf(history, add).every(isWrong));
+  return first.find(
+    (add) => add >= 0 && history.nextDuplicate[add]! >= 0 && duplicatesOf(history, add).every(isWrong),
+  );
 }
 
 /** An index of what each process had read from a key before each of its adds. */

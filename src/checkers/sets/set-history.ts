@@ -21,8 +21,8 @@ export interface SetHistory {
   /** The first add of each element, or -1 if it was never added. */
   readonly adds: Int32Array;
   /** For each add, the next add of the same element, or -1. */
-  readonly twins: Int32Array;
-  readonly hasTwins: boolean;
+  readonly nextDuplicate: Int32Array;
+  readonly hasDuplicates: boolean;
   /** The processes that add to each key. */
   readonly writersOf: readonly (readonly number[])[];
   /** A scratch buffer that is large enough for any read's result. */
@@ -83,18 +83,18 @@ function findAdds(
   layout: Layout,
   elementOf: Int32Array,
   startOf: Int32Array,
-): Pick<SetHistory, "adds" | "twins" | "hasTwins"> {
+): Pick<SetHistory, "adds" | "nextDuplicate" | "hasDuplicates"> {
   const adds = new Int32Array(startOf.at(-1)!).fill(-1);
-  const twins = new Int32Array(elementOf.length).fill(-1);
-  let hasTwins = false;
+  const nextDuplicate = new Int32Array(elementOf.length).fill(-1);
+  let hasDuplicates = false;
   for (let index = elementOf.length - 1; index >= 0; index--) {
     if (elementOf[index]! < 0) continue;
     const elementIndex = startOf[layout.key[index]!]! + elementOf[index]!;
-    twins[index] = adds[elementIndex]!;
-    hasTwins ||= adds[elementIndex]! >= 0;
+    nextDuplicate[index] = adds[elementIndex]!;
+    hasDuplicates ||= adds[elementIndex]! >= 0;
     adds[elementIndex] = index;
   }
-  return { adds, twins, hasTwins };
+  return { adds, nextDuplicate, hasDuplicates };
 }
 
 /** Returns the first add of an element to the operation's key, or -1 if there is none. */
@@ -103,8 +103,9 @@ export function addOf({ layout, startOf, adds }: SetHistory, operation: number, 
 }
 
 /** Returns all adds of the same element as `add`, including itself. */
-export function twinsOf(history: SetHistory, add: number): number[] {
+export function duplicatesOf(history: SetHistory, add: number): number[] {
   const all: number[] = [];
-  for (let at = addOf(history, add, history.elementOf[add]!); at >= 0; at = history.twins[at]!) all.push(at);
+  for (let at = addOf(history, add, history.elementOf[add]!); at >= 0; at = history.nextDuplicate[at]!)
+    all.push(at);
   return all;
 }

@@ -25,8 +25,8 @@ export function findVersions(history: SetHistory): KeyVersions[] | Violation {
   for (let read = 0; read < reads.length; read++)
     if (reads[read] !== undefined) ofKey[layout.key[read]!]!.push(read);
   const keys: KeyVersions[] = [];
-  for (const [key, own] of ofKey.entries()) {
-    const sorted = own.sort((a, b) => reads[a]!.size - reads[b]!.size);
+  for (const [key, keyReads] of ofKey.entries()) {
+    const sorted = keyReads.sort((a, b) => reads[a]!.size - reads[b]!.size);
     for (let index = 1; index < sorted.length; index++) {
       const [smaller, larger] = [sorted[index - 1]!, sorted[index]!];
       if (reads[larger]!.findMissing(reads[smaller]!) >= 0) return toIncomparable(history, smaller, larger);

@@ -24,10 +24,10 @@ export function shrinkLinearizable(
   const all = Array.from(history.layout.operations.keys());
   for (const count of SHRINK_WINDOWS) {
     const named = { ...NO_ORDER, operations: all.slice(-count) };
-    const small = shrinkSets(history, named, find, isRead, budget);
-    if (small === undefined) continue;
-    const kept = new Set(small.history.layout.operations.map(({ index }) => index));
-    return operations.filter(({ index }) => kept.has(index));
+    const shrunk = shrinkSets(history, named, find, isRead, budget);
+    if (shrunk === undefined) continue;
+    const retained = new Set(shrunk.history.layout.operations.map(({ index }) => index));
+    return operations.filter(({ index }) => retained.has(index));
   }
   return undefined;
 }

@@ -2,7 +2,7 @@ import type { Operation } from "../../history/index.ts";
 import type { Budget } from "../budget.ts";
 import type { Violation } from "../objects/violation.ts";
 import type { FindSetViolation } from "./choices.ts";
-import { addOf, elementsOf, toSetHistory, twinsOf, type SetHistory } from "./set-history.ts";
+import { addOf, elementsOf, toSetHistory, duplicatesOf, type SetHistory } from "./set-history.ts";
 
 export interface ShrunkSetViolation {
   readonly history: SetHistory;
@@ -33,18 +33,18 @@ export function shrinkSets(
     const violation = find(part, childBudget);
     return violation === undefined || violation === "unknown" ? undefined : { history: part, violation };
   };
-  let small = attempt(whole, found.operations);
-  if (small === undefined) return undefined;
-  for (let size = small.history.reads.length >> 1; size >= 1; size >>= 1) {
-    for (let end = small.history.reads.length; end > 0 && childBudget.exceeded === undefined; end -= size) {
-      const all = Array.from(small.history.reads.keys());
+  let shrunk = attempt(whole, found.operations);
+  if (shrunk === undefined) return undefined;
+  for (let size = shrunk.history.reads.length >> 1; size >= 1; size >>= 1) {
+    for (let end = shrunk.history.reads.length; end > 0 && childBudget.exceeded === undefined; end -= size) {
+      const all = Array.from(shrunk.history.reads.keys());
       const rest = [...all.slice(0, Math.max(0, end - size)), ...all.slice(end)];
-      const smaller = attempt(small.history, rest);
-      if (smaller !== undefined && smaller.history.reads.length < all.length) small = smaller;
-      end = Math.min(end, small.history.reads.length + size);
+      const smaller = attempt(shrunk.history, rest);
+      if (smaller !== undefined && smaller.history.reads.length < all.length) shrunk = smaller;
+      end = Math.min(end, shrunk.history.reads.length + size);
     }
   }
-  return small;
+  return shrunk;
 }
 
 /**
@@ -54,7 +54,7 @@ export function shrinkSets(
 function restrict(history: SetHistory, retained: readonly number[], isRead: IsRead): SetHistory {
   const wanted = new Set(retained);
   for (const operation of retained)
-    if (history.layout.isWrite(operation) && twinsOf(history, operation).some((add) => !wanted.has(add)))
+    if (history.layout.isWrite(operation) && duplicatesOf(history, operation).some((add) => !wanted.has(add)))
       wanted.delete(operation);
   const operations = Array.from(wanted)
     .sort((a, b) => a - b)

@@ -30,7 +30,7 @@ export class Tally {
   }
 
   loadRead(read: number): void {
-    const { layout, reads, startOf, adds, twins, hasTwins, buffer } = this.#history;
+    const { layout, reads, startOf, adds, nextDuplicate, hasDuplicates, buffer } = this.#history;
     const { process, position } = layout;
     const start = startOf[layout.key[read]!]!;
     for (const writer of this.writers) this.#counts[writer] = 0;
@@ -39,7 +39,7 @@ export class Tally {
     const count = reads[read]!.copyTo(buffer);
     for (let index = 0; index < count; index++) {
       let add = adds[start + buffer[index]!]!;
-      if (add >= 0 && hasTwins && twins[add]! >= 0) add = this.#choose(read, add);
+      if (add >= 0 && hasDuplicates && nextDuplicate[add]! >= 0) add = this.#choose(read, add);
       if (add < 0) continue;
       const writer = process[add]!;
       if (this.#counts[writer]!++ === 0) this.writers.push(writer);
@@ -53,10 +53,10 @@ export class Tally {
    * read has them all.
    */
   findMissing(process: number, limit: number): number {
-    const { layout, hasTwins } = this.#history;
+    const { layout, hasDuplicates } = this.#history;
     const count = this.#counts[process]!;
     const hasAll =
-      !hasTwins && count === limit && (count === 0 || layout.rank[this.#newest[process]!]! < limit);
+      !hasDuplicates && count === limit && (count === 0 || layout.rank[this.#newest[process]!]! < limit);
     return hasAll ? -1 : findMissingAdd(this.#history, this.#read, process, limit);
   }
 }

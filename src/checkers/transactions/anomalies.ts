@@ -24,7 +24,7 @@ const FORMS: readonly (CycleForm & { readonly skipsWith?: readonly string[] })[]
   { first: ww, rest: ww },
   { first: wr, rest: ww | wr },
   { first: rw, rest: ww | wr },
-  { first: rw, rest: ww | wr | rw, apart: true, skipsWith: ["G-single"] },
+  { first: rw, rest: ww | wr | rw, requiresNonadjacentRw: true, skipsWith: ["G-single"] },
   { first: rw, rest: ww | wr | rw, skipsWith: ["G-single", "G-nonadjacent"] },
 ];
 
@@ -64,8 +64,8 @@ export function listAnomalies({ inference, budget, anomalies }: CheckState, isAc
 function findAnomalies(inference: Inference, budget: Budget): Occurrence[] {
   const classifier = new AnomalyClassifier(inference, budget);
   for (const { key, readers } of inference.versions) {
-    const both = writersAmong(inference, key, readers);
-    if (both.length > 1) classifier.add("lost-update", both[0]!);
+    const readerWriters = writersAmong(inference, key, readers);
+    if (readerWriters.length > 1) classifier.add("lost-update", readerWriters[0]!);
   }
   classifier.classifyCycles();
   return classifier.found;
@@ -74,8 +74,8 @@ function findAnomalies(inference: Inference, budget: Budget): Occurrence[] {
 /** Returns two transactions that read the same version of a key and both wrote that key. */
 export function findLostUpdate(inference: Inference): [number, number] | undefined {
   for (const { key, readers } of inference.versions) {
-    const both = writersAmong(inference, key, readers);
-    if (both.length > 1) return [both[0]!, both[1]!];
+    const readerWriters = writersAmong(inference, key, readers);
+    if (readerWriters.length > 1) return [readerWriters[0]!, readerWriters[1]!];
   }
   return undefined;
 }
@@ -90,7 +90,7 @@ class AnomalyClassifier {
   readonly #inference: Inference;
   readonly #budget: Budget;
   readonly #built: DependencyGraph;
-  readonly #memory: CycleSearchBuffers;
+  readonly #buffers: CycleSearchBuffers;
   /** 0 for the nodes in the current component, and -1 for all others. */
   readonly #within: Int32Array;
   readonly #found = new Map<string, Occurrence>();
@@ -100,7 +100,7 @@ class AnomalyClassifier {
     this.#budget = budget;
     const layout = wholeLayout(inference.transactions.length);
     this.#built = buildGraph(inference, { layout, time: "real-time" });
-    this.#memory = new CycleSearchBuffers(this.#built.graph);
+    this.#buffers = new CycleSearchBuffers(this.#built.graph);
     this.#within = new Int32Array(this.#built.graph.nodes).fill(-1);
   }
 
@@ -129,20 +129,23 @@ class AnomalyClassifier {
   }
 
   #classifyCyclesIn(component: readonly number[], extra: number): void {
-    const here = new Map<string, number>();
+    const firstByAnomaly = new Map<string, number>();
     for (const node of component) this.#within[node] = 0;
     for (const form of FORMS) {
-      if (form.skipsWith?.some((name) => [...here.keys()].some((one) => one.startsWith(name))) === true)
+      if (
+        form.skipsWith?.some((name) => [...firstByAnomaly.keys()].some((one) => one.startsWith(name))) ===
+        true
+      )
         continue;
       const wanted = { ...form, rest: form.rest | extra };
-      const cycle = findCycle(this.#built, component, this.#within, wanted, this.#memory);
+      const cycle = findCycle(this.#built, component, this.#within, wanted, this.#buffers);
       this.#budget.spend(component.length);
       if (cycle === undefined) continue;
-      const first = cycle.reduce((least, { from }) => Math.min(least, from), Infinity);
-      here.set(classifyCycleInHistory(this.#inference, cycle), first);
-      if (isLongFork(cycle)) here.set("long-fork", first);
+      const first = cycle.reduce((min, { from }) => Math.min(min, from), Infinity);
+      firstByAnomaly.set(classifyCycleInHistory(this.#inference, cycle), first);
+      if (isLongFork(cycle)) firstByAnomaly.set("long-fork", first);
     }
     for (const node of component) this.#within[node] = -1;
-    for (const [name, first] of here) this.add(name, first);
+    for (const [name, first] of firstByAnomaly) this.add(name, first);
   }
 }

@@ -42,7 +42,7 @@ export function createCheckState(
     budget: new Budget(options),
     callerOf: options.callerOf ?? callerName,
     anomalies: new Set(inference.findings.map(({ anomaly }) => anomaly)),
-    answers: new Map(),
+    resultCache: new Map(),
     isVerdictOnly: false,
   };
 }
@@ -103,8 +103,8 @@ function checkReadUncommitted(state: CheckState): LevelResult {
 function checkAtomicLevel(name: string, state: CheckState): LevelResult {
   if (name === "read-atomic") return checkReadAtomic(state);
   if (name === "causal") return checkTransactionalCausality(state);
-  const lost = name.endsWith("snapshot-isolation") ? checkLostUpdate(state) : undefined;
-  if (lost !== undefined) return lost;
+  const lostUpdate = name.endsWith("snapshot-isolation") ? checkLostUpdate(state) : undefined;
+  if (lostUpdate !== undefined) return lostUpdate;
   const result = checkTotalOrder(state, name as OrderLevel);
   // A lost update also forms a G2-item cycle, so prefer the more specific name. Prefix consistency allows lost updates.
   const mayBeLostUpdate = result.witness?.pattern === "G2-item" && name !== "prefix";
@@ -119,7 +119,7 @@ function checkCursorStability(state: CheckState): LevelResult {
   const part = {
     ...state,
     inference: restrictToCursorReads(state.inference),
-    answers: new Map<string, LevelResult>(),
+    resultCache: new Map<string, LevelResult>(),
   };
   return checkLostUpdate(part) ?? checkTotalOrder(part, "cursor-stability");
 }
@@ -157,9 +157,9 @@ function restrictToCursorReads(inference: Inference): Inference {
   const extra: Version[] = [];
   const writes = inference.writes.map((versions) => versions.map((one) => copies.get(one) ?? one));
   const reads = transactions.map((_, reader) => {
-    const held = heldBy(inference, reader);
+    const cursorReads = cursorReadsOf(inference, reader);
     return inference.reads[reader]!.flatMap((version) => {
-      if (held.has(version)) {
+      if (cursorReads.has(version)) {
         const copy = copies.get(version)!;
         copy.readers = withItem(copy.readers, reader);
         return [copy];
@@ -178,7 +178,7 @@ function restrictToCursorReads(inference: Inference): Inference {
 }
 
 /** Returns the last version that a transaction read of each key before writing that key. */
-function heldBy(inference: Inference, reader: number): ReadonlySet<Version> {
+function cursorReadsOf(inference: Inference, reader: number): ReadonlySet<Version> {
   const latest = new Map<number, Version>();
   for (const { read, isAfterWrite } of externalReads(inference, reader))
     if (!isAfterWrite) latest.set(read.key, read);

@@ -15,7 +15,7 @@ export interface CycleForm {
   readonly first: number;
   readonly rest: number;
   /** Whether anti-dependency (rw) edges must be nonadjacent. */
-  readonly apart?: boolean;
+  readonly requiresNonadjacentRw?: boolean;
 }
 
 /** The step limit for finding a shorter cycle. */
@@ -51,9 +51,9 @@ export function findCycle(
   component: readonly number[],
   of: Components["of"],
   form: CycleForm,
-  memory = new CycleSearchBuffers(graph),
+  buffers = new CycleSearchBuffers(graph),
 ): Dependency[] | undefined {
-  const search = new CycleSearch(graph, of, form, memory);
+  const search = new CycleSearch(graph, of, form, buffers);
   let best: number[] | undefined;
   for (const node of component) {
     for (let edge = graph.starts[node]!; edge < graph.starts[node + 1]!; edge++) {
@@ -73,27 +73,27 @@ class CycleSearch {
   readonly #graph: Graph;
   readonly #of: Int32Array;
   readonly #form: CycleForm;
-  readonly #memory: CycleSearchBuffers;
+  readonly #buffers: CycleSearchBuffers;
   steps = 0;
   /** The source node of each edge on a returned path. */
   readonly sources = new Map<number, number>();
 
-  constructor(graph: Graph, of: Int32Array, form: CycleForm, memory: CycleSearchBuffers) {
+  constructor(graph: Graph, of: Int32Array, form: CycleForm, buffers: CycleSearchBuffers) {
     this.#graph = graph;
     this.#of = of;
     this.#form = form;
-    this.#memory = memory;
+    this.#buffers = buffers;
   }
 
   /** Returns a cycle that starts with the edge `first` and has fewer than `limit` edges, or undefined. */
   closeFrom(node: number, first: number, limit: number): number[] | undefined {
-    const round = ++this.#memory.round;
+    const round = ++this.#buffers.round;
     const begin = 2 * this.#graph.targets[first]! + this.#flagAfter(first, 0);
-    this.#memory.visited[begin] = round;
+    this.#buffers.visited[begin] = round;
     let level = [begin];
     for (let length = 1; length < limit && level.length > 0; length++) {
       for (const state of level) {
-        if (state >> 1 === node && !(this.#isApart(first) && (state & 1) === 1))
+        if (state >> 1 === node && !(this.#mustBeNonadjacent(first) && (state & 1) === 1))
           return this.#trace(node, first, begin, state);
       }
       level = level.flatMap((state) => this.#expand(state, round));
@@ -101,8 +101,8 @@ class CycleSearch {
     return undefined;
   }
 
-  #isApart(edge: number): boolean {
-    return this.#form.apart === true && this.#graph.kinds[edge] === KIND.rw;
+  #mustBeNonadjacent(edge: number): boolean {
+    return this.#form.requiresNonadjacentRw === true && this.#graph.kinds[edge] === KIND.rw;
   }
 
   #flagAfter(edge: number, before: number): number {
@@ -118,12 +118,12 @@ class CycleSearch {
       this.steps++;
       if ((kinds[edge]! & (this.#form.rest | KIND.gate)) === 0) continue;
       if (this.#of[targets[edge]!] !== this.#of[node]) continue;
-      if (this.#isApart(edge) && (state & 1) === 1) continue;
+      if (this.#mustBeNonadjacent(edge) && (state & 1) === 1) continue;
       const to = 2 * targets[edge]! + this.#flagAfter(edge, state & 1);
-      if (this.#memory.visited[to] === round) continue;
-      this.#memory.visited[to] = round;
-      this.#memory.via[to] = edge;
-      this.#memory.before[to] = state;
+      if (this.#buffers.visited[to] === round) continue;
+      this.#buffers.visited[to] = round;
+      this.#buffers.via[to] = edge;
+      this.#buffers.before[to] = state;
       next.push(to);
     }
     return next;
@@ -131,9 +131,9 @@ class CycleSearch {
 
   #trace(node: number, first: number, begin: number, end: number): number[] {
     const edges: number[] = [];
-    for (let state = end; state !== begin; state = this.#memory.before[state]!) {
-      edges.push(this.#memory.via[state]!);
-      this.sources.set(this.#memory.via[state]!, this.#memory.before[state]! >> 1);
+    for (let state = end; state !== begin; state = this.#buffers.before[state]!) {
+      edges.push(this.#buffers.via[state]!);
+      this.sources.set(this.#buffers.via[state]!, this.#buffers.before[state]! >> 1);
     }
     this.sources.set(first, node);
     edges.push(first);
@@ -157,8 +157,9 @@ function toDependencies(
     const kind = graph.kinds[edge]!;
     if (kind === KIND.gate) continue;
     const target = graph.targets[edge]!;
-    const behind = target < layout.nodes ? target : graph.targets[edges[(index + 1) % edges.length]!]!;
-    found.push({ from: transactionOf(sources.get(edge)!), to: transactionOf(behind), kind });
+    const resolvedTarget =
+      target < layout.nodes ? target : graph.targets[edges[(index + 1) % edges.length]!]!;
+    found.push({ from: transactionOf(sources.get(edge)!), to: transactionOf(resolvedTarget), kind });
   }
   return found;
 }

@@ -109,11 +109,11 @@ function addOverwrites(
     return 0;
   }
   const writers = new Set(later);
-  const both = isSplit ? [] : readers.filter((reader) => writers.has(reader));
-  const isBoth = new Set(both);
-  for (const reader of readers) if (!isBoth.has(reader)) edges.add(begin(reader), gate, KIND.rw);
+  const readerWriters = isSplit ? [] : readers.filter((reader) => writers.has(reader));
+  const readerWriterSet = new Set(readerWriters);
+  for (const reader of readers) if (!readerWriterSet.has(reader)) edges.add(begin(reader), gate, KIND.rw);
   for (const writer of later) edges.add(gate, end(writer), KIND.gate);
-  addReadersThatWrite(both, later, edges, layout);
+  addReadersThatWrite(readerWriters, later, edges, layout);
   return 1;
 }
 
@@ -125,16 +125,16 @@ function addOverwrites(
  * enough to show it.
  */
 function addReadersThatWrite(
-  both: readonly number[],
+  readerWriters: readonly number[],
   later: readonly number[],
   edges: EdgeList,
   { begin, end }: NodeLayout,
 ): void {
-  if (both.length === 0) return;
-  const [first] = both as readonly [number, ...number[]];
+  if (readerWriters.length === 0) return;
+  const [first] = readerWriters as readonly [number, ...number[]];
   for (const writer of later) if (writer !== first) edges.add(begin(first), end(writer), KIND.rw);
-  for (const [index, reader] of both.entries()) {
-    const before = both[index - 1];
+  for (const [index, reader] of readerWriters.entries()) {
+    const before = readerWriters[index - 1];
     if (before !== undefined) edges.add(begin(reader), end(before), KIND.rw);
   }
 }

@@ -8,9 +8,9 @@ import type { Inference, Version } from "./inference.ts";
 /** A dependency with a custom explanation, for edges that do not follow from the versions alone. */
 export interface ExplainedDependency extends Dependency {
   /** Formats the explanation, given a function that names `from`, `to` and the transactions in `evidence`. */
-  readonly tell?: (names: (transaction: number) => string) => string;
+  readonly formatReason?: (names: (transaction: number) => string) => string;
   /** Returns the other transactions that the explanation mentions. */
-  readonly because?: () => readonly number[];
+  readonly evidence?: () => readonly number[];
 }
 
 /** A textual explanation of an anomaly, with its witness. */
@@ -56,7 +56,7 @@ export function explainCases(
   const evidence = all.flatMap((edge) => [
     edge.from,
     edge.to,
-    ...(edge.because?.() ?? []),
+    ...(edge.evidence?.() ?? []),
     ...shownBy(inference, edge),
   ]);
   const sorted = [...new Set(evidence)].sort((a, b) => a - b);
@@ -88,7 +88,7 @@ function formatSteps(
 ): readonly string[] {
   const steps = cycle.map((edge, index) => {
     const start = cycle.length > 1 && index === cycle.length - 1 ? "but " : "";
-    const reason = edge.tell?.(nameOf) ?? formatDependency(inference, edge, nameOf);
+    const reason = edge.formatReason?.(nameOf) ?? formatDependency(inference, edge, nameOf);
     return `${start}${nameOf(edge.from)} comes before ${nameOf(edge.to)}: ${reason}`;
   });
   return withoutMiddle(steps);

@@ -30,19 +30,20 @@ export function* externalReads(inference: Inference, reader: number): Generator<
   const own = new Map<string, OwnWrites>();
   for (const [f, name, value] of microOperationsOf(output) ?? []) {
     const key = toKeyString(name);
-    const mine = own.get(key);
+    const ownWrites = own.get(key);
     if (f !== "r") {
-      own.set(key, { all: (mine?.all ?? new Set()).add(identity(value)), last: identity(value) });
+      own.set(key, { all: (ownWrites?.all ?? new Set()).add(identity(value)), last: identity(value) });
       continue;
     }
-    const seen = style === "rw-register" ? value : lastOfOthers(value, mine);
-    if (style === "rw-register" && mine?.last === identity(seen)) continue;
-    const missesOwn = mine !== undefined && (style === "rw-register" || !endsWith(value, mine.last));
+    const seen = style === "rw-register" ? value : lastOfOthers(value, ownWrites);
+    if (style === "rw-register" && ownWrites?.last === identity(seen)) continue;
+    const missesOwn =
+      ownWrites !== undefined && (style === "rw-register" || !endsWith(value, ownWrites.last));
     const isSeen = (one: Version): boolean => keys[one.key] === key && identity(one.value) === identity(seen);
     const read =
       reads[reader]!.find(isSeen) ??
       (missesOwn ? writes[reader]!.find((one) => keys[one.key] === key) : undefined);
-    if (read !== undefined) yield { read, isAfterWrite: mine !== undefined, missesOwn };
+    if (read !== undefined) yield { read, isAfterWrite: ownWrites !== undefined, missesOwn };
   }
 }
 
@@ -52,7 +53,7 @@ function endsWith(list: Value, own: unknown): boolean {
 }
 
 /** Returns the last element of a list that the reader did not append itself, or null if there is none. */
-function lastOfOthers(list: Value, mine: OwnWrites | undefined): Value {
+function lastOfOthers(list: Value, ownWrites: OwnWrites | undefined): Value {
   const elements = (list ?? []) as readonly Value[];
-  return elements.findLast((one) => mine?.all.has(identity(one)) !== true) ?? null;
+  return elements.findLast((one) => ownWrites?.all.has(identity(one)) !== true) ?? null;
 }

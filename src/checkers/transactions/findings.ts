@@ -26,7 +26,7 @@ export class Findings {
    */
   add(
     anomaly: string,
-    breaks: Finding["breaks"],
+    violatedLevel: Finding["violatedLevel"],
     indexes: readonly number[],
     explain: (names: readonly string[]) => string,
     relations: readonly (readonly [from: number, to: number, kind: string])[] = [],
@@ -42,7 +42,7 @@ export class Findings {
     this.#found.set(anomaly, {
       anomaly,
       occurrence: new Occurrence(anomaly, seenBy),
-      breaks,
+      violatedLevel,
       why: explain(indexes.map((_, at) => `T${witnessIndexOf(at) + 1}`)),
       operations: sorted.map((index) => this.#operations[index]!),
       relations: relations.map(([from, to, kind]) => ({

@@ -93,18 +93,18 @@ interface ReadContext {
 /** Returns a transaction's external reads, reporting any that contradict its own steps or observe uncommitted data. */
 function collectExternalReads(operation: number, steps: readonly Step[], all: ReadContext): ExternalRead[] {
   const expected = new Map<number, Value>();
-  const made = new Set<Write | undefined>();
+  const ownWrites = new Set<Write | undefined>();
   const found: ExternalRead[] = [];
   for (const { isRead, key, value } of steps) {
     const known = expected.get(key);
     expected.set(key, value);
-    if (!isRead) made.add(all.writes[key]!.get(identity(value)));
+    if (!isRead) ownWrites.add(all.writes[key]!.get(identity(value)));
     if (!isRead || (known !== undefined && identity(known) === identity(value))) continue;
     if (known !== undefined) all.findings.addInternal(operation, all.keys[key]!, value, describeValue(known));
     const write = all.writes[key]!.get(identity(value));
     const isInitial =
       write === undefined && identity(value) === identity(initialForKey(all.initial, all.keys[key]));
-    if (!isInitial) checkRead(operation, key, value, write, made.has(write), all);
+    if (!isInitial) checkRead(operation, key, value, write, ownWrites.has(write), all);
     if (isInitial || write !== undefined) found.push({ key, write });
   }
   return found;
@@ -163,9 +163,9 @@ function joinVersions(
     const versions = new Set(
       found[operation]!.map(({ key, write }) => (write === undefined ? initial[key]! : byWrite.get(write)!)),
     );
-    const outside = [...versions].filter(({ writer }) => writer !== number);
-    for (const version of outside) version.readers = withItem(version.readers, number);
-    return outside;
+    const externalVersions = [...versions].filter(({ writer }) => writer !== number);
+    for (const version of externalVersions) version.readers = withItem(version.readers, number);
+    return externalVersions;
   });
   addLater(reads, written);
   const versions = [...initial, ...byWrite.values(), ...unread];

@@ -34,7 +34,7 @@ export interface Finding {
   /** The anomaly's name in the literature, such as `G1a` or `internal`. */
   readonly anomaly: string;
   readonly occurrence: Occurrence;
-  readonly breaks: "read-uncommitted" | "read-committed" | "read-atomic" | "snapshot-isolation";
+  readonly violatedLevel: "read-uncommitted" | "read-committed" | "read-atomic" | "snapshot-isolation";
   /** An explanation in complete sentences. Transactions are named T1, T2 and so on, in the order of `operations`. */
   readonly why: string;
   readonly operations: readonly Operation[];

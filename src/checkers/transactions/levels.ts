@@ -30,7 +30,7 @@ export interface CheckState {
   readonly callerOf: (operation: Operation) => string;
   readonly anomalies: Set<string>;
   /** Cached results of checks that several levels use. */
-  readonly answers: Map<string, LevelResult>;
+  readonly resultCache: Map<string, LevelResult>;
   /** Whether only the verdict is needed, so that witness shrinking can be skipped. */
   readonly isVerdictOnly: boolean;
 }
@@ -60,16 +60,19 @@ const ALL_KINDS = KIND.ww | KIND.wr | KIND.rw | KIND.process | KIND.realTime | K
 
 /** Runs a check that several levels use, caching its result. */
 export function checkOnce(state: CheckState, cacheKey: string, runCheck: () => LevelResult): LevelResult {
-  const known = state.answers.get(cacheKey);
+  const known = state.resultCache.get(cacheKey);
   if (known !== undefined) return known;
   const outcome = runCheck();
-  state.answers.set(cacheKey, outcome);
+  state.resultCache.set(cacheKey, outcome);
   return outcome;
 }
 
 /** Returns an `invalid` result for the first non-cyclic finding that violates the given level, if any. */
-export function checkFindings({ inference }: CheckState, breaks: Finding["breaks"]): LevelResult | undefined {
-  const finding = inference.findings.find((one) => one.breaks === breaks);
+export function checkFindings(
+  { inference }: CheckState,
+  violatedLevel: Finding["violatedLevel"],
+): LevelResult | undefined {
+  const finding = inference.findings.find((one) => one.violatedLevel === violatedLevel);
   if (finding === undefined) return undefined;
   const { why, operations, relations, anomaly } = finding;
   return { verdict: "invalid", why, witness: { operations, relations, pattern: anomaly } };
@@ -166,7 +169,7 @@ export function checkTotalOrder(state: CheckState, level: OrderLevel): LevelResu
   const cycle = findAnyCycle(state, graphOptionsOf(form), ALL_KINDS);
   if (state.budget.exceeded !== undefined) return unknown(state);
   if (cycle !== undefined) return invalid(state, cycle, form.time);
-  if (inference.style === "list-append" && (!form.isExclusive || hasOneTail(inference)))
+  if (inference.style === "list-append" && (!form.isExclusive || hasTotalVersionOrder(inference)))
     return valid(
       `The reads and writes of ${formatTransactionCount(inference)} determine their order, which has no cycle that ${level} forbids.`,
     );
@@ -176,7 +179,7 @@ export function checkTotalOrder(state: CheckState, level: OrderLevel): LevelResu
 /**
  * Returns whether each key has at most one transaction with unread appends, in which case the version order is total.
  */
-function hasOneTail({ versions }: Inference): boolean {
+function hasTotalVersionOrder({ versions }: Inference): boolean {
   return versions.every(({ later }) => later.length <= 1);
 }
 

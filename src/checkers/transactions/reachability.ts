@@ -72,13 +72,13 @@ export class Reachability {
         queue.push(arrow.to);
       }
     }
-    const way: Arrow[] = [];
+    const path: Arrow[] = [];
     for (let node = to; node !== from;) {
       const arrow = via.get(node)!;
-      way.push(arrow);
+      path.push(arrow);
       node = arrow.from;
     }
-    return way.reverse();
+    return path.reverse();
   }
 
   #include(node: number, target: number): void {

@@ -24,7 +24,7 @@ export function hasRealTimeOrder(
   for (let one = 0; one < transactions.length; one++) waiting[layout.begin(one)]!++;
 
   const order = new Int32Array(nodes);
-  const isPlaced = new Uint8Array(nodes);
+  const isScheduled = new Uint8Array(nodes);
   let length = 0;
   const release = (node: number): void => {
     if (--waiting[node]! === 0) order[length++] = node;
@@ -33,12 +33,12 @@ export function hasRealTimeOrder(
   for (let at = 0; at < nodes; at++) {
     if (at === length)
       time.advance(
-        (one) => isPlaced[layout.end(one)] === 1,
+        (one) => isScheduled[layout.end(one)] === 1,
         (one) => release(layout.begin(one)),
       );
     if (at === length) return false;
     const node = order[at]!;
-    isPlaced[node] = 1;
+    isScheduled[node] = 1;
     for (let edge = starts[node]!; edge < starts[node + 1]!; edge++)
       if ((kinds[edge]! & mask) !== 0) release(targets[edge]!);
   }
@@ -50,7 +50,7 @@ class TimeCursor {
   readonly #transactions: Transactions;
   readonly #inOrderOfEnds: Int32Array;
   #ended = 0;
-  #begun = 0;
+  #started = 0;
 
   constructor(transactions: Transactions) {
     this.#transactions = transactions;
@@ -62,7 +62,8 @@ class TimeCursor {
     const ends = this.#inOrderOfEnds;
     while (this.#ended < ends.length && isInOrder(ends[this.#ended]!)) this.#ended++;
     const next = this.#transactions[ends[this.#ended] ?? -1]?.completeEntry ?? Infinity;
-    const isBefore = (begun: number): boolean => this.#transactions[begun]!.invokeEntry < next;
-    while (this.#begun < this.#transactions.length && isBefore(this.#begun)) onBegin(this.#begun++);
+    const isBefore = (transactionIndex: number): boolean =>
+      this.#transactions[transactionIndex]!.invokeEntry < next;
+    while (this.#started < this.#transactions.length && isBefore(this.#started)) onBegin(this.#started++);
   }
 }

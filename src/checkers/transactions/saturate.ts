@@ -85,7 +85,7 @@ class Saturator {
         for (const other of later) link(begin(reader), end(other), reader, other, KIND.rw);
       }
       for (const other of later)
-        if (writer >= 0) link(end(writer), this.#mark(other), writer, other, KIND.ww);
+        if (writer >= 0) link(end(writer), this.#writeOrderNode(other), writer, other, KIND.ww);
     }
     visitTimeOrder(transactions, this.#form.time, (before, after, kind) =>
       link(end(before), begin(after), before, after, kind),
@@ -98,7 +98,7 @@ class Saturator {
    * Returns the graph node of `writer` that must follow the commit of any earlier writer of the same key. This is the
    * snapshot node under snapshot isolation, and the commit node otherwise.
    */
-  #mark(writer: number): number {
+  #writeOrderNode(writer: number): number {
     const { begin, end } = this.#form.layout;
     return this.#form.writersSeeEachOther ? begin(writer) : end(writer);
   }
@@ -146,13 +146,13 @@ class Saturator {
     this.#orders.push([first.writer, second.writer]);
     const { begin, end } = this.#form.layout;
     const arrows = this.#reach.arrows.length;
-    const because = (): number[] => this.#becauseOf(first, second, reader, arrows);
-    this.#add(end(first.writer), this.#mark(second.writer), () => ({
+    const evidence = (): number[] => this.#evidenceFor(first, second, reader, arrows);
+    this.#add(end(first.writer), this.#writeOrderNode(second.writer), () => ({
       from: first.writer,
       to: second.writer,
       kind: KIND.ww,
-      because,
-      tell: (names) => this.#formatOrder(first, second, reader, arrows, names),
+      evidence,
+      formatReason: (names) => this.#formatOrder(first, second, reader, arrows, names),
     }));
     for (const other of first.readers) {
       if (other === second.writer) continue;
@@ -161,22 +161,22 @@ class Saturator {
         from: other,
         to: second.writer,
         kind: KIND.rw,
-        because: () => [...because(), first.writer],
-        tell: (names) =>
+        evidence: () => [...evidence(), first.writer],
+        formatReason: (names) =>
           `${names(other)} read ${names(first.writer)}'s write of ${key}, and ${names(second.writer)} overwrote it, because ${this.#formatOrder(first, second, reader, arrows, names)}`,
       }));
     }
   }
 
   /** Returns the transactions that justify an inferred order, using the first `arrows` edges. */
-  #becauseOf(first: Version, second: Version, reader: number, arrows: number): number[] {
+  #evidenceFor(first: Version, second: Version, reader: number, arrows: number): number[] {
     const { begin, end } = this.#form.layout;
     const path =
       reader >= 0
         ? this.#reach.shortestPath(end(first.writer), begin(reader), arrows)
         : this.#pathBetween(first, second, arrows);
     const found = path.flatMap(({ dependency }) =>
-      dependency === undefined ? [] : [dependency.from, dependency.to, ...(dependency.because?.() ?? [])],
+      dependency === undefined ? [] : [dependency.from, dependency.to, ...(dependency.evidence?.() ?? [])],
     );
     return reader >= 0 ? [reader, ...found] : found;
   }
@@ -199,17 +199,17 @@ class Saturator {
     if (reader >= 0) return `${names(reader)} saw ${a} but still read ${b}'s write of ${key}`;
     const path = this.#pathBetween(first, second, arrows).flatMap(({ dependency }) => dependency ?? []);
     const [only] = path;
-    return path.length === 1 && only!.tell === undefined
+    return path.length === 1 && only!.formatReason === undefined
       ? `${formatDependency(this.#inference, only!, names)}, and both wrote ${key}`
       : `${b} comes after ${a} in any case, and both wrote ${key}`;
   }
 
-  #add(from: number, to: number, depend: () => ExplainedDependency): void {
+  #add(from: number, to: number, createDependency: () => ExplainedDependency): void {
     if (this.#reach.reaches(from, to)) return;
-    const arrow: Arrow = { from, to, dependency: depend() };
+    const arrow: Arrow = { from, to, dependency: createDependency() };
     if (from === to || this.#reach.reaches(to, from)) {
-      const around = [arrow, ...(from === to ? [] : this.#reach.shortestPath(to, from))];
-      throw new Contradiction(around.flatMap((one) => one.dependency ?? []));
+      const cycleArrows = [arrow, ...(from === to ? [] : this.#reach.shortestPath(to, from))];
+      throw new Contradiction(cycleArrows.flatMap((one) => one.dependency ?? []));
     }
     const before = this.#reach.steps;
     this.#reach.add(arrow);

@@ -23,7 +23,7 @@ export interface SessionClocks {
  * acyclic.
  */
 export function createSessionClocks(inference: Inference): SessionClocks | undefined {
-  const { sessionOf, placeOf, sessions, before } = findSessions(inference);
+  const { sessionOf, positionOf, sessions, before } = findSessions(inference);
   const count = inference.transactions.length;
   if (count * sessions > MAX_CLOCK_CELLS) return undefined;
   const clocks = new Int32Array(count * sessions);
@@ -34,15 +34,15 @@ export function createSessionClocks(inference: Inference): SessionClocks | undef
         clocks[cell] = Math.max(clocks[cell]!, clocks[seen * sessions + session]!);
       }
       const cell = one * sessions + sessionOf[seen]!;
-      clocks[cell] = Math.max(clocks[cell]!, placeOf[seen]! + 1);
+      clocks[cell] = Math.max(clocks[cell]!, positionOf[seen]! + 1);
     }
   }
   const writers = findWriters(inference, sessionOf);
   const latestSeen = (reader: number): readonly number[] => {
     const found = new Set<number>();
     for (const { key } of inference.reads[reader]!) {
-      for (const [session, some] of writers[key]!) {
-        const last = lastBelow(some, placeOf, clocks[reader * sessions + session]!);
+      for (const [session, members] of writers[key]!) {
+        const last = lastBelow(members, positionOf, clocks[reader * sessions + session]!);
         if (last !== undefined) found.add(last);
       }
     }
@@ -57,7 +57,7 @@ export function createSessionClocks(inference: Inference): SessionClocks | undef
  */
 function findSessions({ transactions }: Inference): {
   readonly sessionOf: Int32Array;
-  readonly placeOf: Int32Array;
+  readonly positionOf: Int32Array;
   readonly before: Int32Array;
   readonly sessions: number;
 } {
@@ -66,14 +66,14 @@ function findSessions({ transactions }: Inference): {
     before[later] = earlier;
   });
   const sessionOf = new Int32Array(transactions.length);
-  const placeOf = new Int32Array(transactions.length);
+  const positionOf = new Int32Array(transactions.length);
   let sessions = 0;
   for (const [index, { type }] of transactions.entries()) {
     const earlier = type === "ok" ? before[index]! : -1;
     sessionOf[index] = earlier < 0 ? sessions++ : sessionOf[earlier]!;
-    placeOf[index] = earlier < 0 ? 0 : placeOf[earlier]! + 1;
+    positionOf[index] = earlier < 0 ? 0 : positionOf[earlier]! + 1;
   }
-  return { sessionOf, placeOf, before, sessions };
+  return { sessionOf, positionOf, before, sessions };
 }
 
 /**
@@ -88,7 +88,7 @@ function* inCausalOrder(
     [...versions.map(({ writer }) => writer), before[one]!].filter((other) => other >= 0 && other !== one),
   );
   const later = reads.map((): number[] => []);
-  for (const [one, some] of earlier.entries()) for (const other of some) later[other]!.push(one);
+  for (const [one, members] of earlier.entries()) for (const other of members) later[other]!.push(one);
   const waiting = Int32Array.from(earlier, (some) => some.length);
   const ready = [...waiting.keys()].filter((one) => waiting[one] === 0);
   for (const one of ready) {
@@ -114,6 +114,6 @@ function findWriters(
 }
 
 /** Returns the last transaction whose session position is below `limit`. Positions must be ascending. */
-function lastBelow(some: readonly number[], placeOf: Int32Array, limit: number): number | undefined {
-  return some[countLeading(some.length, (index) => placeOf[some[index]!]! < limit) - 1];
+function lastBelow(members: readonly number[], positionOf: Int32Array, limit: number): number | undefined {
+  return members[countLeading(members.length, (index) => positionOf[members[index]!]! < limit) - 1];
 }

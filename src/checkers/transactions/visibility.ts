@@ -44,7 +44,7 @@ export function findVisibilityCycle(
   const walk = new VisibilityWalk(inference, kind);
   const clocks = kind === "causal" ? createSessionClocks(inference) : undefined;
   if (!spend(clocks?.steps ?? 0)) return "running";
-  const conclusions: InferredOrder[] = [];
+  const inferredOrders: InferredOrder[] = [];
   for (const [reader, versions] of inference.reads.entries()) {
     const mayMissOwn = kind === "monotonic" && inference.writes[reader]!.length > 0;
     if (versions.length === 0 && !mayMissOwn) continue;
@@ -52,12 +52,12 @@ export function findVisibilityCycle(
     if (!spend(seen.length + versions.length)) return "running";
     const inferred =
       kind === "monotonic" ? inferMonotonicOrders(inference, reader) : inferOrders(inference, reader, seen);
-    for (const conclusion of inferred) {
-      if (isContradiction(inference, conclusion)) return toCycle(walk, inference, conclusion);
-      conclusions.push(conclusion);
+    for (const inferredOrder of inferred) {
+      if (isContradiction(inference, inferredOrder)) return toCycle(walk, inference, inferredOrder);
+      inferredOrders.push(inferredOrder);
     }
   }
-  return findCycleOf(inference, conclusions, walk);
+  return findCycleOf(inference, inferredOrders, walk);
 }
 
 function* inferOrders(
@@ -113,7 +113,7 @@ function toCycle(
     from: reader,
     to: before,
     kind: KIND.rw,
-    tell: (names) =>
+    formatReason: (names) =>
       `${names(reader)} read ${name} without ${before === reader ? "its own" : `${names(before)}'s`} write`,
   };
   return [...steps, missed];
@@ -126,7 +126,7 @@ function toStep({ reads }: Inference, from: number, to: number): ExplainedDepend
 
 function findCycleOf(
   inference: Inference,
-  conclusions: readonly InferredOrder[],
+  inferredOrders: readonly InferredOrder[],
   walk: VisibilityWalk,
 ): readonly ExplainedDependency[] | "valid" {
   const edges = new EdgeList();
@@ -137,29 +137,31 @@ function findCycleOf(
   }
   for (const [after, before] of walk.before.entries())
     if (before >= 0) edges.add(before, after, KIND.process);
-  for (const { before, read } of conclusions) edges.add(before, read.writer, KIND.ww);
+  for (const { before, read } of inferredOrders) edges.add(before, read.writer, KIND.ww);
   const graph = new Graph(inference.transactions.length, edges);
   const mask = KIND.ww | KIND.wr | KIND.process;
   const { of, cyclic } = findComponents(graph, mask);
   if (cyclic.length === 0) return "valid";
   const layout = wholeLayout(inference.transactions.length);
   const cycle = findCycle({ graph, layout }, cyclic[0]!, of, { first: mask, rest: mask })!;
-  return cycle.map((edge) => withReason(edge, inference, conclusions, walk));
+  return cycle.map((edge) => withReason(edge, inference, inferredOrders, walk));
 }
 
 function withReason(
   edge: ExplainedDependency,
   { keys }: Inference,
-  conclusions: readonly InferredOrder[],
+  inferredOrders: readonly InferredOrder[],
   walk: VisibilityWalk,
 ): ExplainedDependency {
-  const concluded = conclusions.find(({ before, read }) => before === edge.from && read.writer === edge.to);
-  if (edge.kind !== KIND.ww || concluded === undefined) return edge;
-  const { before, reader, read } = concluded;
+  const matchingOrder = inferredOrders.find(
+    ({ before, read }) => before === edge.from && read.writer === edge.to,
+  );
+  if (edge.kind !== KIND.ww || matchingOrder === undefined) return edge;
+  const { before, reader, read } = matchingOrder;
   return {
     ...edge,
-    because: () => walk.path(reader, before),
-    tell: (names) =>
+    evidence: () => walk.path(reader, before),
+    formatReason: (names) =>
       `${names(reader)} saw ${names(before)} but still read ${names(read.writer)}'s write of ${keys[read.key]!}`,
   };
 }
@@ -211,8 +213,8 @@ class VisibilityWalk {
   /** Returns a shortest path from a visible transaction to the reader. */
   path(reader: number, seen: number): number[] {
     this.seenBy(reader);
-    const way = [seen];
-    for (let one = seen; one !== reader;) way.push((one = this.#via[one]!));
-    return way;
+    const chain = [seen];
+    for (let one = seen; one !== reader;) chain.push((one = this.#via[one]!));
+    return chain;
   }
 }

@@ -20,7 +20,7 @@ interface CompareOptions extends RunFlags {
   readonly json?: boolean;
 }
 
-type VariantClaim = Scenario["claimsElsewhere"][number];
+type VariantClaim = Scenario["variantClaims"][number];
 
 /** One variant of the scenario: its setting overrides and its result. */
 interface Variant {
@@ -70,7 +70,7 @@ async function compareVariants(
     code = worstExitCode(code, exitCodeOf(result.verdict));
     variants.push({ set, result });
     unchecked.push(
-      ...scenario.claimsElsewhere.filter((claim) => JSON.stringify(claim.set) === JSON.stringify(set)),
+      ...scenario.variantClaims.filter((claim) => JSON.stringify(claim.set) === JSON.stringify(set)),
     );
   }
   if (unchecked.length > 0) code = worstExitCode(code, EXIT.unknown);
@@ -90,9 +90,9 @@ async function compareVariants(
  * Returns the distinct lists of setting overrides that the scenario's claims define. The first list is empty and
  * represents the unmodified scenario.
  */
-function variantSettings({ claimsElsewhere }: Scenario): (readonly SettingText[])[] {
+function variantSettings({ variantClaims }: Scenario): (readonly SettingText[])[] {
   const known = new Map<string, readonly SettingText[]>([["[]", []]]);
-  for (const { set } of claimsElsewhere) known.set(JSON.stringify(set), set);
+  for (const { set } of variantClaims) known.set(JSON.stringify(set), set);
   return [...known.values()];
 }
 

@@ -45,7 +45,7 @@ async function exportFile(
     const facts = exportFactsOf(run, outcome);
     await writeExport(
       target?.value,
-      (some) => exportParts(format, some),
+      (exportInput) => exportParts(format, exportInput),
       { run, outcome, record },
       cancellation,
     );
@@ -64,8 +64,8 @@ async function exportFile(
     }
     const omission = format === "jepsen" ? jepsenOmission(run.cluster) : undefined;
     if (omission !== undefined) printLine(`Warning: ${omission}`, true);
-    if (run.budget === undefined) return EXIT.valid;
-    printLine(`The export is incomplete: ${formatStopCause(run.budget)}.`, true);
+    if (run.exceededLimit === undefined) return EXIT.valid;
+    printLine(`The export is incomplete: ${formatStopCause(run.exceededLimit)}.`, true);
     return EXIT.unknown;
   } catch (error) {
     target?.value.abandon();

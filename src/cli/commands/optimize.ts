@@ -6,7 +6,7 @@ import {
   formatOptimizeResult,
   formatCostNote,
   formatPassCount,
-  MOST_RUNS,
+  MAX_EXPERIMENT_RUNS,
   planOptimization,
   parseSearchCondition,
   RESERVED_BY_CONDITION,
@@ -66,7 +66,12 @@ export function defineOptimize(command: Command, exit: (code: ExitCode) => void)
         .default(0.95, "95%"),
     )
     .addOption(confidenceOption())
-    .option("--max-runs <n>", "Maximum number of runs per combination", integerParser(MOST_RUNS), 1_000)
+    .option(
+      "--max-runs <n>",
+      "Maximum number of runs per combination",
+      integerParser(MAX_EXPERIMENT_RUNS),
+      1_000,
+    )
     .addOption(timeLimitOption())
     .addOption(jsonOption())
     .action(async (file: string, options: OptimizeFlags) => exit(await runOptimize(file, options)));
@@ -122,7 +127,7 @@ function toJson(
   { constraint, minimize, probability }: OptimizeFlags,
   { kind, best, tried, runs, contenders, untilUs, extendedToUs }: OptimizeResult,
 ): object {
-  const plain = ({ set, ...rest }: EvaluatedSetting): object => ({
+  const settingToJson = ({ set, ...rest }: EvaluatedSetting): object => ({
     parameters: Object.fromEntries(set),
     ...rest,
     // JSON serializes an infinite `cost` as null, so mark it with a separate flag.
@@ -136,8 +141,8 @@ function toJson(
     runs,
     ...(untilUs === undefined ? {} : { untilUs }),
     ...(extendedToUs === undefined ? {} : { extendedToUs }),
-    ...(best === undefined ? {} : { best: plain(best), contenders }),
-    tried: tried.filter((one) => one.runs > 0).map(plain),
+    ...(best === undefined ? {} : { best: settingToJson(best), contenders }),
+    tried: tried.filter((one) => one.runs > 0).map(settingToJson),
   };
 }
 
@@ -154,9 +159,9 @@ function describe(
   const { best, tried, runs } = result;
   const measured = tried.filter((one) => one.runs > 0);
   const centered = best === undefined ? 0 : measured.indexOf(best) - MAX_ROWS / 2;
-  const at = Math.max(0, Math.min(centered, measured.length - MAX_ROWS));
+  const firstRow = Math.max(0, Math.min(centered, measured.length - MAX_ROWS));
   const rows = measured
-    .slice(at, at + MAX_ROWS)
+    .slice(firstRow, firstRow + MAX_ROWS)
     .map((one) => [
       one === best ? "▸" : "",
       settingText(one.set),

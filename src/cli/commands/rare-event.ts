@@ -104,10 +104,10 @@ async function runRareEvent(name: string, options: RareEventFlags): Promise<Exit
     );
   const timeLimitMs = parseTimeLimit(options.timeLimit);
   if (!timeLimitMs.ok) return printInputErrors([timeLimitMs.error], json);
-  const unwritable = out === undefined ? undefined : AtomicFile.check("--out", out);
-  if (unwritable !== undefined) return printInputErrors([unwritable], json);
+  const outputError = out === undefined ? undefined : AtomicFile.check("--out", out);
+  if (outputError !== undefined) return printInputErrors([outputError], json);
 
-  const search = new RareSearch(prepared.value, { confidence, precision, most: maxRuns });
+  const search = new RareSearch(prepared.value, { confidence, precision, maxEstimates: maxRuns });
   const { wallMs, ...outcome } = await executeExperiment(search, RARE_EVENT_JOBS, options, {
     timeLimitMs: timeLimitMs.value,
     graceMs: GRACE_MS,

@@ -16,7 +16,7 @@ import { redisOption } from "../options/executor-options.ts";
 const POLL_INTERVAL_MS = 2_000;
 
 /** BullMQ lock settings. A killed worker is detected within 10 seconds, and its task is reassigned. */
-const recovery = { lockDuration: 8_000, stalledInterval: 2_000, maxStalledCount: 3 };
+const LOCK_OPTIONS = { lockDuration: 8_000, stalledInterval: 2_000, maxStalledCount: 3 };
 
 interface WorkerOptions {
   readonly redis: string;
@@ -42,7 +42,7 @@ async function serve(
   const { Worker } = await import("bullmq");
   const workers = Array.from({ length: count }, () => {
     const worker = new Worker(ENGINE, new URL("./queue.js", import.meta.url), {
-      ...recovery,
+      ...LOCK_OPTIONS,
       connection: { ...RECONNECT_OPTIONS, url },
       useWorkerThreads: true,
       workerThreadsOptions: { workerData: { url } },
@@ -56,7 +56,7 @@ async function serve(
   const mismatches = new VersionMismatchMonitor(redis.value);
   const timer = setInterval(() => void mismatches.poll(), POLL_INTERVAL_MS);
   printLine(`${pluralize(count, "worker")} of ${ENGINE} at ${redactUrl(url)}; Ctrl+C stops them`, true);
-  await cancellation.reached;
+  await cancellation.whenCanceled;
   clearInterval(timer);
   // Abandon any task that is still running after the grace period. Its lock expires, and another worker picks it up.
   const deadline = setTimeout(() => process.exit(EXIT.valid), GRACE_MS);

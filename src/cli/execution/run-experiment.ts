@@ -89,7 +89,9 @@ async function runUntilCanceled<Job, Output>(
   const startMs = performance.now();
   const controller = new AbortController();
   const abort = (): void => controller.abort();
-  void cancellation.reached.then(() => (graceMs === 0 ? abort() : void setTimeout(abort, graceMs).unref()));
+  void cancellation.whenCanceled.then(() =>
+    graceMs === 0 ? abort() : void setTimeout(abort, graceMs).unref(),
+  );
   void executor.disconnected?.then(() => cancellation.end("disconnected"));
   const progress = new Progress();
   const onProgress = ({ runs, expected }: ExperimentProgress): void => {
@@ -118,7 +120,7 @@ export interface ExperimentOutcome extends ExecutionOutcome {
 
 interface ScenarioRunOptions extends Pick<ExecutionOptions<SweepRow>, "timeLimitMs" | "onResults"> {
   /** The rows of runs that already finished, when a sweep is resumed. Those runs are not computed again. */
-  readonly known?: RowsReader | undefined;
+  readonly resumedRows?: RowsReader | undefined;
 }
 
 /** Executes an experiment whose jobs are runs of a scenario, and prints the warnings that those runs reveal. */
@@ -126,7 +128,7 @@ export async function executeRuns(
   experiment: Experiment,
   source: SweepSource,
   flags: ExecutorFlags,
-  { known, ...options }: ScenarioRunOptions,
+  { resumedRows, ...options }: ScenarioRunOptions,
 ): Promise<ExperimentOutcome> {
   const warnings = new RunWarnings();
   let code: ExitCode = EXIT.valid;
@@ -141,7 +143,7 @@ export async function executeRuns(
       return experiment.progress;
     },
   };
-  const remaining = known === undefined ? observed : resume(observed, known);
+  const remaining = resumedRows === undefined ? observed : resume(observed, resumedRows);
   const outcome = await executeExperiment(remaining, scenarioJobs(source), flags, options);
   if (outcome.errors === undefined)
     for (const line of formatWarnings(warnings.warnings())) printLine(line, true);
@@ -149,20 +151,20 @@ export async function executeRuns(
 }
 
 /** Returns an experiment that runs only the jobs whose rows are not in `resumedRows`. */
-function resume(experiment: Experiment, known: RowsReader): Experiment {
+function resume(experiment: Experiment, resumedRows: RowsReader): Experiment {
   /** The rows of the current round that were read from the checkpoint instead of being computed. */
   let prefix: readonly SweepRow[] = [];
   return {
     next() {
       for (let jobs = experiment.next(); jobs.length > 0; jobs = experiment.next()) {
-        const rows = known.take(jobs);
+        const rows = resumedRows.take(jobs);
         if (rows.length < jobs.length) {
           prefix = rows;
           return jobs.slice(rows.length);
         }
         experiment.take(rows);
       }
-      known.expectEnd();
+      resumedRows.expectEnd();
       return [];
     },
     take(rows) {

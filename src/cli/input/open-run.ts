@@ -26,7 +26,7 @@ export interface OpenedRun {
  * Adds the flags for a single run. `timeLimitHelp` is the help text of `--time-limit`, whose meaning depends on the
  * command.
  */
-export function addRunFlags(command: Command, time: string): Command {
+export function addRunFlags(command: Command, timeLimitHelp: string): Command {
   return command
     .addArgument(scenarioArgument())
     .option("--seed <seed>", "Random seed (default: the scenario's)")
@@ -35,7 +35,7 @@ export function addRunFlags(command: Command, time: string): Command {
       "--until <time>",
       "Stop at this virtual time; claims about later times are unknown. To extend a run, use --set run.until=TIME",
     )
-    .addOption(timeLimitOption(time));
+    .addOption(timeLimitOption(timeLimitHelp));
 }
 
 /**

@@ -103,19 +103,19 @@ function readSaved(bytes: Uint8Array, file: string): Result<SavedRun, readonly I
 }
 
 function openSavedRun(saved: SavedRun, settings: Settings): Result<OpenedScenario, readonly InputError[]> {
-  const shown = scenarioOf(saved);
-  if (!shown.ok) return shown;
-  const { scenario, notice } = shown.value;
+  const selected = scenarioOf(saved);
+  if (!selected.ok) return selected;
+  const { scenario, notice } = selected.value;
   const { fingerprint, engine } = saved;
   const source = { file: scenario.file, text: standaloneText(scenario, scenario.seed) };
-  const known = fingerprint === undefined ? { source } : { source, saved: { fingerprint, engine } };
+  const origin = fingerprint === undefined ? { source } : { source, saved: { fingerprint, engine } };
   if (notice !== undefined) printLine(notice, true);
-  if (settings.length === 0) return { ok: true, value: { scenario, ...known } };
+  if (settings.length === 0) return { ok: true, value: { scenario, ...origin } };
   const set = parseScenario(scenario.text, scenario.file, { set: settings, original: scenario.original });
   if (!set.ok) return set;
   // The saved seed applies unless a setting overrides it.
   const setsSeed = settings.some(
     ([name]) => (scenario.params.find((param) => param.name === name)?.path ?? name) === "seed",
   );
-  return ok({ scenario: setsSeed ? set.value : { ...set.value, seed: scenario.seed }, ...known });
+  return ok({ scenario: setsSeed ? set.value : { ...set.value, seed: scenario.seed }, ...origin });
 }

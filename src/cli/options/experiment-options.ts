@@ -33,9 +33,9 @@ export function factorsFor(
   source: SweepSource,
   factors: readonly Factor[],
 ): Result<readonly Factor[], readonly InputError[]> {
-  const settled = resolveFactors(source, factors);
-  if (settled.ok) return settled;
-  return err(settled.error.map((error) => ({ ...error, file: error.file.replace(/^--set /, "--vary ") })));
+  const resolved = resolveFactors(source, factors);
+  if (resolved.ok) return resolved;
+  return err(resolved.error.map((error) => ({ ...error, file: error.file.replace(/^--set /, "--vary ") })));
 }
 
 /** Parses `--time-limit` as milliseconds. The value is undefined if the flag is absent. */

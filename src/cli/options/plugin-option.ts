@@ -51,16 +51,18 @@ export function hashPlugin(file: string): string | undefined {
  * @throws InvalidInputError with the source location of the failure.
  */
 async function load(file: string): Promise<string[]> {
-  const whole = { file, line: 0, column: 0 };
+  const fileLocation = { file, line: 0, column: 0 };
   if (!existsSync(file))
-    throw new InvalidInputError([{ ...whole, problem: "cannot load the plugin: there is no such file" }]);
+    throw new InvalidInputError([
+      { ...fileLocation, problem: "cannot load the plugin: there is no such file" },
+    ]);
   const url = pathToFileURL(resolve(file)).href;
   try {
     return await loadPlugin(url);
   } catch (error) {
     const location = error instanceof Error ? locate(error, url) : undefined;
     const problem = `cannot load the plugin: ${error instanceof Error ? error.message : String(error)}`;
-    throw new InvalidInputError([{ ...(location ?? whole), problem }]);
+    throw new InvalidInputError([{ ...(location ?? fileLocation), problem }]);
   }
 }
 

@@ -68,8 +68,8 @@ export function parseVaryFlags(
   if (vary.length === 0) return err([varyError("--sample requires at least one --vary", FACTOR_FORMS)]);
   const factors = parseEach<Factor>(vary, FACTOR_FORMS, ([path, text]) => parseFactorValues(path, text));
   if (!factors.ok) return factors;
-  const settled = factorsFor(source, factors.value);
-  return settled.ok ? ok(sampleVariations(settled.value, sample)) : settled;
+  const resolved = factorsFor(source, factors.value);
+  return resolved.ok ? ok(sampleVariations(resolved.value, sample)) : resolved;
 }
 
 function parseEach<T>(

@@ -26,7 +26,7 @@ export class AtomicFile {
   readonly #name: string;
   #file = "";
   #partial: string | undefined;
-  #out = -1;
+  #fd = -1;
 
   private constructor(flag: string, name: string) {
     this.#flag = flag;
@@ -71,7 +71,7 @@ export class AtomicFile {
   }
 
   write(content: string | Uint8Array): void {
-    this.#try(() => writeFileSync(this.#out, content));
+    this.#try(() => writeFileSync(this.#fd, content));
   }
 
   /** Discards what was written. Returns false if that is impossible, as for a device. */
@@ -79,8 +79,8 @@ export class AtomicFile {
     const partial = this.#partial;
     if (partial === undefined) return false;
     this.#try(() => {
-      closeSync(this.#out);
-      this.#out = openSync(partial, "w");
+      closeSync(this.#fd);
+      this.#fd = openSync(partial, "w");
     });
     return true;
   }
@@ -88,17 +88,17 @@ export class AtomicFile {
   /** Closes the temporary file and renames it to the final name. */
   finish(): void {
     this.#try(() => {
-      closeSync(this.#out);
+      closeSync(this.#fd);
       if (this.#partial !== undefined) renameSync(this.#partial, this.#file);
     });
     this.#partial = undefined;
-    this.#forget();
+    this.#removeExitHandler();
   }
 
   /** Removes the temporary file. */
   abandon(): void {
     this.#remove();
-    this.#forget();
+    this.#removeExitHandler();
   }
 
   #open(): void {
@@ -107,10 +107,10 @@ export class AtomicFile {
     if (found !== undefined) accessSync(this.#name, constants.W_OK);
     // Replace only regular files. Follow symbolic links, and write to devices directly.
     this.#file = found === undefined ? this.#name : realpathSync(this.#name);
-    if (found?.isFile() === false) this.#out = openSync(this.#file, "w");
+    if (found?.isFile() === false) this.#fd = openSync(this.#file, "w");
     else {
       this.#createPartial();
-      if (found !== undefined) fchmodSync(this.#out, found.mode);
+      if (found !== undefined) fchmodSync(this.#fd, found.mode);
     }
   }
 
@@ -118,7 +118,7 @@ export class AtomicFile {
     for (let number = 1; this.#partial === undefined; number++) {
       const partial = `${this.#file}${number === 1 ? "" : `.${number}`}.partial`;
       try {
-        this.#out = openSync(partial, "wx");
+        this.#fd = openSync(partial, "wx");
         this.#partial = partial;
       } catch (error) {
         if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
@@ -134,7 +134,7 @@ export class AtomicFile {
     }
   }
 
-  #forget(): void {
+  #removeExitHandler(): void {
     process.off("exit", this.#remove);
   }
 

@@ -54,7 +54,7 @@ function halfWidthOf(low: number, high: number): number {
  * Returns the table cells for a mean over `totalRuns` runs, such as `234.1 ms  229.6 to 238.5  ±1.9%`, and a note about
  * excluded data.
  */
-function formatMeanCells(metric: string, mean: MeanOfRuns, all: number): readonly string[] {
+function formatMeanCells(metric: string, mean: MeanOfRuns, totalRuns: number): readonly string[] {
   const { value, low, high, runs, tooFew, maxDifferingFraction } = mean;
   if (tooFew !== undefined) return ["–", "", "", formatTooFew(tooFew, mean.coverage)];
   const constant =
@@ -66,11 +66,11 @@ function formatMeanCells(metric: string, mean: MeanOfRuns, all: number): readonl
   const notes = [
     formatCoverage(mean.coverage),
     ...(mean.bounded === undefined ? constant : []),
-    ...formatExcludedRuns(mean, all),
+    ...formatExcludedRuns(mean, totalRuns),
     ...(mean.bounded === undefined
       ? []
       : [
-          `${formatThousands(mean.bounded)} of ${formatThousands(all)} runs${mean.missing > 0 ? ", with or without a value," : ""} give only a bound`,
+          `${formatThousands(mean.bounded)} of ${formatThousands(totalRuns)} runs${mean.missing > 0 ? ", with or without a value," : ""} give only a bound`,
         ]),
     formatCensoring(mean.coverage),
   ]
@@ -89,10 +89,13 @@ function formatMeanCells(metric: string, mean: MeanOfRuns, all: number): readonl
  * Returns the table cells for a metric over `totalRuns` runs: a fraction of the runs if the metric is boolean, and a
  * mean otherwise.
  */
-export function formatMetricCells(name: string, mean: MeanOfRuns, all: number): readonly string[] {
-  if (!isBooleanMetric(name) || mean.value === undefined) return formatMeanCells(name, mean, all);
+export function formatMetricCells(name: string, mean: MeanOfRuns, totalRuns: number): readonly string[] {
+  if (!isBooleanMetric(name) || mean.value === undefined) return formatMeanCells(name, mean, totalRuns);
   const passed = Math.round(mean.value * mean.runs);
-  return [...formatProportionCells({ ...mean, passed }, mean.runs), formatExcludedRuns(mean, all).join("; ")];
+  return [
+    ...formatProportionCells({ ...mean, passed }, mean.runs),
+    formatExcludedRuns(mean, totalRuns).join("; "),
+  ];
 }
 
 /** Formats a requested precision. It is relative to the mean, except for a boolean metric. */
@@ -105,17 +108,20 @@ export function formatPrecision(precision: number, metrics: readonly string[]): 
 }
 
 /** Describes the runs that a mean excludes. Returns an empty list if there are none. */
-function formatExcludedRuns({ runs, missing }: MeanOfRuns, all: number): string[] {
-  const of = (count: number, what: string): string[] =>
-    count === 0 ? [] : [`${formatThousands(count)} of ${formatThousands(all)} runs ${what}`];
-  const excluded = [...of(missing, "gave no value"), ...of(all - runs - missing, "stopped early")];
+function formatExcludedRuns({ runs, missing }: MeanOfRuns, totalRuns: number): string[] {
+  const describeCount = (count: number, reason: string): string[] =>
+    count === 0 ? [] : [`${formatThousands(count)} of ${formatThousands(totalRuns)} runs ${reason}`];
+  const excluded = [
+    ...describeCount(missing, "gave no value"),
+    ...describeCount(totalRuns - runs - missing, "stopped early"),
+  ];
   if (excluded.length === 0) return [];
   return [runs === 0 ? `no run gave a value: ${excluded.join(", ")}` : `left out: ${excluded.join(", ")}`];
 }
 
 /** Formats the warning about runs that exhausted a budget. */
-export function formatStoppedRuns(stoppedEarly: number, all: number): string {
-  return `${formatThousands(stoppedEarly)} of ${formatThousands(all)} runs stopped early and are left out, which can bias the results; raise run.limits`;
+export function formatStoppedRuns(stoppedEarly: number, totalRuns: number): string {
+  return `${formatThousands(stoppedEarly)} of ${formatThousands(totalRuns)} runs stopped early and are left out, which can bias the results; raise run.limits`;
 }
 
 /** Explains, for each affected metric, why no number of runs can reach the requested precision. */
@@ -134,7 +140,7 @@ export function formatUnattainable({ unattainable = [], metrics }: ReplicationRe
  */
 export function formatProportionCells(
   { value, low, high, passed, runs }: ProportionOfRuns,
-  all: number,
+  totalRuns: number,
 ): readonly string[] {
   if (value === undefined) return ["–", "", "no run could decide it"];
   const points = (proportion: number): string => String(toPercent(proportion, 1));
@@ -143,7 +149,7 @@ export function formatProportionCells(
   return [
     `${isRoundedAway ? (value < 0.5 ? "<0.1" : ">99.9") : points(value)}%`,
     `${roundOutward(Math.min(low!, 0.999), Math.max(high!, 0.001), 0.001).map(points).join(" to ")}%`,
-    `${formatThousands(passed)} of ${formatThousands(runs)} runs${runs < all ? `; ${formatThousands(all - runs)} more could not decide it` : ""}`,
+    `${formatThousands(passed)} of ${formatThousands(runs)} runs${runs < totalRuns ? `; ${formatThousands(totalRuns - runs)} more could not decide it` : ""}`,
   ];
 }
 

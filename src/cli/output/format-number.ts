@@ -42,11 +42,11 @@ export function formatWallTime(ms: number): string {
  * Formats an estimate with enough decimals to show two significant digits of `halfWidth`, the half-width of its
  * confidence interval. If `halfWidth` is 0, uses enough decimals that the fractional part is not rounded away.
  */
-export function formatEstimateValue(value: number, half: number): string {
-  if (half > 0) return withSeparators(value.toFixed(decimalPlacesFor(half)));
+export function formatEstimateValue(value: number, halfWidth: number): string {
+  if (halfWidth > 0) return withSeparators(value.toFixed(decimalPlacesFor(halfWidth)));
   const fraction = Math.abs(value - Math.round(value));
-  const places = Math.max(3, fraction <= 1e-9 * Math.abs(value) ? 0 : decimalPlacesFor(fraction));
-  return withSeparators(value.toFixed(places).replace(/\.?0+$/, ""));
+  const decimals = Math.max(3, fraction <= 1e-9 * Math.abs(value) ? 0 : decimalPlacesFor(fraction));
+  return withSeparators(value.toFixed(decimals).replace(/\.?0+$/, ""));
 }
 
 /** Returns the number of decimals that show two significant digits of `size`. */

@@ -44,7 +44,11 @@ export function advanceSlice(
  * @param outputLabel - The output that will be generated from the replay, such as "The export".
  * @param isSimulated - Whether the simulation reached its end, in which case no `--until` hint is needed.
  */
-export function replayPrefix({ scenario, seed, cluster }: Run, what: string, isSimulated: boolean): Run {
+export function replayPrefix(
+  { scenario, seed, cluster }: Run,
+  outputLabel: string,
+  isSimulated: boolean,
+): Run {
   const prefix = createRun(scenario, { seed, untilUs: cluster.spec.untilUs, record: "full", trace: "full" });
   const maxEvents = Math.min(PREFIX_EVENTS, cluster.events);
   const endMs = performance.now() + PREFIX_MS;
@@ -53,7 +57,7 @@ export function replayPrefix({ scenario, seed, cluster }: Run, what: string, isS
     outcome = advanceSlice(prefix, maxEvents, endMs);
   const hint = isSimulated ? "" : `; --until ${formatDuration(cluster.nowUs)} reproduces all of them`;
   printLine(
-    `Stopped ${STOP_REASON_TEXT.interrupted} after ${formatThousands(cluster.events)} events. ${what} covers only the first ${formatThousands(prefix.cluster.events)} events${hint}.`,
+    `Stopped ${STOP_REASON_TEXT.interrupted} after ${formatThousands(cluster.events)} events. ${outputLabel} covers only the first ${formatThousands(prefix.cluster.events)} events${hint}.`,
     true,
   );
   return prefix;

@@ -17,19 +17,23 @@ export class Progress {
    * Displays `done` as a percentage of `total` (both ≥ 0), then `count` with its `label` (such as "runs"), then the
    * estimated remaining time.
    */
-  update(done: number, all: number, what: string, count: number): void {
+  update(done: number, total: number, label: string, count: number): void {
     const nowMs = performance.now();
     if (!this.#isDue(nowMs)) return;
-    const percent = all > 0 ? Math.min(100, toPercent(done / all, 0, Math.floor)) : 0;
-    const leftS = done > 0 ? Math.ceil(((nowMs - this.#startMs) * (all / done - 1)) / 1_000) : 0;
-    this.#show(`${String(percent).padStart(3)}%  ${formatThousands(count)} ${what}  about ${leftS} s left`);
+    const percent = total > 0 ? Math.min(100, toPercent(done / total, 0, Math.floor)) : 0;
+    const remainingS = done > 0 ? Math.ceil(((nowMs - this.#startMs) * (total / done - 1)) / 1_000) : 0;
+    this.#show(
+      `${String(percent).padStart(3)}%  ${formatThousands(count)} ${label}  about ${remainingS} s left`,
+    );
   }
 
   /** Displays the elapsed time and the time limit, in seconds, for work of unknown duration. */
-  showElapsed(what: string, limitS: number): void {
+  showElapsed(label: string, limitS: number): void {
     const nowMs = performance.now();
     if (!this.#isDue(nowMs)) return;
-    this.#show(`${what}  ${Math.floor((nowMs - this.#startMs) / 1_000)} s of at most ${Math.ceil(limitS)} s`);
+    this.#show(
+      `${label}  ${Math.floor((nowMs - this.#startMs) / 1_000)} s of at most ${Math.ceil(limitS)} s`,
+    );
   }
 
   /** Displays a free-form status. */

@@ -112,18 +112,18 @@ function warningsOfVariants(
   const source = readScenarioText(name);
   if (!source.ok) return [];
   let common: readonly string[] | undefined;
-  const ofMetrics: string[] = [];
+  const metricWarnings: string[] = [];
   for (const set of variants) {
     const parse = (all: Settings) => parseScenario(source.value.text, source.value.file, { set: all });
     const plain = parse(set);
     const scenario =
       plain.ok && metrics.length > 0 ? parse([...set, metricsSetting(plain.value, metrics)]) : plain;
     if (!scenario.ok) continue;
-    ofMetrics.push(...metricWarningsOf(scenario.value));
+    metricWarnings.push(...metricWarningsOf(scenario.value));
     if (common?.length === 0) continue;
     const own = warningsOf(scenario.value, options);
     const shapes = new Set(own.map(withoutNumbers));
     common = common?.filter((warning) => shapes.has(withoutNumbers(warning))) ?? own;
   }
-  return Array.from(new Set([...(common ?? []), ...ofMetrics]));
+  return Array.from(new Set([...(common ?? []), ...metricWarnings]));
 }

@@ -43,7 +43,7 @@ export async function writeExport(
     hasStarted = true;
     if (target !== undefined) target.write(text);
     else if (!process.stdout.write(text))
-      await Promise.race([once(process.stdout, "drain"), cancellation.reached]);
+      await Promise.race([once(process.stdout, "drain"), cancellation.whenCanceled]);
   };
   const writeUntilSignal = async (parts: Generator<string>): Promise<boolean> => {
     // Generating the first part includes the format's setup, which can be slow, so it runs interruptibly. Later parts

@@ -118,10 +118,10 @@ export async function awaitStartup(
 /** Prints a message each time Redis becomes unreachable or reachable again. */
 export function logConnectionChanges(redis: Redis, url: string): void {
   let isUnreachable = false;
-  const onChange = (now: boolean): void => {
-    if (now !== isUnreachable)
-      printLine(`Redis at ${redactUrl(url)} is ${now ? "unreachable" : "reachable again"}`, true);
-    isUnreachable = now;
+  const onChange = (isDown: boolean): void => {
+    if (isDown !== isUnreachable)
+      printLine(`Redis at ${redactUrl(url)} is ${isDown ? "unreachable" : "reachable again"}`, true);
+    isUnreachable = isDown;
   };
   redis.on("close", () => onChange(true));
   redis.on("ready", () => onChange(false));

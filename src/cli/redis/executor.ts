@@ -20,7 +20,7 @@ class WorkerMonitor {
   readonly #displayUrl: string;
   #count = 0;
   /** The warning text at the previous poll. */
-  #seen: string | undefined;
+  #previousText: string | undefined;
   #lastWarning = "";
 
   constructor(redis: Redis, displayUrl: string) {
@@ -49,11 +49,11 @@ class WorkerMonitor {
           ]),
     ].join("\n");
     // Warn only if two consecutive polls agree, because workers reconnect shortly after a Redis outage.
-    if ((this.#seen ?? text) === text && text !== this.#lastWarning) {
+    if ((this.#previousText ?? text) === text && text !== this.#lastWarning) {
       if (text !== "") printLine(text, true);
       this.#lastWarning = text;
     }
-    this.#seen = text;
+    this.#previousText = text;
   }
 }
 
@@ -105,7 +105,7 @@ class RedisExecutor<Job, Output> implements ManagedExecutor<Job, Output> {
   readonly #watchdog: RedisWatchdog;
   /** The key of the result stream. A task ID is this key followed by a sequence number. */
   readonly #streamKey = `experiment-${randomUUID()}`;
-  readonly #open = new Map<string, OpenTask<Output>>();
+  readonly #openTasks = new Map<string, OpenTask<Output>>();
   readonly #digests = new ResultDigests();
   #tasks = 0;
   /** The ID of the last stream entry that was read. */
@@ -116,7 +116,7 @@ class RedisExecutor<Job, Output> implements ManagedExecutor<Job, Output> {
    */
   #isRegistered = false;
   #isClosed = false;
-  #problem: Error | undefined;
+  #error: Error | undefined;
 
   constructor(
     type: JobType<Job, Output>,
@@ -145,18 +145,18 @@ class RedisExecutor<Job, Output> implements ManagedExecutor<Job, Output> {
   }
 
   run(jobs: readonly Job[]): Promise<BatchResult<Output>> {
-    if (this.#problem !== undefined) return Promise.reject(this.#problem);
+    if (this.#error !== undefined) return Promise.reject(this.#error);
     const name = `${this.#streamKey}-${++this.#tasks}`;
     return new Promise((resolve, reject) => {
-      this.#open.set(name, { batch: { type: this.#type, jobs }, resolve, reject });
-      this.#add([name]).catch(reject);
+      this.#openTasks.set(name, { batch: { type: this.#type, jobs }, resolve, reject });
+      this.#enqueue([name]).catch(reject);
     });
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#watchdog.dispose();
-    const names = Array.from(this.#open.keys());
+    const names = Array.from(this.#openTasks.keys());
     const cleanup = Promise.all([
       this.#redis.del(this.#streamKey),
       // An active job cannot be removed. It removes itself on completion.
@@ -165,15 +165,18 @@ class RedisExecutor<Job, Output> implements ManagedExecutor<Job, Output> {
     await Promise.race([cleanup.catch(() => undefined), setTimeout(GRACE_MS, undefined, { ref: false })]);
     this.#redis.disconnect();
     // Rethrow a stored failure, because it may have occurred while there was no open task to reject.
-    if (this.#problem !== undefined) throw this.#problem;
+    if (this.#error !== undefined) throw this.#error;
   }
 
   /** Enqueues tasks. BullMQ ignores a task whose ID is already in the queue. */
-  async #add(names: readonly string[]): Promise<void> {
+  async #enqueue(names: readonly string[]): Promise<void> {
     await this.#queue.addBulk(
       names.map((name) => ({
         name: this.#type.kind,
-        data: { stream: this.#streamKey, batch: encode(this.#open.get(name)!.batch) } satisfies QueuedTask,
+        data: {
+          stream: this.#streamKey,
+          batch: encode(this.#openTasks.get(name)!.batch),
+        } satisfies QueuedTask,
         opts: { jobId: name, attempts: 3, removeOnComplete: true },
       })),
     );
@@ -196,7 +199,7 @@ class RedisExecutor<Job, Output> implements ManagedExecutor<Job, Output> {
     this.#isRegistered = true;
     await this.#redis.xadd(this.#streamKey, "*", "begin", "");
     await this.#redis.expire(this.#streamKey, STREAM_TTL_S);
-    await this.#add(Array.from(this.#open.keys()));
+    await this.#enqueue(Array.from(this.#openTasks.keys()));
   }
 
   async #readResults(): Promise<number> {
@@ -210,20 +213,20 @@ class RedisExecutor<Job, Output> implements ManagedExecutor<Job, Output> {
     const entries = found?.[0]?.[1] ?? [];
     for (const [id, [, name, , text]] of entries) {
       this.#lastEntryId = id;
-      if (text !== undefined) this.#take(name!, decode(text) as BatchResult<Output>);
+      if (text !== undefined) this.#handleResult(name!, decode(text) as BatchResult<Output>);
     }
     if (entries.length > 0) await this.#redis.xdel(this.#streamKey, ...entries.map(([id]) => id));
     return entries.length;
   }
 
-  #take(name: string, result: BatchResult<Output>): void {
+  #handleResult(name: string, result: BatchResult<Output>): void {
     const found = this.#digests.compare(name, result);
     if (found === "different") {
       const runs = this.#describe(result.ok ? result.value[0] : undefined);
       this.#fail(redisError(`two workers returned different results for the ${runs} (${name})`));
     }
-    this.#open.get(name)?.resolve(result);
-    this.#open.delete(name);
+    this.#openTasks.get(name)?.resolve(result);
+    this.#openTasks.delete(name);
   }
 
   /**
@@ -232,7 +235,7 @@ class RedisExecutor<Job, Output> implements ManagedExecutor<Job, Output> {
    */
   async #checkFailedTasks(): Promise<void> {
     for (const job of await this.#queue.getFailed()) {
-      const open = this.#open.get(job.id ?? "");
+      const open = this.#openTasks.get(job.id ?? "");
       if (open === undefined) continue;
       const reason = job.failedReason ?? "no reason given";
       this.#fail(redisError(`the ${this.#describe(open.batch.jobs[0])} failed on every worker: ${reason}`));
@@ -248,8 +251,8 @@ class RedisExecutor<Job, Output> implements ManagedExecutor<Job, Output> {
 
   #fail(error: Error): void {
     if (this.#isClosed) return;
-    this.#problem ??= error;
-    for (const { reject } of this.#open.values()) reject(error);
+    this.#error ??= error;
+    for (const { reject } of this.#openTasks.values()) reject(error);
   }
 }
 

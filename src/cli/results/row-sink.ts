@@ -30,20 +30,20 @@ export class RowSink {
       ? rows.map((row) => JSON.stringify(rowObject(this.#columns, row)))
       : csvRows(this.#columns, rows).map((line) => `${line}\n`);
     const text = lines.map((line) => this.#prefix() + line).join("");
-    if (text !== "") this.#put(text);
+    if (text !== "") this.#emit(text);
   }
 
   /** Completes the output after the last row. */
   close(): void {
-    if (this.#isFirst) this.#put(this.#prefix());
-    if (this.#json) this.#put("]}\n");
+    if (this.#isFirst) this.#emit(this.#prefix());
+    if (this.#json) this.#emit("]}\n");
     this.#target?.finish();
   }
 
   /** Terminates JSON output that has already started by appending the input errors. Returns whether it did so. */
   fail(errors: readonly InputError[]): boolean {
     if (!this.#json || this.#isFirst) return false;
-    this.#put(`],"errors":${JSON.stringify(errors)}}\n`);
+    this.#emit(`],"errors":${JSON.stringify(errors)}}\n`);
     return true;
   }
 
@@ -58,7 +58,7 @@ export class RowSink {
     );
   }
 
-  #put(text: string): void {
+  #emit(text: string): void {
     if (this.#target === undefined) process.stdout.write(text);
     else this.#target.write(text);
   }

@@ -34,13 +34,13 @@ export class DamagedRowsError extends IoError {}
 /** Reads the rows of a shard, or of an interrupted sweep. */
 export class RowsReader {
   readonly file: string;
-  readonly head: RowsHeader;
+  readonly header: RowsHeader;
   /** The size of the file when it was opened. */
   readonly bytes: number;
   readonly #lines: Generator<Line, undefined>;
   readonly #minRows: number;
   #rows = 0;
-  #wholeBytes: number;
+  #lastRowEndByte: number;
   #isComplete = false;
 
   private constructor(
@@ -53,9 +53,9 @@ export class RowsReader {
     this.file = file;
     this.bytes = bytes;
     this.#minRows = minRows;
-    this.head = JSON.parse(first.text + END) as RowsHeader;
+    this.header = JSON.parse(first.text + END) as RowsHeader;
     this.#lines = lines;
-    this.#wholeBytes = first.endByte;
+    this.#lastRowEndByte = first.endByte;
   }
 
   /** @param minRows - Number of rows that the file is known to have had. Finding fewer is an error. */
@@ -89,8 +89,8 @@ export class RowsReader {
   }
 
   /** The byte offset of the end of the last row read. */
-  get wholeBytes(): number {
-    return this.#wholeBytes;
+  get lastRowEndByte(): number {
+    return this.#lastRowEndByte;
   }
 
   /** Whether the closing line has been read. */
@@ -113,9 +113,9 @@ export class RowsReader {
       this.#lines.return(undefined);
       return undefined;
     }
-    const { number, of } = this.head.shard;
+    const { number, of } = this.header.shard;
     const index = this.#rows++ * of + number - 1;
-    this.#wholeBytes = line.endByte;
+    this.#lastRowEndByte = line.endByte;
     const row = parseRow(line.text);
     if (row === undefined) throw this.#damaged("this line is not a row of a sweep");
     if (row.index !== index)
@@ -194,27 +194,27 @@ export function isHeaderTruncated(file: string): boolean {
 /** Appends rows to a file. Throws if another process has modified, replaced or removed the file. */
 export class RowsWriter {
   readonly #file: string;
-  readonly #out: number;
+  readonly #fd: number;
   #rows: number;
   #bytes: number;
 
   /** @param resumed - A reader of the same file. Writing continues after the file's last complete row. */
-  constructor(file: string, head: RowsHeader, after?: RowsReader) {
+  constructor(file: string, header: RowsHeader, resumed?: RowsReader) {
     this.#file = file;
-    if (after !== undefined) {
-      while (after.next() !== undefined);
-      this.#expectSize(after.bytes);
+    if (resumed !== undefined) {
+      while (resumed.next() !== undefined);
+      this.#expectSize(resumed.bytes);
       // Only the closing line or an incomplete row is removed.
-      if (after.wholeBytes < after.bytes) truncateSync(file, after.wholeBytes);
+      if (resumed.lastRowEndByte < resumed.bytes) truncateSync(file, resumed.lastRowEndByte);
     } else if (existsSync(file)) {
       if (!isWrittenToEnd(file)) throw concurrentWriteError(file);
       rmSync(file);
     }
-    this.#out = openSync(file, after === undefined ? "ax" : "a");
-    this.#rows = after?.rows ?? 0;
-    this.#bytes = after?.wholeBytes ?? 0;
-    if (after === undefined)
-      this.#put(`${JSON.stringify({ lightcone: "rows", ...head, rows: [] }).slice(0, -END.length)}\n`);
+    this.#fd = openSync(file, resumed === undefined ? "ax" : "a");
+    this.#rows = resumed?.rows ?? 0;
+    this.#bytes = resumed?.lastRowEndByte ?? 0;
+    if (resumed === undefined)
+      this.#append(`${JSON.stringify({ lightcone: "rows", ...header, rows: [] }).slice(0, -END.length)}\n`);
   }
 
   /** The number of rows in the file. */
@@ -224,19 +224,19 @@ export class RowsWriter {
 
   write(rows: readonly SweepRow[]): void {
     const lines = rows.map((row, index) => `${this.#rows + index > 0 ? "," : ""}${JSON.stringify(row)}\n`);
-    this.#put(lines.join(""));
+    this.#append(lines.join(""));
     this.#rows += rows.length;
   }
 
   /** Closes the file. If `isComplete` is set, writes the closing line first. */
   close(isComplete: boolean): void {
-    if (isComplete) this.#put(`${END}\n`);
-    closeSync(this.#out);
+    if (isComplete) this.#append(`${END}\n`);
+    closeSync(this.#fd);
   }
 
-  #put(text: string): void {
+  #append(text: string): void {
     this.#expectSize(this.#bytes);
-    writeFileSync(this.#out, text);
+    writeFileSync(this.#fd, text);
     this.#bytes += Buffer.byteLength(text);
   }
 

@@ -33,15 +33,17 @@ export function recordOf({ engine, file, scenario, set, seeds, rerun }: RowsHead
   return { engine, file, scenario, set, seeds, rerun };
 }
 
-const OTHERS = ["seeds", "precision", "confidence", "baseline"] as const;
+const COMPARED_OPTIONS = ["seeds", "precision", "confidence", "baseline"] as const;
 
 /**
  * Returns a short description of each difference that prevents two headers from belonging to the same sweep. The name
  * of the scenario file may differ.
  */
 export function differencesOf(one: RowsHeader, other: RowsHeader): string[] {
-  const diff = (what: string, a: unknown, b: unknown): string[] =>
-    JSON.stringify(a) === JSON.stringify(b) ? [] : [`${what} ${formatValue(a)} instead of ${formatValue(b)}`];
+  const diff = (label: string, a: unknown, b: unknown): string[] =>
+    JSON.stringify(a) === JSON.stringify(b)
+      ? []
+      : [`${label} ${formatValue(a)} instead of ${formatValue(b)}`];
   return [
     ...diff("engine", one.engine, other.engine),
     ...(one.source.text === other.source.text ? [] : ["different scenario text"]),
@@ -49,7 +51,7 @@ export function differencesOf(one: RowsHeader, other: RowsHeader): string[] {
     ...diff("--set", one.question.set, other.question.set),
     ...diff("--vary", one.question.vary, other.question.vary),
     ...diff("--metric", one.question.metric, other.question.metric),
-    ...OTHERS.flatMap((name) => diff(`--${name}`, one.question[name], other.question[name])),
+    ...COMPARED_OPTIONS.flatMap((name) => diff(`--${name}`, one.question[name], other.question[name])),
     ...diff("--max-runs", one.question.maxRuns, other.question.maxRuns),
     ...diff("shards", one.shard.of, other.shard.of),
   ];

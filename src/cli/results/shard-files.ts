@@ -12,13 +12,13 @@ const MAX_LISTED_SHARDS = 10;
 
 /** The files of all shards of a sweep. */
 export class ShardFiles {
-  readonly head: RowsHeader;
+  readonly header: RowsHeader;
   /** One reader per shard, already read to its end during validation. */
-  readonly #checked: readonly RowsReader[];
+  readonly #readers: readonly RowsReader[];
 
   private constructor(readers: readonly RowsReader[]) {
-    this.head = readers[0]!.head;
-    this.#checked = readers;
+    this.header = readers[0]!.header;
+    this.#readers = readers;
   }
 
   /**
@@ -32,19 +32,19 @@ export class ShardFiles {
     if (unreadable.length > 0) return err(unreadable);
     const foreign = findForeign(readers);
     if (foreign.length > 0) return err(foreign);
-    const { of } = readers[0]!.head.shard;
+    const { of } = readers[0]!.header.shard;
     const groups = Array.from({ length: of }, (_, index) =>
-      readers.filter(({ head }) => head.shard.number === index + 1),
+      readers.filter(({ header }) => header.shard.number === index + 1),
     );
-    const wrong = findMissing(groups);
+    const errors = findMissing(groups);
     for (const group of groups)
       try {
-        wrong.push(...validateShardRows(group));
+        errors.push(...validateShardRows(group));
       } catch (error) {
         if (!(error instanceof DamagedRowsError)) throw error;
-        wrong.push(error.problem);
+        errors.push(error.problem);
       }
-    if (wrong.length > 0) return err(wrong);
+    if (errors.length > 0) return err(errors);
     return ok(new ShardFiles(groups.map(([first]) => first!)));
   }
 
@@ -53,7 +53,7 @@ export class ShardFiles {
    * file has lost rows.
    */
   rows(): KnownRows {
-    const readers = this.#checked.map(({ file, rows }) => {
+    const readers = this.#readers.map(({ file, rows }) => {
       const reader = RowsReader.open(file, rows);
       if (!reader.ok) throw new IoError(reader.error);
       return reader.value;
@@ -65,13 +65,13 @@ export class ShardFiles {
 
 function findForeign(readers: readonly RowsReader[]): InputError[] {
   const [first] = readers;
-  const { engine } = first!.head;
+  const { engine } = first!.header;
   if (engine !== ENGINE)
     return [
       shardError(first!, `written by ${engine}; this is ${ENGINE}, which may compute different results`),
     ];
   return readers.flatMap((reader) => {
-    const differences = differencesOf(reader.head, first!.head);
+    const differences = differencesOf(reader.header, first!.header);
     const problem = `this shard is not from the same sweep as ${first!.file}: ${differences.join(", ")}`;
     return differences.length === 0 ? [] : [shardError(reader, problem)];
   });
@@ -92,9 +92,9 @@ function findMissing(groups: readonly (readonly RowsReader[])[]): InputError[] {
 function validateShardRows(readers: readonly RowsReader[]): InputError[] {
   const [first, ...others] = readers;
   if (first === undefined) return [];
-  const { shard, question } = first.head;
+  const { shard, question } = first.header;
   const runs = new ShardRuns(question.vary, question.seeds, shard);
-  const all = runs.progress.expected;
+  const expectedRuns = runs.progress.expected;
   for (let jobs = runs.next(); jobs.length > 0; jobs = runs.next())
     for (const job of jobs) {
       const [row, ...copies] = readers.map((reader) => reader.take([job])[0]);
@@ -111,13 +111,13 @@ function validateShardRows(readers: readonly RowsReader[]): InputError[] {
     }
   for (const reader of readers) reader.expectEnd();
   return readers
-    .filter(({ isComplete, rows }) => !isComplete || rows !== all)
+    .filter(({ isComplete, rows }) => !isComplete || rows !== expectedRuns)
     .map((reader) =>
       shardError(
         reader,
-        reader.rows === all
-          ? `this shard is incomplete: it has its ${pluralize(all, "run")}, but the closing line "]}" is missing`
-          : `this shard is incomplete: it has ${formatThousands(reader.rows)} of ${pluralize(all, "run")}`,
+        reader.rows === expectedRuns
+          ? `this shard is incomplete: it has its ${pluralize(expectedRuns, "run")}, but the closing line "]}" is missing`
+          : `this shard is incomplete: it has ${formatThousands(reader.rows)} of ${pluralize(expectedRuns, "run")}`,
       ),
     );
 }

@@ -6,7 +6,7 @@ interface Replays {
   readonly trace: KeyTrace;
   readonly policies: readonly PolicyName[];
   /** Cache capacities. */
-  readonly entries: readonly number[];
+  readonly capacities: readonly number[];
   /** Requests per microsecond. */
   readonly rate: number;
   readonly seed: string;
@@ -14,11 +14,11 @@ interface Replays {
 
 /** Publishes the hit count of each replay, ordered by policy and then by capacity. */
 export default function replayTrace(
-  { trace, policies, entries, rate, seed }: Replays,
+  { trace, policies, capacities, rate, seed }: Replays,
   publish: (hits: number) => void,
 ): void {
   for (const policy of policies)
-    for (const size of entries) {
+    for (const size of capacities) {
       // Capacity beyond the number of distinct keys would only waste memory.
       const cache = createReplacement<number>(policy, Math.min(size, trace.distinct));
       publish(countHits(cache, trace.keys, { rate, random: new RandomStreams(seed).get("cache") }));

@@ -36,7 +36,7 @@ export function withTaskThread<T>(work: (runTask: RunTask, ending: Cancellation)
         const result = pool.run(job, { transferList: [port] }) as Promise<never>;
         return await Promise.race([
           result,
-          cancellation.reached.then(() => setTimeout(graceMs, undefined, { ref: false })),
+          cancellation.whenCanceled.then(() => setTimeout(graceMs, undefined, { ref: false })),
         ]);
       } finally {
         for (let next; (next = receiveMessageOnPort(updates));) deliver(next.message);

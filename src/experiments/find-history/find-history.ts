@@ -32,7 +32,7 @@ export interface SearchOptions {
 export interface SearchProgress {
   /** The current history size. All smaller histories have been checked. */
   readonly operations: number;
-  readonly looked: number;
+  readonly checked: number;
 }
 
 /** The result of a search. */
@@ -40,7 +40,7 @@ export type HistorySearchResult =
   | {
       readonly kind: "found";
       readonly operations: readonly Operation[];
-      readonly looked: number;
+      readonly checked: number;
       /** The check results for the satisfied model and the violated one. */
       readonly holds: LevelResult;
       readonly broken: LevelResult;
@@ -48,9 +48,9 @@ export type HistorySearchResult =
   /** The first model implies the second, so no such history exists. */
   | { readonly kind: "implied" }
   /** No history up to the maximum size matches. */
-  | { readonly kind: "none"; readonly operations: number; readonly looked: number }
+  | { readonly kind: "none"; readonly operations: number; readonly checked: number }
   /** The search reached a limit or was stopped before it finished. */
-  | { readonly kind: "stopped"; readonly operations: number; readonly looked: number };
+  | { readonly kind: "stopped"; readonly operations: number; readonly checked: number };
 
 const DEFAULT_MAX_OPERATIONS = 6;
 const DEFAULT_MAX_HISTORIES = 2_000_000;
@@ -72,20 +72,20 @@ export function findHistory(
   if (holds === broken || weakerThan(levels, holds).includes(broken)) return { kind: "implied" };
   const maxOperations = options.maxOperations ?? DEFAULT_MAX_OPERATIONS;
   const maxHistories = options.maxHistories ?? DEFAULT_MAX_HISTORIES;
-  let looked = 0;
+  let checked = 0;
   for (let size = 1; size <= maxOperations; size++) {
     for (const operations of historiesOf(size, { family, holds, broken })) {
-      looked++;
-      if (looked % POLL_INTERVAL === 0) {
-        options.onProgress?.({ operations: size, looked });
-        if (looked >= maxHistories || options.shouldStop?.() === true)
-          return { kind: "stopped", operations: size, looked };
+      checked++;
+      if (checked % POLL_INTERVAL === 0) {
+        options.onProgress?.({ operations: size, checked });
+        if (checked >= maxHistories || options.shouldStop?.() === true)
+          return { kind: "stopped", operations: size, checked };
       }
       const found = checkCandidate(operations, { family, holds, broken });
-      if (found !== undefined) return { kind: "found", ...found, looked };
+      if (found !== undefined) return { kind: "found", ...found, checked };
     }
   }
-  return { kind: "none", operations: maxOperations, looked };
+  return { kind: "none", operations: maxOperations, checked };
 }
 
 function* historiesOf(
@@ -100,8 +100,8 @@ function* historiesOf(
     }
     return;
   }
-  const looksAtClock = [holds, broken].includes("linearizable");
-  for (const shape of shapesOf(size, looksAtClock)) {
+  const needsInterleavings = [holds, broken].includes("linearizable");
+  for (const shape of shapesOf(size, needsInterleavings)) {
     const timed = toCausalOrder(shape);
     if (timed !== undefined) yield toOperations(timed);
   }

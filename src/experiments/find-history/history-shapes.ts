@@ -22,8 +22,8 @@ const MAX_PROCESSES = 3;
  *
  * Omits histories that have no read or that read an unwritten value, because all models give them the same verdict.
  */
-export function* shapesOf(size: number, byClock: boolean): Generator<Shape> {
-  for (const skeleton of skeletonsOf(size, byClock)) yield* withReadValues(skeleton);
+export function* shapesOf(size: number, usesRealTime: boolean): Generator<Shape> {
+  for (const skeleton of skeletonsOf(size, usesRealTime)) yield* withReadValues(skeleton);
 }
 
 interface Slot {
@@ -35,20 +35,20 @@ interface Slot {
 /** Enumerates the processes, operations and keys, without read results. */
 function* skeletonsOf(
   size: number,
-  byClock: boolean,
-  before: readonly Slot[] = [],
+  usesRealTime: boolean,
+  prefix: readonly Slot[] = [],
 ): Generator<readonly Slot[]> {
-  if (before.length === size) {
-    if (before.some(({ f }) => f === "read")) yield before;
+  if (prefix.length === size) {
+    if (prefix.some(({ f }) => f === "read")) yield prefix;
     return;
   }
-  const last = before.at(-1)?.process ?? 0;
-  const used = before.reduce((highest, { process }) => Math.max(highest, process), -1);
-  const keys = before.some(({ key }) => key === KEYS[1]) ? 2 : before.length === 0 ? 0 : 1;
-  for (let process = byClock ? 0 : last; process <= Math.min(used + 1, MAX_PROCESSES - 1); process++) {
+  const last = prefix.at(-1)?.process ?? 0;
+  const used = prefix.reduce((highest, { process }) => Math.max(highest, process), -1);
+  const keys = prefix.some(({ key }) => key === KEYS[1]) ? 2 : prefix.length === 0 ? 0 : 1;
+  for (let process = usesRealTime ? 0 : last; process <= Math.min(used + 1, MAX_PROCESSES - 1); process++) {
     for (const key of KEYS.slice(0, keys + 1)) {
-      yield* skeletonsOf(size, byClock, [...before, { process, f: "write", key }]);
-      yield* skeletonsOf(size, byClock, [...before, { process, f: "read", key }]);
+      yield* skeletonsOf(size, usesRealTime, [...prefix, { process, f: "write", key }]);
+      yield* skeletonsOf(size, usesRealTime, [...prefix, { process, f: "read", key }]);
     }
   }
 }
@@ -72,14 +72,14 @@ function writtenTo(slots: readonly Slot[], values: readonly (number | null)[], k
 function* fill(
   slots: readonly Slot[],
   choices: readonly (readonly (number | null)[])[],
-  before: readonly Step[],
+  prefix: readonly Step[],
 ): Generator<Shape> {
-  const index = before.length;
+  const index = prefix.length;
   if (index === slots.length) {
-    yield before;
+    yield prefix;
     return;
   }
-  for (const value of choices[index]!) yield* fill(slots, choices, [...before, { ...slots[index]!, value }]);
+  for (const value of choices[index]!) yield* fill(slots, choices, [...prefix, { ...slots[index]!, value }]);
 }
 
 /**
@@ -88,13 +88,13 @@ function* fill(
  */
 export function toCausalOrder(shape: Shape): Shape | undefined {
   const waiting = shape.slice();
-  const timed: Step[] = [];
+  const ordered: Step[] = [];
   while (waiting.length > 0) {
-    const next = waiting.findIndex((step, index) => isReady(step, waiting.slice(0, index), timed));
+    const next = waiting.findIndex((step, index) => isReady(step, waiting.slice(0, index), ordered));
     if (next < 0) return undefined;
-    timed.push(...waiting.splice(next, 1));
+    ordered.push(...waiting.splice(next, 1));
   }
-  return timed;
+  return ordered;
 }
 
 /** Returns whether the earlier operations of the step's process and the write that it reads from have completed. */

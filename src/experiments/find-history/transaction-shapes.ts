@@ -31,17 +31,17 @@ export function* transactionShapesOf(size: number): Generator<TransactionShape> 
 }
 
 /** Extends `prefix` with `transactions` more transactions that have `remainingSteps` steps in total. */
-function* skeletonsOf(left: number, transactions: number, before: Skeleton): Generator<Skeleton> {
+function* skeletonsOf(remainingSteps: number, transactions: number, prefix: Skeleton): Generator<Skeleton> {
   if (transactions === 0) {
-    if (left === 0 && before.some(({ steps }) => steps.some(([f]) => f === "r"))) yield before;
+    if (remainingSteps === 0 && prefix.some(({ steps }) => steps.some(([f]) => f === "r"))) yield prefix;
     return;
   }
-  for (const steps of transactionsOf(left - transactions + 1)) {
-    if (before.length === 0 && steps[0]![1] !== KEYS[0]) continue;
-    const last = before.at(-1)?.process ?? -1;
+  for (const steps of transactionsOf(remainingSteps - transactions + 1)) {
+    if (prefix.length === 0 && steps[0]![1] !== KEYS[0]) continue;
+    const last = prefix.at(-1)?.process ?? -1;
     const processes = last < 0 ? [0] : [last + 1, last];
     for (const process of processes)
-      yield* skeletonsOf(left - steps.length, transactions - 1, [...before, { process, steps }]);
+      yield* skeletonsOf(remainingSteps - steps.length, transactions - 1, [...prefix, { process, steps }]);
   }
 }
 

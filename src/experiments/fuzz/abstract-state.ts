@@ -15,17 +15,17 @@ const MAX_SESSION_REQUESTS = 1_000_000;
  */
 export function abstractState({ nodes, network }: Cluster): string {
   const replicas = nodes.filter(({ isReplica }) => isReplica);
-  const seen = replicas.map(({ status, state, program }) => {
+  const summaries = replicas.map(({ status, state, program }) => {
     if (status === "down" || state === undefined) return { status, role: "", term: 0, length: 0, last: 0 };
     const { role, term } = program.replication?.roleOf?.(state) ?? { role: "", term: 0 };
     const log = program.store?.log?.(state) ?? [];
     const { session, id } = log.at(-1) ?? { session: 0, id: 0 };
     return { status, role, term, length: log.length, last: session * MAX_SESSION_REQUESTS + id };
   });
-  const terms = ranksOf(seen.map(({ term }) => term));
-  const lengths = ranksOf(seen.map(({ length }) => length));
-  const entries = ranksOf(seen.map(({ last }) => last));
-  const texts = seen.map(
+  const terms = ranksOf(summaries.map(({ term }) => term));
+  const lengths = ranksOf(summaries.map(({ length }) => length));
+  const entries = ranksOf(summaries.map(({ last }) => last));
+  const texts = summaries.map(
     ({ status, role, term, length, last }) =>
       `${status} ${role} ${terms.indexOf(term)} ${lengths.indexOf(length)} ${entries.indexOf(last)}`,
   );

@@ -28,8 +28,8 @@ export class BranchPoints {
   readonly #untilUs: number;
   readonly #points = new Map<string, BranchPoint | undefined>();
 
-  constructor(activeUs: number) {
-    this.#untilUs = activeUs - END_MARGIN_US;
+  constructor(faultPeriodUs: number) {
+    this.#untilUs = faultPeriodUs - END_MARGIN_US;
   }
 
   get states(): readonly string[] {
@@ -52,8 +52,8 @@ export class BranchPoints {
     const points = Array.from(this.#points.values()).filter((point) => point !== undefined);
     if (points.length === 0) return undefined;
     const minVisits = points.reduce((lowest, { visits }) => Math.min(lowest, visits), Infinity);
-    const moment = rng.pick(points.filter(({ visits }) => visits === minVisits));
-    moment.visits++;
-    return moment;
+    const chosen = rng.pick(points.filter(({ visits }) => visits === minVisits));
+    chosen.visits++;
+    return chosen;
   }
 }

@@ -18,7 +18,7 @@ export interface CampaignJob {
   readonly index: number;
   readonly seed: string;
   readonly trials: number;
-  readonly subject: FuzzTarget;
+  readonly target: FuzzTarget;
 }
 
 export interface CampaignResult {
@@ -26,8 +26,8 @@ export interface CampaignResult {
   readonly runs: number;
   readonly events: number;
   /** The first violation of each property. */
-  readonly finds: readonly FuzzFinding[];
-  readonly tried: FuzzCoverage;
+  readonly findings: readonly FuzzFinding[];
+  readonly coverage: FuzzCoverage;
   /** The coarse cluster states reached (see `abstractState`). */
   readonly states: readonly string[];
   /** The pairs of fault kind and message type that coincided in the first trial, such as `crash × AppendEntries`. */
@@ -61,47 +61,48 @@ export interface FuzzFinding extends PropertyViolation {
 }
 
 export function runCampaign(
-  { index, seed, trials, subject: whole }: CampaignJob,
+  { index, seed, trials, target: fullTarget }: CampaignJob,
   runner: TrialRunner,
 ): CampaignResult {
   const random = new FuzzRandom(seed, `campaign ${index}`);
-  const subject = random.chance(0.5) ? { ...whole, ...whole.smaller } : whole;
-  const campaign = drawCampaign(subject, kindsFor(subject.replicas.length), random);
-  const isReactive = subject.replicas.length > 1 && random.chance(REACTIVE_FRACTION);
-  const branchPoints = new BranchPoints(campaign.activeUs);
+  const target = random.chance(0.5) ? { ...fullTarget, ...fullTarget.smaller } : fullTarget;
+  const campaign = drawCampaign(target, kindsFor(target.replicas.length), random);
+  const isReactive = target.replicas.length > 1 && random.chance(REACTIVE_FRACTION);
+  const branchPoints = new BranchPoints(campaign.faultPeriodUs);
   const states = new Set<string>();
-  const finds = new Map<string, FuzzFinding>();
+  const findings = new Map<string, FuzzFinding>();
   let events = 0;
-  let tried = EMPTY_COVERAGE;
+  let coverage = EMPTY_COVERAGE;
   let coincidences: readonly string[] = [];
   let trial = 0;
-  while (trial < trials && finds.size === 0) {
+  while (trial < trials && findings.size === 0) {
     trial++;
-    const context = { subject, campaign, trial, random, runner };
-    const rare = !isReactive && trial > trials * FROM_START_FRACTION ? branchPoints.pick(random) : undefined;
+    const context = { target, campaign, trial, random, runner };
+    const branchPoint =
+      !isReactive && trial > trials * FROM_START_FRACTION ? branchPoints.pick(random) : undefined;
     const { data, run } = isReactive
       ? runReactiveTrial(context, states)
-      : runPlannedTrial(context, branchPoints, rare);
+      : runPlannedTrial(context, branchPoints, branchPoint);
     if (run === undefined) throw new Error(`a trial is not a valid scenario: ${JSON.stringify(data)}`);
-    events += run.result.events - (rare?.checkpoint.events ?? 0);
-    tried = mergeCoverage(tried, trialCoverage(run));
+    events += run.result.events - (branchPoint?.checkpoint.events ?? 0);
+    coverage = mergeCoverage(coverage, trialCoverage(run));
     if (trial === 1) coincidences = faultMessagePairs(run.cluster);
-    for (const broken of trialViolations(run)) {
-      if (finds.has(broken.property)) continue;
-      const { property } = broken;
+    for (const violation of trialViolations(run)) {
+      if (findings.has(violation.property)) continue;
+      const { property } = violation;
       const confirmed = property === PROGRESS ? confirmStuck(data, runner) : data;
       if (confirmed === undefined) continue;
       const saved = expectViolation(confirmed, property);
-      finds.set(property, property === PROGRESS ? stuckFinding(saved) : { ...broken, data: saved });
+      findings.set(property, property === PROGRESS ? stuckFinding(saved) : { ...violation, data: saved });
     }
   }
   for (const state of branchPoints.states) states.add(state);
-  const found = Array.from(finds.values());
-  return { index, runs: trial, events, finds: found, tried, states: Array.from(states), coincidences };
+  const found = Array.from(findings.values());
+  return { index, runs: trial, events, findings: found, coverage, states: Array.from(states), coincidences };
 }
 
 interface TrialContext {
-  readonly subject: FuzzTarget;
+  readonly target: FuzzTarget;
   readonly campaign: Campaign;
   readonly trial: number;
   readonly random: FuzzRandom;
@@ -115,38 +116,38 @@ interface Attempt {
 
 /** Runs a trial whose faults are generated in advance, either from the start or from a branch point. */
 function runPlannedTrial(
-  { subject, campaign, trial, random, runner }: TrialContext,
+  { target, campaign, trial, random, runner }: TrialContext,
   branchPoints: BranchPoints,
-  rare?: BranchPoint,
+  branchPoint?: BranchPoint,
 ): Attempt {
   const data =
-    rare === undefined
-      ? drawTrial(subject, campaign, trial, random)
-      : branchTrial(rare.data, rare.atUs, subject, campaign, random);
+    branchPoint === undefined
+      ? drawTrial(target, campaign, trial, random)
+      : branchTrial(branchPoint.data, branchPoint.atUs, target, campaign, random);
   const run = runner.run(data, {
     isTraced: trial === 1,
-    onLook: (cluster) => branchPoints.observe(cluster, data),
-    ...(rare === undefined ? {} : { from: rare.checkpoint }),
+    onObserve: (cluster) => branchPoints.observe(cluster, data),
+    ...(branchPoint === undefined ? {} : { from: branchPoint.checkpoint }),
   });
   return { data, run };
 }
 
 /** Runs a trial that injects faults in reaction to state changes. */
 export function runReactiveTrial(
-  { subject, campaign, trial, random, runner }: TrialContext,
+  { target, campaign, trial, random, runner }: TrialContext,
   states: Set<string>,
 ): Attempt {
   const data = drawTrial(
-    subject,
-    { ...campaign, trouble: { ...campaign.trouble, kinds: [] } },
+    target,
+    { ...campaign, faultProfile: { ...campaign.faultProfile, kinds: [] } },
     trial,
     random,
   );
-  const nemesis = new ReactiveNemesis(subject, campaign, states, random);
+  const nemesis = new ReactiveNemesis(target, campaign, states, random);
   const run = runner.run(data, {
     isTraced: trial === 1,
-    onLook: (cluster) => nemesis.observe(cluster),
-    lookEvery: REACTIVE_OBSERVE_INTERVAL,
+    onObserve: (cluster) => nemesis.observe(cluster),
+    observeInterval: REACTIVE_OBSERVE_INTERVAL,
   });
   return { data: { ...data, faults: nemesis.faults }, run };
 }

@@ -43,14 +43,14 @@ export interface FaultProfile {
   readonly kinds: readonly FaultKind[];
   readonly count: number;
   /** Maximum duration of a fault. */
-  readonly longestUs: number;
+  readonly maxDurationUs: number;
 }
 
 interface FaultContext {
   readonly replicas: readonly string[];
   readonly hasLeader: boolean;
   /** Whether the first fault starts immediately. */
-  readonly isUrgent?: boolean;
+  readonly startsImmediately?: boolean;
   /**
    * Times at which messages are likely to be in flight, in microseconds. Half of the faults start shortly after one of
    * these times.
@@ -60,7 +60,7 @@ interface FaultContext {
 
 /** Generates faults in time order. Each starts at or after `fromUs` and ends by `untilUs`. */
 export function drawFaults(
-  { kinds, count, longestUs }: FaultProfile,
+  { kinds, count, maxDurationUs }: FaultProfile,
   context: FaultContext,
   fromUs: number,
   untilUs: number,
@@ -69,10 +69,10 @@ export function drawFaults(
   if (kinds.length === 0) return [];
   const instants = context.instants.filter((us) => us >= fromUs);
   const planned = Array.from({ length: count }, (_, index) => {
-    const isNow = index === 0 && context.isUrgent === true;
+    const isNow = index === 0 && context.startsImmediately === true;
     const atUs = isNow ? fromUs : Math.min(untilUs - 1_000, drawTimeUs(instants, fromUs, untilUs, rng));
     // Later faults may start near the start or end of this one.
-    const forUs = Math.min(rng.lengthUs(5_000, longestUs), untilUs - atUs);
+    const forUs = Math.min(rng.durationUs(5_000, maxDurationUs), untilUs - atUs);
     instants.push(atUs, atUs + forUs);
     return { atUs, forUs, faults: drawFault(rng.pick(kinds), context, rng) };
   });

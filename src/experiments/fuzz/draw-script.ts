@@ -16,7 +16,7 @@ export interface Traffic {
  */
 type DrawOperation = (workload: FuzzWorkload, key: string, fresh: number, random: FuzzRandom) => RawScenario;
 
-const register: DrawOperation = ({ mix = { read: 50, write: 40, cas: 10 } }, key, fresh, rng) => {
+const register: DrawOperation = ({ mix = { read: 50, write: 40, cas: 10 } }, key, uniqueValue, rng) => {
   const weights: Record<string, number> = {
     ...mix,
     cas: (mix["cas"] ?? 0) + (mix["update"] ?? 0),
@@ -26,36 +26,36 @@ const register: DrawOperation = ({ mix = { read: 50, write: 40, cas: 10 } }, key
     case "read":
       return { read: key };
     case "cas":
-      return { cas: [key, rng.between(1, fresh), fresh] };
+      return { cas: [key, rng.between(1, uniqueValue), uniqueValue] };
     case "delete":
       return { delete: key };
     default:
-      return { write: [key, fresh] };
+      return { write: [key, uniqueValue] };
   }
 };
 
 const generators: Readonly<Record<string, DrawOperation>> = {
   "key-value": register,
-  "write-then-read": ({ kind, kept, keys }, key, fresh, rng) =>
-    register({ kind, kept, keys, mix: { read: 50, write: 50 } }, key, fresh, rng),
+  "write-then-read": ({ kind, preserved, keys }, key, uniqueValue, rng) =>
+    register({ kind, preserved, keys, mix: { read: 50, write: 50 } }, key, uniqueValue, rng),
   counter: (_, key, _fresh, rng) => (rng.chance(0.3) ? { read: key } : { add: [key, rng.between(1, 3)] }),
-  set: (_, key, fresh, rng) =>
+  set: (_, key, uniqueValue, rng) =>
     rng.chance(0.3)
       ? { read: key }
       : rng.chance(0.6)
         ? { add: [key, rng.between(1, 3)] }
-        : { remove: [key, rng.between(1, Math.min(3, fresh))] },
-  text: (_, key, fresh, rng) =>
+        : { remove: [key, rng.between(1, Math.min(3, uniqueValue))] },
+  text: (_, key, uniqueValue, rng) =>
     rng.chance(0.3)
       ? { read: key }
       : rng.chance(0.7)
-        ? { insert: [key, rng.below(4), String.fromCharCode(97 + (fresh % 26))] }
+        ? { insert: [key, rng.below(4), String.fromCharCode(97 + (uniqueValue % 26))] }
         : { delete: [key, rng.below(4), 1] },
-  transactions: ({ kept, keys }, key, fresh, rng) => ({
+  transactions: ({ preserved, keys }, key, uniqueValue, rng) => ({
     txn: Array.from({ length: rng.between(1, 5) }, (_, index) => {
       const other = rng.chance(0.5) ? key : rng.pick(keys);
-      const write = kept["style"] === "rw-register" ? "w" : "append";
-      return rng.chance(0.5) ? ["r", other] : [write, other, fresh + index];
+      const write = preserved["style"] === "rw-register" ? "w" : "append";
+      return rng.chance(0.5) ? ["r", other] : [write, other, uniqueValue + index];
     }),
   }),
 };
@@ -78,7 +78,7 @@ export function drawScript(
   const script: { atUs: number; entry: RawScenario }[] = [];
   let atUs = 0;
   for (let index = 0; index < operations; index++) {
-    if (!rng.chance(SIMULTANEOUS_FRACTION)) atUs += rng.lengthUs(1_000, gapUs);
+    if (!rng.chance(SIMULTANEOUS_FRACTION)) atUs += rng.durationUs(1_000, gapUs);
     if (atUs > untilUs) break;
     const client = `c${rng.between(1, clients)}`;
     const action = draw({ ...workload, keys }, rng.pick(keys), 1 + index * step, rng);
@@ -88,7 +88,7 @@ export function drawScript(
 }
 
 /** Returns an update whose success shows that the system has recovered. */
-export function probeOperation({ kind, kept }: FuzzWorkload): RawScenario {
+export function probeOperation({ kind, preserved }: FuzzWorkload): RawScenario {
   const value = 1_000_000;
   switch (kind) {
     case "counter":
@@ -97,7 +97,7 @@ export function probeOperation({ kind, kept }: FuzzWorkload): RawScenario {
     case "text":
       return { insert: ["x", 0, "z"] };
     case "transactions":
-      return { txn: [[kept["style"] === "rw-register" ? "w" : "append", "x", value]] };
+      return { txn: [[preserved["style"] === "rw-register" ? "w" : "append", "x", value]] };
     default:
       return { write: ["x", value] };
   }

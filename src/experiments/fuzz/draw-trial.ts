@@ -13,8 +13,8 @@ import { highestClientIn, type RawScenario, type FuzzTarget } from "./fuzz-targe
  */
 export interface Campaign {
   readonly traffic: Traffic;
-  readonly trouble: FaultProfile;
-  readonly activeUs: number;
+  readonly faultProfile: FaultProfile;
+  readonly faultPeriodUs: number;
   /** Whether each client is pinned to one replica. Otherwise the scenario's setting applies. */
   readonly isPinned: boolean;
   readonly settings: readonly (readonly [path: string, value: unknown])[];
@@ -28,14 +28,14 @@ const RECOVERY_US = 700_000;
 const PROBE_WAIT_US = 1_050_000;
 
 export function drawCampaign(
-  { activeUs, params }: FuzzTarget,
+  { faultPeriodUs, params }: FuzzTarget,
   kinds: readonly FaultKind[],
   rng: FuzzRandom,
 ): Campaign {
-  const spanUs = rng.logUniformUs(activeUs / 4, activeUs);
+  const spanUs = rng.logUniformUs(faultPeriodUs / 4, faultPeriodUs);
   const operations = rng.between(3, 40);
   return {
-    activeUs: spanUs,
+    faultPeriodUs: spanUs,
     traffic: {
       clients: rng.between(1, 4),
       operations,
@@ -43,10 +43,10 @@ export function drawCampaign(
       // Either concentrate the operations at the start, or spread them over the fault period.
       gapUs: rng.chance(0.5) ? rng.logUniformUs(2_000, spanUs / 4) : roundToMs((2 * spanUs) / operations),
     },
-    trouble: {
+    faultProfile: {
       kinds: rng.chance(0.1) ? [] : rng.subset(kinds),
       count: rng.logUniformUs(1_000, 24_000) / 1_000,
-      longestUs: rng.lengthUs(20_000, spanUs),
+      maxDurationUs: rng.durationUs(20_000, spanUs),
     },
     isPinned: rng.chance(0.5),
     settings: params.filter(() => rng.chance(0.5)).map(({ path, values }) => [path, rng.pick(values)]),
@@ -58,22 +58,22 @@ export function drawCampaign(
  * recovered.
  */
 export function drawTrial(
-  subject: FuzzTarget,
+  fuzzTarget: FuzzTarget,
   campaign: Campaign,
   seed: number,
   rng: FuzzRandom,
 ): RawScenario {
-  const { activeUs, trouble, settings } = campaign;
-  const workload = drawWorkload(subject, campaign, rng);
-  const context = { ...subject, instants: workload?.instants ?? [] };
+  const { faultPeriodUs, faultProfile, settings } = campaign;
+  const workload = drawWorkload(fuzzTarget, campaign, rng);
+  const context = { ...fuzzTarget, instants: workload?.instants ?? [] };
   const data = {
-    ...subject.kept,
+    ...fuzzTarget.preserved,
     title: "A trial",
     ...(workload === undefined ? {} : { workload: workload.data }),
-    faults: drawFaults(trouble, context, 0, activeUs, rng),
-    run: { until: formatDuration(activeUs + RECOVERY_US + PROBE_WAIT_US) },
+    faults: drawFaults(faultProfile, context, 0, faultPeriodUs, rng),
+    run: { until: formatDuration(faultPeriodUs + RECOVERY_US + PROBE_WAIT_US) },
     seed,
-    checks: subject.demanded,
+    checks: fuzzTarget.requiredChecks,
     ...(workload === undefined
       ? {}
       : { claims: [{ description: PROGRESS_CLAIM, expect: progressBy(workload.last) }] }),
@@ -89,15 +89,15 @@ export function branchTrial(
   data: RawScenario,
   atUs: number,
   { replicas, hasLeader }: FuzzTarget,
-  { trouble, activeUs }: Campaign,
+  { faultProfile, faultPeriodUs }: Campaign,
   rng: FuzzRandom,
 ): RawScenario {
   const before = (data["faults"] as readonly RawScenario[]).filter((fault) => timeOf(fault) <= atUs);
   const fromUs = 1_000 * Math.floor(atUs / 1_000 + 1);
   const { script = [] } = (data["workload"] ?? {}) as { readonly script?: readonly RawScenario[] };
   const instants = [fromUs, ...script.map(timeOf)];
-  const context = { replicas, hasLeader, instants, isUrgent: rng.chance(0.7) };
-  return { ...data, faults: [...before, ...drawFaults(trouble, context, fromUs, activeUs, rng)] };
+  const context = { replicas, hasLeader, instants, startsImmediately: rng.chance(0.7) };
+  return { ...data, faults: [...before, ...drawFaults(faultProfile, context, fromUs, faultPeriodUs, rng)] };
 }
 
 function timeOf({ at }: RawScenario): number {
@@ -107,24 +107,24 @@ function timeOf({ at }: RawScenario): number {
 }
 
 function drawWorkload(
-  { workload, replicas, kept }: FuzzTarget,
-  { traffic, activeUs, isPinned }: Campaign,
+  { workload, replicas, preserved }: FuzzTarget,
+  { traffic, faultPeriodUs, isPinned }: Campaign,
   rng: FuzzRandom,
 ): { data: RawScenario; instants: readonly number[]; last: string } | undefined {
   if (workload === undefined) return undefined;
   const { clients } = traffic;
-  const script = drawScript(workload, traffic, activeUs, rng);
+  const script = drawScript(workload, traffic, faultPeriodUs, rng);
   // Create every client that the scenario's settings refer to by name, plus one for the liveness probe.
-  const total = Math.max(clients, highestClientIn(kept)) + 1;
+  const total = Math.max(clients, highestClientIn(preserved)) + 1;
   const last = `c${total}`;
-  const end = { at: formatDuration(activeUs + RECOVERY_US), client: last, ...probeOperation(workload) };
+  const end = { at: formatDuration(faultPeriodUs + RECOVERY_US), client: last, ...probeOperation(workload) };
   const pinnedTargets = Array.from({ length: clients }, (_, index) => [
     `c${index + 1}`,
     { target: rng.pick(replicas) },
   ]);
   return {
     data: {
-      ...workload.kept,
+      ...workload.preserved,
       clients: total,
       script: [...script.map(({ entry }) => entry), end],
       ...(isPinned ? { overrides: Object.fromEntries(pinnedTargets) as RawScenario } : {}),

@@ -6,22 +6,22 @@ export type RawScenario = Readonly<Record<string, unknown>>;
 /** The fuzzer's view of the scenario under test, as plain data. */
 export interface FuzzTarget {
   /** The scenario sections that every generated run preserves, such as `cluster` and `network`. */
-  readonly kept: RawScenario;
+  readonly preserved: RawScenario;
   readonly replicas: readonly string[];
   /**
    * The same system with three replicas, if the scenario has more and stays valid with three. A smaller cluster needs
    * fewer faults to expose a bug.
    */
-  readonly smaller?: Pick<FuzzTarget, "kept" | "replicas">;
+  readonly smaller?: Pick<FuzzTarget, "preserved" | "replicas">;
   /** Whether a fault can target `leader`. */
   readonly hasLeader: boolean;
   readonly workload: FuzzWorkload | undefined;
   /** Checks that must pass in every trial. */
-  readonly demanded: readonly string[];
+  readonly requiredChecks: readonly string[];
   /** Checks of the scenario that the fuzzer skips, each with the reason. */
   readonly skippedChecks: readonly (readonly [name: string, why: string])[];
   /** Length of the period in which faults can occur. */
-  readonly activeUs: number;
+  readonly faultPeriodUs: number;
   readonly params: readonly VariedParam[];
 }
 
@@ -29,7 +29,7 @@ export interface FuzzTarget {
 export interface FuzzWorkload {
   readonly kind: string;
   /** The client settings that trials preserve, as written. */
-  readonly kept: RawScenario;
+  readonly preserved: RawScenario;
   /** Operation weights, if the scenario specifies them. */
   readonly mix: Readonly<Record<string, number>> | undefined;
   readonly keys: readonly string[];
@@ -85,24 +85,24 @@ function reserve(paths: readonly string[], reason: string): Record<string, strin
   return Object.fromEntries(paths.map((path) => [path, reason]));
 }
 
-const MAX_ACTIVE_US = 10_000_000;
-const MIN_ACTIVE_US = 500_000;
+const MAX_FAULT_PERIOD_US = 10_000_000;
+const MIN_FAULT_PERIOD_US = 500_000;
 
 export function fuzzTargetOf(scenario: Scenario): FuzzTarget {
   const data = dataOf(scenario.text);
   const { checks, untilUs } = scenario;
   const skippedChecks = findSkippedChecks(scenario);
-  const kept = pickKeys(data, PRESERVED_SECTIONS);
+  const preserved = pickKeys(data, PRESERVED_SECTIONS);
   const workload = workloadOf(scenario, data);
   return {
-    kept,
-    ...smallerOf(scenario, kept, workload),
+    preserved,
+    ...smallerOf(scenario, preserved, workload),
     replicas: scenario.replicas,
     hasLeader: storeCapabilities(scenario).hasRoles,
     workload,
-    demanded: checks.filter((name) => !skippedChecks.some(([one]) => one === name)),
+    requiredChecks: checks.filter((name) => !skippedChecks.some(([one]) => one === name)),
     skippedChecks,
-    activeUs: Math.min(MAX_ACTIVE_US, Math.max(MIN_ACTIVE_US, untilUs)),
+    faultPeriodUs: Math.min(MAX_FAULT_PERIOD_US, Math.max(MIN_FAULT_PERIOD_US, untilUs)),
     params: variedParams(scenario),
   };
 }
@@ -111,7 +111,7 @@ const SMALL_CLUSTER_SIZE = 3;
 
 function smallerOf(
   { replicas, document }: Scenario,
-  kept: RawScenario,
+  preserved: RawScenario,
   workload: FuzzWorkload | undefined,
 ): Pick<FuzzTarget, "smaller"> {
   if (
@@ -120,13 +120,15 @@ function smallerOf(
     replicas.length <= SMALL_CLUSTER_SIZE
   )
     return {};
-  const cluster = { ...(kept["cluster"] as RawScenario), nodes: SMALL_CLUSTER_SIZE };
+  const cluster = { ...(preserved["cluster"] as RawScenario), nodes: SMALL_CLUSTER_SIZE };
   // Validate with the clients included, because they may name a removed replica as their target.
-  const clients = workload && { workload: { ...workload.kept, clients: Math.max(1, highestClientIn(kept)) } };
-  const data = { ...kept, ...clients, title: "T", cluster, run: { until: "1s" } };
+  const clients = workload && {
+    workload: { ...workload.preserved, clients: Math.max(1, highestClientIn(preserved)) },
+  };
+  const data = { ...preserved, ...clients, title: "T", cluster, run: { until: "1s" } };
   const isAllowed = parseScenario("", "smaller.yaml", { data }).ok;
   return isAllowed
-    ? { smaller: { kept: { ...kept, cluster }, replicas: replicas.slice(0, SMALL_CLUSTER_SIZE) } }
+    ? { smaller: { preserved: { ...preserved, cluster }, replicas: replicas.slice(0, SMALL_CLUSTER_SIZE) } }
     : {};
 }
 
@@ -134,8 +136,8 @@ function smallerOf(
  * Returns the highest client number that these sections refer to, such as 7 for a link from `c7`, or 0 if there is
  * none.
  */
-export function highestClientIn(kept: RawScenario): number {
-  const names = JSON.stringify(kept).matchAll(/"c(\d+)"/g);
+export function highestClientIn(preserved: RawScenario): number {
+  const names = JSON.stringify(preserved).matchAll(/"c(\d+)"/g);
   return Array.from(names).reduce((highest, [, number]) => Math.max(highest, Number(number)), 0);
 }
 
@@ -159,8 +161,8 @@ function workloadOf(scenario: Scenario, data: RawScenario): FuzzWorkload | undef
   const written = data["workload"] as RawScenario;
   return {
     kind: document.workload.kind ?? "key-value",
-    kept: {
-      ...(storeCapabilities(scenario).takesTokens ? { session: "token" } : {}),
+    preserved: {
+      ...(storeCapabilities(scenario).supportsSessionTokens ? { session: "token" } : {}),
       ...omitKeys(written, DRAWN_BY_TRIALS),
     },
     mix: written["mix"] as FuzzWorkload["mix"],

@@ -8,7 +8,7 @@ import type { FuzzTarget } from "./fuzz-target.ts";
 import { mergeCoverage, EMPTY_COVERAGE, type FuzzCoverage } from "./coverage.ts";
 
 export interface FuzzPlan {
-  readonly subject: FuzzTarget;
+  readonly target: FuzzTarget;
   readonly seed: string;
   /** Maximum number of runs. Default: unlimited. */
   readonly runs?: number;
@@ -55,16 +55,16 @@ const MAX_SHRINK_RUNS = 2_000;
 export class Fuzzer implements Experiment<FuzzJob, FuzzJobResult> {
   readonly isPipelined = true;
   readonly #plan: FuzzPlan;
-  readonly #early = new Map<number, CampaignResult>();
+  readonly #outOfOrder = new Map<number, CampaignResult>();
   /** Violations waiting to be shrunk. The first is in progress if `#isShrinking` is set. */
-  readonly #finds: FuzzFinding[] = [];
+  readonly #findings: FuzzFinding[] = [];
   readonly #failures: Failure[] = [];
-  #isReducing = false;
+  #isShrinking = false;
   #started = 0;
   #taken = 0;
   #runs = 0;
   #events = 0;
-  #tried = EMPTY_COVERAGE;
+  #coverage = EMPTY_COVERAGE;
   readonly #coincidences = new Set<string>();
   readonly #states = new Set<string>();
   /** The cumulative numbers of runs and of distinct states after each campaign. */
@@ -80,15 +80,15 @@ export class Fuzzer implements Experiment<FuzzJob, FuzzJobResult> {
 
   /** Returns one job, or none if the search is finished or must wait for a result. */
   next(): FuzzJob[] {
-    const { seed, subject, runs = Infinity } = this.#plan;
-    const [find] = this.#finds;
-    if (find !== undefined && !this.#isReducing) {
-      this.#isReducing = true;
-      return [{ reduce: { find, demanded: subject.demanded, tries: MAX_SHRINK_RUNS } }];
+    const { seed, target, runs = Infinity } = this.#plan;
+    const [finding] = this.#findings;
+    if (finding !== undefined && !this.#isShrinking) {
+      this.#isShrinking = true;
+      return [{ reduce: { finding, requiredChecks: target.requiredChecks, maxRuns: MAX_SHRINK_RUNS } }];
     }
     const trials = Math.min(TRIALS_PER_CAMPAIGN, runs - this.#started * TRIALS_PER_CAMPAIGN);
     if (trials <= 0 || this.#hasEnough()) return [];
-    return [{ campaign: { index: this.#started++, seed, trials, subject } }];
+    return [{ campaign: { index: this.#started++, seed, trials, target } }];
   }
 
   take(results: readonly FuzzJobResult[]): void {
@@ -98,14 +98,14 @@ export class Fuzzer implements Experiment<FuzzJob, FuzzJobResult> {
   }
 
   result(): FuzzResult {
-    const [unfinished] = this.#finds;
+    const [unfinished] = this.#findings;
     const early = this.#growth[Math.floor((this.#growth.length - 1) * 0.75)]!;
     return {
       runs: this.#runs,
       events: this.#events,
       failures: this.#failures,
       ...(unfinished === undefined ? {} : { unfinished }),
-      coverage: this.#tried,
+      coverage: this.#coverage,
       coincidences: Array.from(this.#coincidences).sort(),
       states: {
         count: this.#states.size,
@@ -116,29 +116,33 @@ export class Fuzzer implements Experiment<FuzzJob, FuzzJobResult> {
   }
 
   #takeCampaign(result: CampaignResult): void {
-    this.#early.set(result.index, result);
-    for (let next = this.#early.get(this.#taken); next !== undefined; next = this.#early.get(this.#taken)) {
-      this.#early.delete(this.#taken++);
+    this.#outOfOrder.set(result.index, result);
+    for (
+      let next = this.#outOfOrder.get(this.#taken);
+      next !== undefined;
+      next = this.#outOfOrder.get(this.#taken)
+    ) {
+      this.#outOfOrder.delete(this.#taken++);
       if (this.#hasEnough()) continue;
       this.#addCoverage(next);
-      this.#finds.push(...next.finds.filter(({ property }) => !this.#isKnown(property)));
+      this.#findings.push(...next.findings.filter(({ property }) => !this.#isKnown(property)));
     }
   }
 
-  #addCoverage({ runs, events, tried, coincidences, states }: CampaignResult): void {
+  #addCoverage({ runs, events, coverage, coincidences, states }: CampaignResult): void {
     this.#runs += runs;
     this.#events += events;
-    this.#tried = mergeCoverage(this.#tried, tried);
+    this.#coverage = mergeCoverage(this.#coverage, coverage);
     for (const pair of coincidences) this.#coincidences.add(pair);
     for (const state of states) this.#states.add(state);
     this.#growth.push({ runs: this.#runs, states: this.#states.size });
   }
 
   #addFailure(failure: Failure): void {
-    this.#isReducing = false;
+    this.#isShrinking = false;
     this.#failures.push(failure);
-    const rest = this.#finds.splice(0).slice(1);
-    this.#finds.push(...rest.filter(({ property }) => !this.#isKnown(property)));
+    const rest = this.#findings.splice(0).slice(1);
+    this.#findings.push(...rest.filter(({ property }) => !this.#isKnown(property)));
   }
 
   /**
@@ -150,17 +154,17 @@ export class Fuzzer implements Experiment<FuzzJob, FuzzJobResult> {
   }
 
   #hasEnough(): boolean {
-    return this.#plan.keepsGoing !== true && this.#failures.length + this.#finds.length > 0;
+    return this.#plan.keepsGoing !== true && this.#failures.length + this.#findings.length > 0;
   }
 }
 
 /** Returns the names of the properties that fuzzing checks, or an error message if there are none. */
 export function propertiesToFuzz({
-  demanded,
+  requiredChecks,
   workload,
   skippedChecks,
 }: FuzzTarget): Result<readonly string[], string> {
-  const properties = [...demanded, ...(workload === undefined ? [] : [PROGRESS])];
+  const properties = [...requiredChecks, ...(workload === undefined ? [] : [PROGRESS])];
   if (properties.length > 0) return ok(properties);
   const skipped = skippedChecks.map(([check, why]) => `${check} is not checked: ${why}`);
   return err(["there is no property to check; list one under `checks`", ...skipped].join("; "));

@@ -21,8 +21,8 @@ export function knownFailure(
   const run = createRun(scenario, { record: "full" });
   run.advance();
   const result = run.result();
-  const [broken] = trialViolations({ result: { ...result, claims: [] }, cluster: run.cluster });
-  if (broken === undefined)
+  const [violation] = trialViolations({ result: { ...result, claims: [] }, cluster: run.cluster });
+  if (violation === undefined)
     return result.claims.some(
       ({ description, verdict }) => description === STUCK_CLAIM && verdict === "valid",
     )
@@ -30,12 +30,12 @@ export function knownFailure(
       : undefined;
   const data = expectViolation(
     { ...withoutLesson(dataOf(scenario.text)), seed: seedValue(scenario.seed) },
-    broken.property,
+    violation.property,
   );
-  onReproduced?.({ ...broken, data });
+  onReproduced?.({ ...violation, data });
   const scripted = asScript(data, run.cluster);
   const reproducing = scripted && findFailingSeed(scripted, runner);
-  return { ...broken, data: reproducing ?? data };
+  return { ...violation, data: reproducing ?? data };
 }
 
 /**

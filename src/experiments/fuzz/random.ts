@@ -49,7 +49,7 @@ export class FuzzRandom {
   }
 
   /** Returns a duration that is log-uniform (usually short) or uniform (usually long), with equal probability. */
-  lengthUs(minUs: number, maxUs: number): number {
+  durationUs(minUs: number, maxUs: number): number {
     if (this.chance(0.5)) return this.logUniformUs(minUs, maxUs);
     return roundToMs(minUs + this.#random() * Math.max(0, maxUs - minUs));
   }

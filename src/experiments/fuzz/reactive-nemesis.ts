@@ -23,7 +23,7 @@ const MAX_DURATION_US = 1_200_000;
  * windows in a row.
  */
 export class ReactiveNemesis {
-  readonly #subject: FuzzTarget;
+  readonly #target: FuzzTarget;
   readonly #untilUs: number;
   readonly #rng: FuzzRandom;
   readonly #kinds: readonly (typeof KINDS)[number][];
@@ -33,14 +33,19 @@ export class ReactiveNemesis {
   #state = "";
 
   /** Adds each coarse cluster state that it observes (see `abstractState`) to `states`. */
-  constructor(subject: FuzzTarget, { trouble, activeUs }: Campaign, states: Set<string>, rng: FuzzRandom) {
+  constructor(
+    target: FuzzTarget,
+    { faultProfile, faultPeriodUs }: Campaign,
+    states: Set<string>,
+    rng: FuzzRandom,
+  ) {
     this.#states = states;
-    this.#subject = subject;
-    this.#untilUs = activeUs;
+    this.#target = target;
+    this.#untilUs = faultPeriodUs;
     this.#rng = rng;
-    const drawn = KINDS.filter((kind) => trouble.kinds.includes(kind));
+    const drawn = KINDS.filter((kind) => faultProfile.kinds.includes(kind));
     this.#kinds = drawn.length > 0 ? drawn : KINDS;
-    this.#maxFaults = 2 + trouble.count;
+    this.#maxFaults = 2 + faultProfile.count;
   }
 
   /** The injected faults, in scenario syntax. */
@@ -62,7 +67,7 @@ export class ReactiveNemesis {
     const maxUs = Math.min(MAX_DURATION_US, this.#untilUs - atUs);
     if (maxUs < MIN_DURATION_US) return;
     const kind = this.#rng.pick(this.#kinds);
-    const { hasLeader, replicas } = this.#subject;
+    const { hasLeader, replicas } = this.#target;
     const node = hasLeader && this.#rng.chance(0.7) ? "leader" : this.#rng.pick(replicas);
     const forUs = this.#rng.logUniformUs(MIN_DURATION_US, maxUs);
     cluster.addFault({ atUs, fault: { do: kind, nodes: [node], forUs } }, this.#faults.length);

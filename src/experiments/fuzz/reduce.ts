@@ -8,11 +8,11 @@ import type { RawScenario } from "./fuzz-target.ts";
 
 /** A failure to shrink, as plain data. */
 export interface ShrinkJob {
-  readonly find: FuzzFinding;
+  readonly finding: FuzzFinding;
   /** All required checks, used to find the other properties that the shrunk scenario violates. */
-  readonly demanded: readonly string[];
+  readonly requiredChecks: readonly string[];
   /** Maximum number of runs. */
-  readonly tries: number;
+  readonly maxRuns: number;
 }
 
 /** A shrunk failure. */
@@ -25,23 +25,25 @@ export interface Failure extends FuzzFinding {
 
 /** Shrinks a failure. `onSmaller` receives each smaller failure as it is found, for callers that may be interrupted. */
 export function reduce(
-  { find, demanded, tries }: ShrinkJob,
+  { finding, requiredChecks, maxRuns }: ShrinkJob,
   runner: TrialRunner,
   onSmaller?: (find: FuzzFinding) => void,
 ): Failure {
-  const { property } = find;
+  const { property } = finding;
   const accepts = property === PROGRESS ? waitsLongEnough : undefined;
-  const { value, isDone } = shrinkScenario(find.data, runner, { tries }, accepts, (data, trial) =>
-    onSmaller?.(property === PROGRESS ? stuckFinding(data) : { ...find, ...trialViolations(trial)[0], data }),
+  const { value, isDone } = shrinkScenario(finding.data, runner, { tries: maxRuns }, accepts, (data, trial) =>
+    onSmaller?.(
+      property === PROGRESS ? stuckFinding(data) : { ...finding, ...trialViolations(trial)[0], data },
+    ),
   );
   if (property === PROGRESS) return { ...stuckFinding(value), properties: [PROGRESS], isSmallest: isDone };
   // Rerun the shrunk scenario with all required checks. If some of those checks no longer apply, the scenario fails
   // validation. In that case, run it with only the checks that it lists.
-  const broken = trialViolations(runner.run({ ...value, checks: demanded }) ?? runner.run(value)!);
-  const properties = broken.map((one) => one.property);
-  const violation = broken.find((one) => one.property === property);
+  const violations = trialViolations(runner.run({ ...value, checks: requiredChecks }) ?? runner.run(value)!);
+  const properties = violations.map((one) => one.property);
+  const violation = violations.find((one) => one.property === property);
   // Fuzz runs abort expensive checks, so this run may not confirm a violation that a full run has shown.
-  if (violation === undefined) return { ...find, properties: [property], isSmallest: false };
+  if (violation === undefined) return { ...finding, properties: [property], isSmallest: false };
   const savedScenario = {
     ...expectViolations(value, properties),
     view: { from: formatDuration(violation.atUs) },

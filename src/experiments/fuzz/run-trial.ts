@@ -34,34 +34,34 @@ export interface TrialOptions {
   /** Whether to record a trace for later inspection. */
   readonly isTraced?: boolean;
   /** Called periodically to observe the run. */
-  readonly onLook?: (cluster: Run["cluster"]) => void;
+  readonly onObserve?: (cluster: Run["cluster"]) => void;
   /** Number of events between observations. */
-  readonly lookEvery?: number;
+  readonly observeInterval?: number;
 }
 
 /** Runs scenarios from plain data sequentially, reusing the previous run's memory. */
 export class TrialRunner {
-  #used: Run | undefined;
+  #previousRun: Run | undefined;
 
   /** Runs a scenario. Returns undefined if it is invalid, as when shrinking has removed something that it needs. */
   run(
     data: RawScenario,
-    { from, isTraced = false, onLook, lookEvery = OBSERVE_INTERVAL }: TrialOptions = {},
+    { from, isTraced = false, onObserve, observeInterval = OBSERVE_INTERVAL }: TrialOptions = {},
   ): Trial | undefined {
     const scenario = parseScenario("", FILE, { data });
     if (!scenario.ok) return undefined;
-    const used = this.#used;
+    const used = this.#previousRun;
     const run = createRun(scenario.value, {
       record: "least",
       trace: isTraced ? "summary" : "off",
       ...(from === undefined ? {} : { from }),
       ...(used === undefined ? {} : { used }),
     });
-    this.#used = run;
+    this.#previousRun = run;
     const { cluster } = run;
-    if (onLook !== undefined)
-      while (cluster.events < MAX_OBSERVED_EVENTS && !cluster.run(Infinity, cluster.events + lookEvery))
-        onLook(cluster);
+    if (onObserve !== undefined)
+      while (cluster.events < MAX_OBSERVED_EVENTS && !cluster.run(Infinity, cluster.events + observeInterval))
+        onObserve(cluster);
     run.advance();
     let polls = 0;
     return { result: run.result({ shouldStop: () => ++polls > MAX_CHECK_POLLS }), cluster };
@@ -78,12 +78,12 @@ export interface PropertyViolation {
 
 export function trialViolations({ result, cluster }: Trial): PropertyViolation[] {
   const { checks, claims } = result;
-  const broken = checks
+  const failedChecks = checks
     .filter(({ verdict }) => verdict === "invalid")
     .map(({ name, why, event }) => ({ property: name, why, atUs: timeOf(event, cluster) }));
   const stuck = claims.filter(({ verdict }) => verdict === "invalid");
   return [
-    ...broken,
+    ...failedChecks,
     ...stuck.map(({ found }) => ({ property: PROGRESS, why: found, atUs: cluster.spec.untilUs })),
   ];
 }
@@ -93,6 +93,6 @@ export function trialViolations({ result, cluster }: Trial): PropertyViolation[]
  * if the event did neither.
  */
 function timeOf(event: number | undefined, { violations, history, spec }: Run["cluster"]): number {
-  const shown = [...violations, ...valuesOf(history)].find((one) => one.event === event);
-  return shown?.timeUs ?? spec.untilUs;
+  const entry = [...violations, ...valuesOf(history)].find((one) => one.event === event);
+  return entry?.timeUs ?? spec.untilUs;
 }

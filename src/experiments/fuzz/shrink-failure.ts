@@ -11,14 +11,14 @@ export function shrinkFailure(
   maxRuns: number,
   onSmaller?: (failure: Failure) => void,
 ): Result<Failure, readonly InputError[]> {
-  const onFind = (find: FuzzFinding): void =>
-    onSmaller?.({ ...find, properties: [find.property], isSmallest: false });
+  const onFinding = (finding: FuzzFinding): void =>
+    onSmaller?.({ ...finding, properties: [finding.property], isSmallest: false });
   const runner = new TrialRunner();
-  const find = knownFailure(scenario, runner, onFind);
-  if (find === undefined) {
+  const finding = knownFailure(scenario, runner, onFinding);
+  if (finding === undefined) {
     const problem = "no check found a violation when this scenario was run, so there is nothing to shrink";
     return err([{ file: scenario.file, line: 0, column: 0, problem }]);
   }
-  onFind(find);
-  return ok(reduce({ find, demanded: scenario.checks, tries: maxRuns }, runner, onFind));
+  onFinding(finding);
+  return ok(reduce({ finding, requiredChecks: scenario.checks, maxRuns: maxRuns }, runner, onFinding));
 }

@@ -12,16 +12,16 @@ import { valueKey } from "./value-key.ts";
 class Inboxes {
   /** The sorted message IDs of each inbox. */
   readonly lists: (readonly number[])[] = [[]];
-  readonly #numbers = new Map([["", 0]]);
+  readonly #ids = new Map([["", 0]]);
   readonly #withOne = new PairTable();
   readonly #withoutOne = new PairTable();
 
   numberOf(messages: readonly number[]): number {
     const sorted = messages.toSorted((a, b) => a - b);
     const key = sorted.join();
-    const known = this.#numbers.get(key);
+    const known = this.#ids.get(key);
     if (known !== undefined) return known;
-    this.#numbers.set(key, this.lists.length);
+    this.#ids.set(key, this.lists.length);
     return this.lists.push(sorted) - 1;
   }
 
@@ -46,14 +46,14 @@ class Inboxes {
 /** Interns events. An in-flight message is identified by the ID of its delivery event. */
 class Events {
   readonly all: NodeEvent[] = [];
-  readonly #numbers = new Map<string, number>();
+  readonly #ids = new Map<string, number>();
 
   /** Returns the ID of an event. `key` identifies it among events of the same kind. */
   numberOf(event: NodeEvent, key: string): number {
     const name = `${event.do} ${key}`;
-    const known = this.#numbers.get(name);
+    const known = this.#ids.get(name);
     if (known !== undefined) return known;
-    this.#numbers.set(name, this.all.length);
+    this.#ids.set(name, this.all.length);
     return this.all.push(event) - 1;
   }
 
@@ -87,7 +87,7 @@ export class Cells {
   /** Packed message lists: a length, followed by pairs of receiver and message. The list at offset 0 is empty. */
   readonly sent = new IntList();
   /** Which of `maxTerms` and `maxEntries` have prevented at least one step. */
-  readonly reached = new Set<"maxTerms" | "maxEntries">();
+  readonly reachedBounds = new Set<"maxTerms" | "maxEntries">();
   /** A bit mask of the client operations that succeed in some interleaving. */
   succeeded = 0;
   /**
@@ -101,10 +101,10 @@ export class Cells {
   /** The inbox of each cell. */
   readonly #inboxOf = new IntList();
   /** Cell IDs by local state and inbox. */
-  readonly #numbers = new PairTable();
+  readonly #ids = new PairTable();
   readonly #received = new PairTable();
   readonly #steps = new PairTable();
-  readonly #stepsTaken = new IntList();
+  readonly #stepResults = new IntList();
   readonly #locals: LocalSteps;
   readonly #bounds: Bounds;
 
@@ -139,10 +139,10 @@ export class Cells {
   }
 
   numberOf(local: number, inbox: number): number {
-    const known = this.#numbers.get(local, inbox);
+    const known = this.#ids.get(local, inbox);
     if (known >= 0) return known;
     const cell = this.localOf.length;
-    this.#numbers.add(local, inbox, cell);
+    this.#ids.add(local, inbox, cell);
     this.localOf.push(local);
     this.#inboxOf.push(inbox);
     this.firstMove.push(-1);
@@ -231,17 +231,17 @@ export class Cells {
   #add(cell: number, event: number, inbox: number, cost: number): void {
     const local = this.localOf.data[cell]!;
     const step = this.#stepAt(local, event);
-    const next = this.#stepsTaken.data[step]!;
-    const sent = this.#stepsTaken.data[step + 1]!;
-    const isRefused = this.#stepsTaken.data[step + 2] === 1;
-    const succeeded = this.#stepsTaken.data[step + 3]!;
+    const next = this.#stepResults.data[step]!;
+    const sent = this.#stepResults.data[step + 1]!;
+    const isIgnored = this.#stepResults.data[step + 2] === 1;
+    const succeeded = this.#stepResults.data[step + 3]!;
     if (next < 0) return;
     if (cost !== Cost.timeout) this.succeeded |= succeeded;
     const isIdle =
       next === local && sent === 0 && (inbox === this.#inboxOf.data[cell] || this.#skipsIgnoredMessages);
     // Omit a move without any effect. For example, a client operation that the node ignores is equivalent to one that
     // has not arrived yet.
-    if (isIdle && (isRefused || cost !== Cost.none || this.#skipsIgnoredMessages)) return;
+    if (isIdle && (isIgnored || cost !== Cost.none || this.#skipsIgnoredMessages)) return;
     if (cost === Cost.timeout && succeeded !== 0) this.succeededByTimeout.set(this.moves.length, succeeded);
     this.moves.push(isIdle ? cell : this.numberOf(next, inbox));
     this.moves.push(sent);
@@ -272,12 +272,12 @@ export class Cells {
     const known = this.#steps.get(local, event);
     if (known >= 0) return known;
     const taken = this.#locals.step(local, this.events.all[event]!);
-    const offset = this.#stepsTaken.length;
+    const offset = this.#stepResults.length;
     this.#steps.add(local, event, offset);
-    this.#stepsTaken.push(this.#isOutOfBounds(taken.local) ? -1 : taken.local);
-    this.#stepsTaken.push(this.listOf(this.#locals.nodeOf[local]!, taken.sent));
-    this.#stepsTaken.push(taken.isRefused ? 1 : 0);
-    this.#stepsTaken.push(taken.succeeded.reduce((bits, index) => bits | (1 << index), 0));
+    this.#stepResults.push(this.#isOutOfBounds(taken.local) ? -1 : taken.local);
+    this.#stepResults.push(this.listOf(this.#locals.nodeOf[local]!, taken.sent));
+    this.#stepResults.push(taken.isIgnored ? 1 : 0);
+    this.#stepResults.push(taken.succeeded.reduce((bits, index) => bits | (1 << index), 0));
     return offset;
   }
 
@@ -285,7 +285,7 @@ export class Cells {
     const { maxEntries, maxTerms } = this.#bounds;
     const exceedsTerm = (this.#locals.roleOf(local)?.term ?? 0) > maxTerms;
     if (!exceedsTerm && this.#locals.entriesOf(local) <= maxEntries) return false;
-    this.reached.add(exceedsTerm ? "maxTerms" : "maxEntries");
+    this.reachedBounds.add(exceedsTerm ? "maxTerms" : "maxEntries");
     return true;
   }
 

@@ -14,7 +14,7 @@ export function formatCounterexample(
   scenario: Scenario,
   search: Search,
   steps: readonly PathStep[],
-  { what, check }: { readonly what: string; readonly check?: string },
+  { description, check }: { readonly description: string; readonly check?: string },
 ): string {
   const data = dataOf(scenario.text);
   const faults = new FaultPlanWriter(scenario, search).write(steps);
@@ -23,7 +23,7 @@ export function formatCounterexample(
     lightcone: 2,
     title: `${scenario.title.slice(0, 180)}: counterexample`,
     ...(scenario.concept === "" ? {} : { concept: scenario.concept }),
-    summary: what,
+    summary: description,
     ...Object.fromEntries(
       PRESERVED_SECTIONS.filter((name) => data[name] !== undefined).map((name) => [name, data[name]]),
     ),
@@ -64,19 +64,19 @@ class FaultPlanWriter {
 
   write(steps: readonly PathStep[]): Entry[] {
     return steps.flatMap((step, index) => {
-      const isNeeded = steps.slice(index + 1).some(({ event }) => event === step.event);
-      const entries = this.#entriesOf(step, isNeeded);
+      const isDeliveredAgain = steps.slice(index + 1).some(({ event }) => event === step.event);
+      const entries = this.#entriesOf(step, isDeliveredAgain);
       this.#send(step.node, step.sent);
       return entries;
     });
   }
 
-  #entriesOf({ node, event, isCopy }: PathStep, isNeeded: boolean): Entry[] {
+  #entriesOf({ node, event, isCopy }: PathStep, isDeliveredAgain: boolean): Entry[] {
     const name = this.#scenario.replicas[node]!;
     const what = this.#search.cells.events.all[event]!;
     switch (what.do) {
       case "deliver":
-        return [this.#deliver(name, event, isCopy || isNeeded)];
+        return [this.#deliver(name, event, isCopy || isDeliveredAgain)];
       case "timer":
         return [{ "fire-timer": name, timer: what.name, ...(what.key === 0 ? {} : { key: what.key }) }];
       case "operation":

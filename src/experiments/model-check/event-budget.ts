@@ -13,7 +13,7 @@ const COUNTER_MASK = (1 << COUNTER_BITS) - 1;
  */
 export class EventBudget {
   /** The bounds that have prevented at least one event. */
-  readonly reached = new Set<"maxCrashes" | "maxDuplicates" | "maxTimeouts">();
+  readonly reachedBounds = new Set<"maxCrashes" | "maxDuplicates" | "maxTimeouts">();
   readonly #bounds: Bounds;
 
   constructor(bounds: Bounds) {
@@ -34,7 +34,7 @@ export class EventBudget {
     if (this.#bounds[name] === Infinity) return spent;
     const shift = (cost - 1) * COUNTER_BITS;
     if (((spent >> shift) & COUNTER_MASK) < this.#bounds[name]) return spent + (1 << shift);
-    this.reached.add(name);
+    this.reachedBounds.add(name);
     return -1;
   }
 }

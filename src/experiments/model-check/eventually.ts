@@ -42,8 +42,8 @@ function findStatesReaching(search: Search, condition: Condition): Uint8Array {
     isChanged = false;
     for (let state = count - 1; state >= 0; state--) {
       if (canReach[state] === 1) continue;
-      forEachNext(search, state, (next, isOrdinary) => {
-        if (!isOrdinary || canReach[next] === 0) return;
+      forEachNext(search, state, (next, isFaultFree) => {
+        if (!isFaultFree || canReach[next] === 0) return;
         canReach[state] = 1;
         isChanged = true;
       });
@@ -66,7 +66,7 @@ function forEachNext(
     const end = cells.endOf(cell);
     for (let move = cells.firstMove.data[cell]!; move < end; move += MOVE_WIDTH) {
       table.read(state, vector);
-      if (!search.take(vector, node, move)) continue;
+      if (!search.applyMove(vector, node, move)) continue;
       const { do: kind } = cells.events.all[cells.moves.data[move + 3]!]!;
       const isFault = FAULT_EVENTS.includes(kind) || cells.moves.data[move + 2] === Cost.duplicate;
       visit(search.stateOf(vector), !isFault);

@@ -14,7 +14,7 @@ interface Monitor {
   /** Whether the program handles client operations. */
   readonly servesClients: boolean;
   readonly ghosts: unknown[];
-  readonly numbers: Map<string, number>;
+  readonly ids: Map<string, number>;
   /** Maps a ghost state and a node observation to the next ghost state. */
   readonly next: PairTable;
   /** A one-sentence description of the violation. */
@@ -37,10 +37,10 @@ export function encodeObservation(local: number, isRestart: boolean): number {
  * is an invariant's history variable: what it remembers about the past.
  */
 export class GhostStates {
-  readonly watches: readonly Monitor[];
+  readonly monitors: readonly Monitor[];
   /** For each combined state, the ghost state of each invariant. */
-  readonly #pasts: number[][] = [];
-  readonly #numbers = new Map<string, number>();
+  readonly #combinedStates: number[][] = [];
+  readonly #ids = new Map<string, number>();
   readonly #next = new PairTable();
   readonly #locals: LocalSteps;
   readonly #nameOf: (id: number) => string;
@@ -48,38 +48,38 @@ export class GhostStates {
   constructor(spec: ClusterSpec, locals: LocalSteps) {
     this.#locals = locals;
     this.#nameOf = (id) => spec.nodes[id]?.name ?? "none";
-    this.watches = monitorsOf(spec);
+    this.monitors = monitorsOf(spec);
   }
 
   /** Returns the combined ghost state before any node has started. */
   start(): number {
-    return this.#numberOf(this.watches.map((monitor) => ghostNumber(monitor, monitor.ghosts[1])));
+    return this.#idOf(this.monitors.map((monitor) => ghostId(monitor, monitor.ghosts[1])));
   }
 
-  after(past: number, observation: number): number {
-    const known = this.#next.get(past, observation);
+  after(combined: number, observation: number): number {
+    const known = this.#next.get(combined, observation);
     if (known >= 0) return known;
-    const ghosts = this.#pasts[past]!;
-    const next = this.#numberOf(
-      this.watches.map((monitor, at) => this.#afterObservation(monitor, ghosts[at]!, observation)),
+    const ghosts = this.#combinedStates[combined]!;
+    const next = this.#idOf(
+      this.monitors.map((monitor, at) => this.#afterObservation(monitor, ghosts[at]!, observation)),
     );
-    this.#next.add(past, observation, next);
+    this.#next.add(combined, observation, next);
     return next;
   }
 
   /** Returns the first invariant that is violated in a combined ghost state. */
-  violatedIn(past: number): Monitor | undefined {
+  violatedIn(combined: number): Monitor | undefined {
     // Fast path: no violation has been recorded yet.
-    if (this.watches.every(({ message }) => message === undefined)) return undefined;
-    return this.watches[this.#pasts[past]!.indexOf(VIOLATED)];
+    if (this.monitors.every(({ message }) => message === undefined)) return undefined;
+    return this.monitors[this.#combinedStates[combined]!.indexOf(VIOLATED)];
   }
 
-  #numberOf(ghosts: number[]): number {
+  #idOf(ghosts: number[]): number {
     const key = ghosts.join();
-    const known = this.#numbers.get(key);
+    const known = this.#ids.get(key);
     if (known !== undefined) return known;
-    this.#numbers.set(key, this.#pasts.length);
-    return this.#pasts.push(ghosts) - 1;
+    this.#ids.set(key, this.#combinedStates.length);
+    return this.#combinedStates.push(ghosts) - 1;
   }
 
   #afterObservation(monitor: Monitor, ghost: number, observation: number): number {
@@ -92,17 +92,17 @@ export class GhostStates {
     if ((observation & 1) === 1) monitor.invariant.onRestart?.(changed, node);
     const message = monitor.invariant.check(changed, this.#locals.images[local]!.state, node, this.#nameOf);
     if (message !== undefined) monitor.message ??= message;
-    const next = message === undefined ? ghostNumber(monitor, changed) : VIOLATED;
+    const next = message === undefined ? ghostId(monitor, changed) : VIOLATED;
     monitor.next.add(ghost, observation, next);
     return next;
   }
 }
 
-function ghostNumber({ ghosts, numbers }: Monitor, ghost: unknown): number {
+function ghostId({ ghosts, ids }: Monitor, ghost: unknown): number {
   const key = valueKey(ghost);
-  const known = numbers.get(key);
+  const known = ids.get(key);
   if (known !== undefined) return known;
-  numbers.set(key, ghosts.length);
+  ids.set(key, ghosts.length);
   return ghosts.push(ghost) - 1;
 }
 
@@ -127,7 +127,7 @@ function monitorsOf({ nodes, invariants }: ClusterSpec): Monitor[] {
           members: new Set(ids),
           servesClients: programServesClients(program),
           ghosts,
-          numbers,
+          ids: numbers,
           next: new PairTable(),
         };
       });

@@ -21,16 +21,16 @@ const MAX_DEPTH = 2_000;
 export function countInterleavings(search: Search, maxSteps: number): number {
   const start = new Int32Array(search.table.width);
   search.table.read(0, start);
-  const left = { steps: maxSteps, depth: MAX_DEPTH };
-  const count = countFrom(search, start, [], left);
-  return left.steps < 0 ? -1 : count;
+  const remaining = { steps: maxSteps, depth: MAX_DEPTH };
+  const count = countFrom(search, start, [], remaining);
+  return remaining.steps < 0 ? -1 : count;
 }
 
 function countFrom(
   search: Search,
   state: Int32Array,
   asleep: readonly Transition[],
-  left: { steps: number; depth: number },
+  remaining: { steps: number; depth: number },
 ): number {
   const { cells, replicas } = search;
   let count = 0;
@@ -40,20 +40,20 @@ function countFrom(
     const end = cells.endOf(state[node]!);
     for (let move = cells.firstMove.data[state[node]!]!; move < end; move += MOVE_WIDTH) {
       const next = state.slice();
-      if (!search.take(next, node, move)) continue;
+      if (!search.applyMove(next, node, move)) continue;
       isTerminal = false;
       const cost = cells.moves.data[move + 2]!;
       const event = cells.moves.data[move + 3]!;
       if (sleeping.some((one) => one.node === node && one.event === event && one.cost === cost)) continue;
-      if (left.depth === 0) left.steps = 0;
-      if (--left.steps < 0) return count;
+      if (remaining.depth === 0) remaining.steps = 0;
+      if (--remaining.steps < 0) return count;
       // Sleep set: a move that was already explored stays excluded, because another interleaving covers it. Moves of
       // the node that just moved are the exception. They do not commute with the move just taken, so they become
       // eligible again.
       const stillAsleep = sleeping.filter((one) => one.node !== node);
-      left.depth--;
-      count += countFrom(search, next, stillAsleep, left);
-      left.depth++;
+      remaining.depth--;
+      count += countFrom(search, next, stillAsleep, remaining);
+      remaining.depth++;
       sleeping.push({ node, event, cost });
     }
   }

@@ -20,7 +20,7 @@ export interface LocalStep {
   /** The operations, by index, that succeeded in this step. */
   readonly succeeded: readonly number[];
   /** Whether the program ignored the event, which means that its handler wrote nothing to the node's state. */
-  readonly isRefused: boolean;
+  readonly isIgnored: boolean;
 }
 
 /**
@@ -40,11 +40,11 @@ export class LocalSteps {
    * Nodes whose behavior, and not only timing, depends on randomness. Only one outcome of their choices is explored.
    */
   readonly randomizedNodes = new Set<NodeId>();
-  readonly #numbers = new Map<string, number>();
+  readonly #ids = new Map<string, number>();
   readonly #specs: readonly NodeSpec[];
   readonly #contexts: readonly RecordingContext[];
   readonly #isDiskInstant: boolean;
-  #trials = 0;
+  #randomnessProbes = 0;
 
   constructor(environment: NodeEnvironment, isDiskInstant: boolean) {
     this.#specs = environment.nodes;
@@ -85,10 +85,10 @@ export class LocalSteps {
     const context = this.#contexts[node]!;
     context.draws = 0;
     const result = this.#run(local, event);
-    if (context.draws > 0 && this.#trials < MAX_RANDOMNESS_PROBES)
+    if (context.draws > 0 && this.#randomnessProbes < MAX_RANDOMNESS_PROBES)
       this.#probeRandomness(local, event, result);
     if (result.local !== local || result.sent.length > 0) return result;
-    return { ...result, isRefused: this.#isRefused(local, event) };
+    return { ...result, isIgnored: this.#isIgnored(local, event) };
   }
 
   #run(local: number, event: NodeEvent): LocalStep {
@@ -134,23 +134,23 @@ export class LocalSteps {
       program.disk?.onDisk?.(image.state, completeOldest(image.disk), context);
     if (image.isUp) program.modelChecking?.canonical?.(image.state);
     const { sent, succeeded } = context;
-    return { local: this.numberOf(node, image), sent, succeeded, isRefused: false };
+    return { local: this.numberOf(node, image), sent, succeeded, isIgnored: false };
   }
 
   /** Returns the ID of a local state, interning it if it is new. */
   numberOf(node: NodeId, image: NodeImage): number {
     image.timers.sort((a, b) => (a.name === b.name ? a.key - b.key : a.name < b.name ? -1 : 1));
     const key = `${node} ${imageKey(image)}`;
-    const known = this.#numbers.get(key);
+    const known = this.#ids.get(key);
     if (known !== undefined) return known;
     this.images.push(image);
     this.nodeOf.push(node);
-    this.#numbers.set(key, this.images.length - 1);
+    this.#ids.set(key, this.images.length - 1);
     return this.images.length - 1;
   }
 
   #probeRandomness(local: number, event: NodeEvent, { local: next, sent }: LocalStep): void {
-    this.#trials++;
+    this.#randomnessProbes++;
     const node = this.nodeOf[local]!;
     const context = this.#contexts[node]!;
     const original = context.randomValue;
@@ -166,7 +166,7 @@ export class LocalSteps {
    * Returns whether the handler only reads its state. It runs on a frozen copy, so even writing an unchanged value
    * counts as accepting the event.
    */
-  #isRefused(local: number, event: NodeEvent): boolean {
+  #isIgnored(local: number, event: NodeEvent): boolean {
     const node = this.nodeOf[local]!;
     const image = copyImage(this.images[local]!);
     deepFreeze(image.state);

@@ -84,14 +84,14 @@ export class ModelChecker {
     this.#scenario = scenario;
     const spec = compile(scenario);
     this.search = new Search(spec, boundsOf(scenario, hasInstantFsync(spec.disk)));
-    this.#initialGhosts = this.search.past.watches.map(({ ghosts }) => ghosts.length);
+    this.#initialGhosts = this.search.ghostStates.monitors.map(({ ghosts }) => ghosts.length);
     const { always = [], sometimes = [], eventually = [] } = scenario.document.modelCheck ?? {};
     const conditionsByKind = Object.entries({ always, sometimes, eventually }) as [
       ConditionKind,
       readonly string[],
     ][];
     this.#properties = [
-      ...this.search.past.watches.map(({ name }) => createProperty("invariant", name)),
+      ...this.search.ghostStates.monitors.map(({ name }) => createProperty("invariant", name)),
       ...conditionsByKind.flatMap(([kind, conditions]) =>
         conditions.map((text) => {
           const condition = parseStateCondition(text, systemsOf(scenario.document));
@@ -143,7 +143,7 @@ export class ModelChecker {
       depth,
       bytes: table.bytes,
       ended: isComplete ? "complete" : stopped,
-      reachedBounds: this.#reached,
+      reachedBounds: this.#reachedBounds,
       properties: this.#properties,
       randomizedNodes: Array.from(locals.randomizedNodes, (node) => this.#scenario.replicas[node]!),
       ignored: this.#ignored,
@@ -163,21 +163,22 @@ export class ModelChecker {
     ];
   }
 
-  get #reached(): readonly string[] {
-    return [...this.search.allowance.reached, ...this.search.cells.reached];
+  get #reachedBounds(): readonly string[] {
+    return [...this.search.budget.reachedBounds, ...this.search.cells.reachedBounds];
   }
 
   /** Checks the properties in newly discovered states. */
   #check(): void {
-    const { table, past, replicas } = this.search;
+    const { table, ghostStates, replicas } = this.search;
     for (; this.#checked < table.count && !this.#isViolated; this.#checked++) {
       const state = this.#checked;
-      const broken = past.violatedIn(table.states[state * table.width + replicas]!);
+      const violatedMonitor = ghostStates.violatedIn(table.states[state * table.width + replicas]!);
       for (const property of this.#properties) {
         const { kind, name, finding } = property;
         if (finding !== "unknown") continue;
         const condition = this.#conditions.get(property);
-        if (kind === "invariant" && broken?.name === name) this.#violate(property, state, broken.message!);
+        if (kind === "invariant" && violatedMonitor?.name === name)
+          this.#violate(property, state, violatedMonitor.message!);
         if (kind === "always" && !condition!.holds(state))
           this.#violate(property, state, `a reachable state does not satisfy ${name}`);
         if (kind === "sometimes" && condition!.holds(state)) {
@@ -195,14 +196,17 @@ export class ModelChecker {
     property.why = why;
     property.steps = steps.length;
     const check = property.kind === "invariant" ? { check: property.name } : {};
-    this.#counterexample = formatCounterexample(this.#scenario, this.search, steps, { what: why, ...check });
+    this.#counterexample = formatCounterexample(this.#scenario, this.search, steps, {
+      description: why,
+      ...check,
+    });
   }
 
   /** Decides the remaining properties after all states have been explored. */
   #decideRemaining(): void {
-    const isCertain = this.search.locals.randomizedNodes.size === 0;
+    const isExhaustive = this.search.locals.randomizedNodes.size === 0;
     // Liveness cannot be decided if a bound has kept a node from making progress.
-    const isTruncated = this.#reached.some((bound) =>
+    const isTruncated = this.#reachedBounds.some((bound) =>
       ["maxTimeouts", "maxTerms", "maxEntries"].includes(bound),
     );
     const operations = this.#scenario.document.modelCheck?.operations ?? [];
@@ -215,10 +219,10 @@ export class ModelChecker {
       const { kind, finding } = property;
       if (finding !== "unknown") continue;
       // `#properties` starts with the invariants, in the same order as `monitors`.
-      const watch = this.search.past.watches[index];
-      if (watch?.servesClients === true) {
+      const monitor = this.search.ghostStates.monitors[index];
+      if (monitor?.servesClients === true) {
         // If no step changed the invariant's ghost state (history variable), the invariant may hold vacuously.
-        if (watch.ghosts.length === this.#initialGhosts[index]) {
+        if (monitor.ghosts.length === this.#initialGhosts[index]) {
           property.why =
             operations.length === 0
               ? "no client operation was explored; list some under `modelCheck.operations`"
@@ -229,7 +233,7 @@ export class ModelChecker {
         else if (neverSucceeded !== undefined) property.why = neverSucceeded;
       }
       if (kind === "sometimes") {
-        if (!isCertain) continue;
+        if (!isExhaustive) continue;
         property.finding = "violated";
         property.why = "there is no such state within the bounds";
         continue;
@@ -246,7 +250,7 @@ export class ModelChecker {
         const why =
           "the system can reach a state from which no sequence of messages and timeouts makes the property hold";
         this.#violate(property, violation.state, why, violation.parents);
-      } else if (isCertain) property.finding = "holds";
+      } else if (isExhaustive) property.finding = "holds";
     }
   }
 }

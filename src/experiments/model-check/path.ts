@@ -32,13 +32,13 @@ export function pathTo(search: Search, parents: Int32Array, state: number): Path
  */
 function stepTo(search: Search, vector: Int32Array, next: number): PathStep {
   const { cells, replicas } = search;
-  const tried = vector.slice();
+  const candidate = vector.slice();
   for (let node = 0; node < replicas; node++) {
     const end = cells.endOf(vector[node]!);
     for (let move = cells.firstMove.data[vector[node]!]!; move < end; move += MOVE_WIDTH) {
-      tried.set(vector);
-      if (!search.take(tried, node, move) || search.stateOf(tried) !== next) continue;
-      vector.set(tried);
+      candidate.set(vector);
+      if (!search.applyMove(candidate, node, move) || search.stateOf(candidate) !== next) continue;
+      vector.set(candidate);
       const [, list, cost, event] = cells.moves.data.subarray(move, move + MOVE_WIDTH);
       return { node, event: event!, isCopy: cost === Cost.duplicate, sent: cells.messagesIn(list!) };
     }

@@ -19,8 +19,8 @@ import { Symmetry } from "./symmetry.ts";
 export class Search {
   readonly locals: LocalSteps;
   readonly cells: Cells;
-  readonly past: GhostStates;
-  readonly allowance: EventBudget;
+  readonly ghostStates: GhostStates;
+  readonly budget: EventBudget;
   readonly table: StateTable;
   readonly replicas: number;
   /** For each node, the offset in `cells.sent` of the messages that it sent at startup. */
@@ -41,8 +41,8 @@ export class Search {
     this.replicas = spec.nodes.filter(({ kind }) => kind === "replica").length;
     this.locals = new LocalSteps(environment, bounds.isDiskInstant);
     this.cells = new Cells(this.locals, bounds);
-    this.past = new GhostStates(spec, this.locals);
-    this.allowance = new EventBudget(bounds);
+    this.ghostStates = new GhostStates(spec, this.locals);
+    this.budget = new EventBudget(bounds);
     const width = this.replicas + 2;
     this.table = new StateTable(width);
     this.#factors = hashFactors(width);
@@ -79,7 +79,7 @@ export class Search {
           continue;
         }
         if (symmetry?.isTwinMove(node, moves[move + 3]!) === true) continue;
-        if (this.take(vector, node, move)) {
+        if (this.applyMove(vector, node, move)) {
           this.transitions++;
           symmetry?.sort(vector);
           table.add(vector, this.hash(vector), state);
@@ -99,12 +99,12 @@ export class Search {
     const { replicas } = this;
     const cell = vector[node]!;
     const past = vector[replicas]!;
-    const nextPast = observation < 0 ? past : this.past.after(past, observation);
+    const nextGhost = observation < 0 ? past : this.ghostStates.after(past, observation);
     this.transitions++;
-    if (next === cell && nextPast === past) return;
-    const change = Math.imul(next - cell, factors[node]!) + Math.imul(nextPast - past, factors[replicas]!);
+    if (next === cell && nextGhost === past) return;
+    const change = Math.imul(next - cell, factors[node]!) + Math.imul(nextGhost - past, factors[replicas]!);
     vector[node] = next;
-    vector[replicas] = nextPast;
+    vector[replicas] = nextGhost;
     this.table.add(vector, (hash + change) | 0, state);
     vector[node] = cell;
     vector[replicas] = past;
@@ -114,21 +114,21 @@ export class Search {
    * Applies a node's move to `vector` in place. Returns false if the bounds forbid it, in which case `vector` must not
    * be used.
    */
-  take(vector: Int32Array, node: number, move: number): boolean {
+  applyMove(vector: Int32Array, node: number, move: number): boolean {
     const { replicas } = this;
     const moves = this.cells.moves.data;
     const cost = moves[move + 2]!;
     const sent = moves[move + 1]!;
     const observation = moves[move + 4]!;
     if (cost !== Cost.none) {
-      const spent = this.allowance.spend(vector[replicas + 1]!, cost);
+      const spent = this.budget.spend(vector[replicas + 1]!, cost);
       if (spent < 0) return false;
       vector[replicas + 1] = spent;
       if (cost === Cost.timeout) this.cells.succeeded |= this.cells.succeededByTimeout.get(move) ?? 0;
     }
     vector[node] = moves[move]!;
     if (sent !== 0) this.#addInFlight(vector, sent);
-    if (observation >= 0) vector[replicas] = this.past.after(vector[replicas]!, observation);
+    if (observation >= 0) vector[replicas] = this.ghostStates.after(vector[replicas]!, observation);
     return true;
   }
 
@@ -149,15 +149,15 @@ export class Search {
 
   /** Adds the initial state, in which all nodes have started and no message has been delivered. */
   #start(): number[] {
-    const { cells, locals, past, replicas } = this;
+    const { cells, locals, ghostStates, replicas } = this;
     const vector = this.#vector;
     const starts = Array.from({ length: replicas }, (_, node) => locals.start(node));
     starts.forEach(({ local }, node) => (vector[node] = cells.numberOf(local, 0)));
     const sent = starts.map((start, node) => cells.listOf(node, start.sent));
     for (const list of sent) this.#addInFlight(vector, list);
     vector[replicas] = starts.reduce(
-      (now, { local }) => past.after(now, encodeObservation(local, false)),
-      past.start(),
+      (now, { local }) => ghostStates.after(now, encodeObservation(local, false)),
+      ghostStates.start(),
     );
     this.table.add(vector, this.hash(vector), -1);
     return sent;

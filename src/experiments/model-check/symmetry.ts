@@ -29,16 +29,16 @@ export class Symmetry {
   /**
    * Interned signatures: descriptions of a cell, local state or message in which node IDs are replaced by placeholders.
    */
-  readonly #numbers = new Map<string, number>();
+  readonly #signatureIds = new Map<string, number>();
   /**
    * Cached signatures. Rows are the IDs of cells, local states or messages, and columns are the node being examined.
    */
   readonly #cellSignatures: Grid;
   readonly #localSignatures: Grid;
   readonly #messageSignatures: Grid;
-  readonly #renaming: CellPermuter;
+  readonly #permuter: CellPermuter;
   /** For each cell (a node's local state and inbox), whether it refers to an interchangeable node. */
-  readonly #naming: Grid;
+  readonly #hasReference: Grid;
   /** The sort key at each position, `#keyWidth` integers each. */
   readonly #keys: Int32Array;
   readonly #keyWidth: number;
@@ -63,8 +63,8 @@ export class Symmetry {
     this.#cellSignatures = createGrid();
     this.#localSignatures = createGrid();
     this.#messageSignatures = createGrid();
-    this.#renaming = new CellPermuter(cells, locals, specs, this.#interchangeable);
-    this.#naming = new Grid(1);
+    this.#permuter = new CellPermuter(cells, locals, specs, this.#interchangeable);
+    this.#hasReference = new Grid(1);
     this.#twins = new Uint8Array(replicas.length);
     this.#keyWidth = 1 + this.#others.length;
     this.#keys = new Int32Array(this.#keyWidth * this.#interchangeable.length);
@@ -74,10 +74,10 @@ export class Symmetry {
   sort(vector: Int32Array): void {
     const count = this.#interchangeable.length;
     for (let position = 0; position < count; position++) this.#readKey(vector, position);
-    for (let place = 1; place < count; place++) {
-      let to = place;
-      while (to > 0 && this.#isBefore(place, to - 1)) to--;
-      if (to < place) this.#move(vector, place, to);
+    for (let index = 1; index < count; index++) {
+      let to = index;
+      while (to > 0 && this.#isBefore(index, to - 1)) to--;
+      if (to < index) this.#move(vector, index, to);
     }
   }
 
@@ -89,9 +89,9 @@ export class Symmetry {
     const interchangeable = this.#interchangeable;
     for (let position = 0; position < interchangeable.length; position++) this.#readKey(vector, position);
     // In a sorted state, a key that is not greater than the previous one is equal to it.
-    for (let place = 1; place < interchangeable.length; place++)
-      this.#twins[interchangeable[place]!] =
-        !this.#isBefore(place - 1, place) && this.#isTwin(vector, place) ? 1 : 0;
+    for (let index = 1; index < interchangeable.length; index++)
+      this.#twins[interchangeable[index]!] =
+        !this.#isBefore(index - 1, index) && this.#isTwin(vector, index) ? 1 : 0;
   }
 
   /**
@@ -107,11 +107,11 @@ export class Symmetry {
   #isTwin(vector: Int32Array, position: number): boolean {
     const node = this.#interchangeable[position]!;
     const before = this.#interchangeable[position - 1]!;
-    const renaming = this.#renaming;
+    const permuter = this.#permuter;
     return (
-      renaming.move(vector[node]!, position, position - 1) === vector[before] &&
+      permuter.move(vector[node]!, position, position - 1) === vector[before] &&
       this.#others.every(
-        (other) => renaming.move(vector[other]!, position, position - 1) === vector[other],
+        (other) => permuter.move(vector[other]!, position, position - 1) === vector[other],
       ) &&
       this.#interchangeable.every(
         (other) => other === node || other === before || !this.#refersToInterchangeable(vector[other]!),
@@ -143,7 +143,7 @@ export class Symmetry {
     if (known >= 0) return known;
     const messages = this.#cells.inboxOf(cell).map((message) => this.#messageSignature(message, node));
     const local = this.#localSignature(this.#cells.localOf.data[cell]!, node);
-    const signature = this.#numberOf(`${local}:${messages.sort((a, b) => a - b).join()}`);
+    const signature = this.#internSignature(`${local}:${messages.sort((a, b) => a - b).join()}`);
     this.#cellSignatures.add(cell, node, signature);
     return signature;
   }
@@ -151,7 +151,7 @@ export class Symmetry {
   #localSignature(local: number, node: NodeId): number {
     const known = this.#localSignatures.get(local, node);
     if (known >= 0) return known;
-    const signature = this.#numberOf(
+    const signature = this.#internSignature(
       imageKey(permuteImage(this.#locals, this.#specs, local, (id) => this.#anonymize(id, node))),
     );
     this.#localSignatures.add(local, node, signature);
@@ -162,7 +162,7 @@ export class Symmetry {
     const known = this.#messageSignatures.get(message, node);
     if (known >= 0) return known;
     const { from, message: content } = this.#cells.messageAt(message);
-    const signature = this.#numberOf(`${this.#anonymize(from, node)} ${valueKey(content)}`);
+    const signature = this.#internSignature(`${this.#anonymize(from, node)} ${valueKey(content)}`);
     this.#messageSignatures.add(message, node, signature);
     return signature;
   }
@@ -172,23 +172,23 @@ export class Symmetry {
     return this.#interchangeable.includes(id) ? OTHER : id;
   }
 
-  #numberOf(text: string): number {
-    const number = this.#numbers.get(text) ?? this.#numbers.size;
-    this.#numbers.set(text, number);
+  #internSignature(text: string): number {
+    const number = this.#signatureIds.get(text) ?? this.#signatureIds.size;
+    this.#signatureIds.set(text, number);
     return number;
   }
 
   #move(vector: Int32Array, from: number, to: number): void {
     const interchangeable = this.#interchangeable;
-    for (const node of this.#others) vector[node] = this.#renaming.move(vector[node]!, from, to);
+    for (const node of this.#others) vector[node] = this.#permuter.move(vector[node]!, from, to);
     for (let position = 0; position < interchangeable.length; position++) {
       const cell = vector[interchangeable[position]!]!;
       if ((position >= to && position <= from) || this.#refersToInterchangeable(cell))
-        vector[interchangeable[position]!] = this.#renaming.move(cell, from, to);
+        vector[interchangeable[position]!] = this.#permuter.move(cell, from, to);
     }
     const moved = vector[interchangeable[from]!]!;
-    for (let place = from; place > to; place--)
-      vector[interchangeable[place]!] = vector[interchangeable[place - 1]!]!;
+    for (let index = from; index > to; index--)
+      vector[interchangeable[index]!] = vector[interchangeable[index - 1]!]!;
     vector[interchangeable[to]!] = moved;
     const width = this.#keyWidth;
     const key = this.#keys.slice(from * width, (from + 1) * width);
@@ -198,17 +198,17 @@ export class Symmetry {
 
   /** Returns whether a cell refers to an interchangeable node. If not, permuting other nodes leaves it unchanged. */
   #refersToInterchangeable(cell: number): boolean {
-    const known = this.#naming.get(cell, 0);
+    const known = this.#hasReference.get(cell, 0);
     if (known >= 0) return known === 1;
     const local = this.#cells.localOf.data[cell]!;
     const anonymized = permuteImage(this.#locals, this.#specs, local, (id) => this.#anonymize(id, THIS));
-    const names =
+    const hasReference =
       imageKey(anonymized) !== imageKey(this.#locals.images[local]!) ||
       this.#cells
         .inboxOf(cell)
         .some((message) => this.#interchangeable.includes(this.#cells.messageAt(message).from));
-    this.#naming.add(cell, 0, names ? 1 : 0);
-    return names;
+    this.#hasReference.add(cell, 0, hasReference ? 1 : 0);
+    return hasReference;
   }
 }
 

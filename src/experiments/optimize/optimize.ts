@@ -34,10 +34,10 @@ export interface OptimizePlan {
   readonly cost: Cost;
   /** The constraint. It must hold in at least the fraction `probability` of the runs. */
   readonly condition: Condition;
-  readonly share: number;
+  readonly probability: number;
   readonly confidence: number;
   /** Maximum number of runs per setting. */
-  readonly mostRuns: number;
+  readonly maxRuns: number;
 }
 
 /** The results so far for one setting. */
@@ -174,7 +174,7 @@ export class Optimizer implements Experiment {
   readonly #plan: OptimizePlan;
   readonly #candidates: readonly Candidate[];
   /** Number of settings to run in the next round. */
-  #width: number;
+  #roundSize: number;
   /** The candidate for each job of the current batch. */
   #batch: readonly Candidate[] = [];
   #isLong = false;
@@ -196,7 +196,7 @@ export class Optimizer implements Experiment {
       evidence: new Map(),
       longSeeds: 0,
     }));
-    this.#width = points.length;
+    this.#roundSize = points.length;
   }
 
   get progress(): Experiment["progress"] {
@@ -210,13 +210,13 @@ export class Optimizer implements Experiment {
     const isDecided = leader === undefined || this.#isFinished(leader);
     const group = isDecided
       ? this.#nextToCompare(leader)
-      : open.slice(0, this.#width).filter((one) => !this.#isFinished(one));
+      : open.slice(0, this.#roundSize).filter((one) => !this.#isFinished(one));
     this.#isLong = group.length === 0;
     if (this.#isLong) return this.#nextLongRuns(leader);
-    this.#width = Math.max(2, Math.ceil(Math.min(this.#width, open.length) / 2));
+    this.#roundSize = Math.max(2, Math.ceil(Math.min(this.#roundSize, open.length) / 2));
     this.#batch = group.flatMap((one) => {
-      const more = Math.min(Math.max(INITIAL_RUNS, one.runs), this.#plan.mostRuns - one.runs);
-      return new Array<Candidate>(more).fill(one);
+      const extraRuns = Math.min(Math.max(INITIAL_RUNS, one.runs), this.#plan.maxRuns - one.runs);
+      return new Array<Candidate>(extraRuns).fill(one);
     });
     const next = new Map<Candidate, number>();
     return this.#batch.map((one, index) => {
@@ -307,7 +307,7 @@ export class Optimizer implements Experiment {
    * lowest measured cost.
    */
   #nextToCompare(leader: Candidate | undefined): Candidate[] {
-    const { cost, mostRuns } = this.#plan;
+    const { cost, maxRuns } = this.#plan;
     if (cost.kind === "known" || leader === undefined || this.#verdictOf(leader) !== "holds") return [];
     const contenders = this.#contendersOf(leader).filter(
       (one) => Number.isFinite(costOf(one)) && this.#verdictOf(one) !== "undecided",
@@ -316,7 +316,7 @@ export class Optimizer implements Experiment {
     if (behind.length > 0) return behind;
     // More runs cannot rank two censored costs whose bounds overlap.
     const canSeparate = contenders.some((one) => (this.#excessOf(one, leader)?.high ?? 0) >= 0);
-    return canSeparate && leader.runs < mostRuns ? [leader] : [];
+    return canSeparate && leader.runs < maxRuns ? [leader] : [];
   }
 
   /**
@@ -324,12 +324,12 @@ export class Optimizer implements Experiment {
    * settings that failed in most of their runs.
    */
   #nextLongRuns(best: Candidate | undefined): SweepJob[] {
-    const { condition, share, confidence } = this.#plan;
+    const { condition, probability, confidence } = this.#plan;
     // Skip long runs if the constraint is a boolean metric, which has no time window to extend.
     if (condition.kind === "metric") return [];
     if (best !== undefined && this.#verdictOf(best) === "holds")
-      best.longRuns ??= new LongRunCheck({ kind: "reliable", probability: share, confidence });
-    const isCheckingBest = (best?.longRuns?.wantedRuns ?? 0) > 0;
+      best.longRuns ??= new LongRunCheck({ kind: "reliable", probability, confidence });
+    const isCheckingBest = (best?.longRuns?.nextBatchSize ?? 0) > 0;
     const failing = this.#sortedCandidates().filter(
       (one) =>
         this.#verdictOf(one) === "fails" &&
@@ -338,7 +338,7 @@ export class Optimizer implements Experiment {
     );
     this.#batch = (isCheckingBest ? [best!] : failing.slice(-MAX_PROBES)).flatMap((one) => {
       one.longRuns ??= new LongRunCheck({ kind: "fails" });
-      return new Array<Candidate>(one.longRuns.wantedRuns).fill(one);
+      return new Array<Candidate>(one.longRuns.nextBatchSize).fill(one);
     });
     return this.#batch.map((one, index) => {
       const seed = String(++one.longSeeds);
@@ -366,20 +366,20 @@ export class Optimizer implements Experiment {
 
   /** Returns whether more runs are unnecessary or not allowed. */
   #isFinished(one: Candidate): boolean {
-    return one.runs >= this.#plan.mostRuns || this.#verdictOf(one) === "holds";
+    return one.runs >= this.#plan.maxRuns || this.#verdictOf(one) === "holds";
   }
 
   #verdictOf(one: Candidate): EvaluatedSetting["verdict"] {
-    const { share, confidence, mostRuns } = this.#plan;
+    const { probability, confidence, maxRuns } = this.#plan;
     const interval = this.#probabilityOf(one);
     if (interval === undefined) return "open";
-    if (interval.low >= share) {
+    if (interval.low >= probability) {
       const long = one.longRuns?.result;
       return long?.contradiction === undefined ? "holds" : long.undecided > 0 ? "undecided" : "fails";
     }
-    if (interval.high < share) return "fails";
-    const cannotHold = proportionInterval(one.passed, one.runs, confidence)!.high < share;
-    return cannotHold && one.runs >= Math.min(mostRuns, MIN_RUNS_UNDECIDED) ? "undecided" : "open";
+    if (interval.high < probability) return "fails";
+    const cannotHold = proportionInterval(one.passed, one.runs, confidence)!.high < probability;
+    return cannotHold && one.runs >= Math.min(maxRuns, MIN_RUNS_UNDECIDED) ? "undecided" : "open";
   }
 
   #probabilityOf({ passed, runs, decided }: Candidate): Estimate | undefined {
@@ -420,7 +420,7 @@ export class Optimizer implements Experiment {
       ...(evidence === undefined ? {} : { evidence }),
       ...(longRuns === undefined ? {} : { longRuns }),
       ...(one.growingBacklog === undefined ? {} : { growingBacklog: one.growingBacklog }),
-      ...(one.longRuns?.skipped === undefined ? {} : { longRunsSkipped: one.longRuns.skipped }),
+      ...(one.longRuns?.skipReason === undefined ? {} : { longRunsSkipped: one.longRuns.skipReason }),
     };
   }
 }

@@ -1,7 +1,7 @@
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
 import { errorInFlag, isBooleanMetric } from "../../scenario/index.ts";
 import { CONFIDENCE } from "../experiment.ts";
-import { placeOf } from "../sweep/plan-sweep.ts";
+import { attributeToVary } from "../sweep/plan-sweep.ts";
 import {
   combinationsOf,
   countCombinations,
@@ -26,7 +26,7 @@ export interface OptimizationQuestion {
 }
 
 /** Maximum number of parameter combinations. The limit exists because every combination is run. */
-const MOST_SETTINGS = 100_000;
+const MAX_COMBINATIONS = 100_000;
 
 interface Planned {
   readonly plan: OptimizePlan;
@@ -38,12 +38,12 @@ interface Planned {
 export function parseOptimization(
   options: Omit<OptimizationQuestion, "set">,
 ): Result<OptimizePlan, readonly InputError[]> {
-  const { vary, constraint, probability, confidence = CONFIDENCE, maxRuns: mostRuns } = options;
-  if (countCombinations(vary) > MOST_SETTINGS)
+  const { vary, constraint, probability, confidence = CONFIDENCE, maxRuns } = options;
+  if (countCombinations(vary) > MAX_COMBINATIONS)
     return err([
       problemOf(
         "--vary",
-        `this gives ${countCombinations(vary)} combinations; the maximum is ${MOST_SETTINGS}`,
+        `this gives ${countCombinations(vary)} combinations; the maximum is ${MAX_COMBINATIONS}`,
       ),
     ]);
   const cost = parseCost(
@@ -52,10 +52,11 @@ export function parseOptimization(
   );
   if (!cost.ok) return err([errorInFlag("--minimize", cost.error)]);
   const points = combinationsOf(vary);
-  const { value: price } = cost;
-  const odd = price.kind === "known" ? points.find((point) => Number.isNaN(price.of(point))) : undefined;
-  if (odd !== undefined)
-    return err([problemOf("--minimize", `the cost is not a number for ${settingText(odd)}`)]);
+  const { value: parsedCost } = cost;
+  const invalidPoint =
+    parsedCost.kind === "known" ? points.find((point) => Number.isNaN(parsedCost.of(point))) : undefined;
+  if (invalidPoint !== undefined)
+    return err([problemOf("--minimize", `the cost is not a number for ${settingText(invalidPoint)}`)]);
   const condition = parseSearchCondition(constraint);
   if (condition.kind === "metric" && !isBooleanMetric(condition.text))
     return err([
@@ -64,7 +65,7 @@ export function parseOptimization(
         `"${constraint}" is a metric, not a condition; compare it, as in "metric(${constraint}) < 50"`,
       ),
     ]);
-  return ok({ points, cost: price, condition, share: probability, confidence, mostRuns });
+  return ok({ points, cost: parsedCost, condition, probability: probability, confidence, maxRuns });
 }
 
 /** Validates the options of an optimization against the scenario. */
@@ -74,26 +75,26 @@ export function planOptimization(
 ): Result<Planned, readonly InputError[]> {
   const plan = parseOptimization(options);
   if (!plan.ok) return plan;
-  const { points, cost: price, condition } = plan.value;
+  const { points, cost: parsedCost, condition } = plan.value;
   const source = { ...original, set: [...original.set, ...conditionSettings(condition)] };
   const first = parseCombination(source, points[0]!);
   if (!first.ok)
     return err(
       first.error.map((error) => ({
         ...error,
-        file: placeOf(error.file.replace(/^--set (claims|metrics)=.*/, "--constraint"), options),
+        file: attributeToVary(error.file.replace(/^--set (claims|metrics)=.*/, "--constraint"), options),
       })),
     );
   const measured =
-    price.kind === "known"
+    parsedCost.kind === "known"
       ? source
-      : { ...source, set: [...source.set, metricsSetting(first.value, [price.metric])] };
+      : { ...source, set: [...source.set, metricsSetting(first.value, [parsedCost.metric])] };
   const last = parseCombination(measured, points.at(-1)!);
   if (!last.ok)
     return err(
       last.error.map((error) => ({
         ...error,
-        file: placeOf(error.file.replace(/^--set metrics=.*/, "--minimize"), options),
+        file: attributeToVary(error.file.replace(/^--set metrics=.*/, "--minimize"), options),
       })),
     );
   return ok({ plan: plan.value, source: measured, title: first.value.title });

@@ -11,7 +11,7 @@ export interface DirectRun {
   /** Total over all runs. */
   readonly durationUs: number;
   /** The part of `durationUs` spent at or below the baseline. */
-  readonly calmUs: number;
+  readonly timeAtBaselineUs: number;
   readonly excursions: number;
   /** For each run that reached the target level, the time at which it first did. */
   readonly hitsUs: readonly number[];
@@ -52,7 +52,7 @@ const BRANCH_SAMPLE_EVENTS = 10_000;
  * stationary is run only once.
  */
 export function observeDirectly(
-  { scenario, spec, plan, change }: PreparedRare,
+  { scenario, spec, plan, nonstationaryReason }: PreparedRare,
   seed: string,
   shouldStop: () => boolean,
 ): DirectRun {
@@ -60,25 +60,25 @@ export function observeDirectly(
   const maxEvents = splits * EVENTS_PER_SPLIT;
   const heights: number[] = [];
   const hitsUs: number[] = [];
-  let [events, durationUs, calmUs, maxLevel] = [0, 0, 0, 0];
+  let [events, durationUs, timeAtBaselineUs, maxLevel] = [0, 0, 0, 0];
   let isPartial = false;
   const hasBudget = (): boolean => events < maxEvents && !(isPartial ||= shouldStop());
   for (let isRunning = true; isRunning;) {
     const runSeed = hitsUs.length === 0 ? seed : `${seed}.0.${hitsUs.length}`;
     const { cluster, levelOf } = startRun(spec, plan, runSeed);
     let height = baseline;
-    for (let beforeUs = 0; height < threshold && hasBudget() && cluster.step(); events++) {
+    for (let previousUs = 0; height < threshold && hasBudget() && cluster.step(); events++) {
       const level = Math.min(levelOf(), threshold);
-      if (height === baseline) calmUs += cluster.nowUs - beforeUs;
+      if (height === baseline) timeAtBaselineUs += cluster.nowUs - previousUs;
       else if (level <= baseline) heights.push(height);
       height = level <= baseline ? baseline : Math.max(height, level);
       maxLevel = Math.max(maxLevel, level);
-      beforeUs = cluster.nowUs;
+      previousUs = cluster.nowUs;
     }
     durationUs += cluster.nowUs;
     if (height > baseline) heights.push(height);
     if (height === threshold) hitsUs.push(cluster.nowUs);
-    isRunning = height === threshold && change === undefined && hitsUs.length < MAX_HITS;
+    isRunning = height === threshold && nonstationaryReason === undefined && hitsUs.length < MAX_HITS;
   }
 
   heights.sort((one, other) => other - one);
@@ -90,7 +90,15 @@ export function observeDirectly(
   const peaks = Array.from(levels, (level) => ({ level, count: heights.lastIndexOf(level) + 1 }));
   const [reachedUs] = hitsUs;
   const path = reachedUs === undefined ? undefined : { seed, reseeds: [], reachedUs };
-  const observed = { durationUs, calmUs, excursions: heights.length, hitsUs, maxLevel, peaks, path };
+  const observed = {
+    durationUs,
+    timeAtBaselineUs,
+    excursions: heights.length,
+    hitsUs,
+    maxLevel,
+    peaks,
+    path,
+  };
   if (isPartial) return { ...observed, rareBranch: undefined, isPartial };
   const untilUs = Math.ceil(durationUs * Math.min(1, BRANCH_SAMPLE_EVENTS / Math.max(1, events)));
   const sample = createRun(scenario, { seed, record: "full", untilUs });

@@ -121,7 +121,7 @@ class Sampler {
 
   estimate(probeLevels: readonly number[]): RareEstimate {
     const { threshold, splits, baseline } = this.#plan;
-    let { arrivals, calmUs: cycleUs } = this.#leaveBaseline();
+    let { arrivals, timeAtBaselineUs: cycleUs } = this.#leaveBaseline();
     let probability = 1;
     const probes = probeLevels.map((probe): number => (probe <= baseline + 1 ? 1 : 0));
     for (let level = baseline + 1; level < threshold && arrivals.length > 0;) {
@@ -149,26 +149,26 @@ class Sampler {
    * Returns checkpoints of runs whose gauge has just exceeded the baseline, and the mean time that the gauge spent at
    * or below the baseline before each.
    */
-  #leaveBaseline(): { readonly arrivals: readonly Arrival[]; readonly calmUs: number } {
+  #leaveBaseline(): { readonly arrivals: readonly Arrival[]; readonly timeAtBaselineUs: number } {
     const { baseline, threshold, splits } = this.#plan;
     const arrivals: Arrival[] = [];
-    let calmUs = 0;
+    let timeAtBaselineUs = 0;
     // A system may never recover from the target level, so start a new run whenever it is reached.
     for (let run = 0; arrivals.length < splits && !this.#isStuck; run++) {
       const seed = `${this.#seed}.0.${run}`;
       const { cluster, levelOf } = startRun(this.#spec, this.#plan, seed);
-      let [level, beforeUs, leftAt] = [0, 0, 0];
-      while (arrivals.length < splits && level < threshold && this.#step(cluster, leftAt)) {
+      let [level, previousUs, excursionStartEvent] = [0, 0, 0];
+      while (arrivals.length < splits && level < threshold && this.#step(cluster, excursionStartEvent)) {
         const wasAtBaseline = level <= baseline;
         level = levelOf();
-        if (wasAtBaseline) calmUs += cluster.nowUs - beforeUs;
-        beforeUs = cluster.nowUs;
+        if (wasAtBaseline) timeAtBaselineUs += cluster.nowUs - previousUs;
+        previousUs = cluster.nowUs;
         if (!wasAtBaseline || level <= baseline) continue;
         arrivals.push({ seed, checkpoint: cluster.checkpoint(), reseeds: [] });
-        leftAt = cluster.events;
+        excursionStartEvent = cluster.events;
       }
     }
-    return { arrivals, calmUs: calmUs / splits };
+    return { arrivals, timeAtBaselineUs: timeAtBaselineUs / splits };
   }
 
   /**

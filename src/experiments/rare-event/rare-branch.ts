@@ -139,12 +139,12 @@ export function findRareReaction(run: Run): string | undefined {
       const key = `${reaction.name} at ${node.name}`;
       counts.set(key, (counts.get(key) ?? 0) + reaction.count);
     }
-  const servingUs = valuesOf(cluster.history).find(({ type }) => type === "ok")?.timeUs ?? Infinity;
+  const firstSuccessUs = valuesOf(cluster.history).find(({ type }) => type === "ok")?.timeUs ?? Infinity;
   for (const { kind, node, timeUs } of valuesOf(cluster.notes)) {
     const reaction = NOTED_REACTIONS[kind];
     if (reaction === undefined || !nodes.has(cluster.nodes[node]!)) continue;
     // The first election is part of every startup.
-    if (kind === "elected" && timeUs <= servingUs) continue;
+    if (kind === "elected" && timeUs <= firstSuccessUs) continue;
     const { description, perNote } = reaction;
     const key = `${description} "${cluster.spec.nodes[node]!.group ?? "cluster"}"`;
     counts.set(key, (counts.get(key) ?? 0) + perNote);

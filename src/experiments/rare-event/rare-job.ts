@@ -25,7 +25,7 @@ export interface RareEventQuery {
 /** One unit of work for a `RareRunner`, on any thread. */
 export interface RareJob {
   readonly source: SweepSource;
-  readonly question: RareEventQuery;
+  readonly query: RareEventQuery;
   readonly seed: string;
   /** For a splitting estimate, the intermediate levels for which it also reports a rate. Absent for the direct run. */
   readonly probes?: readonly number[];
@@ -56,7 +56,7 @@ export const RESERVED_BY_RARE = Object.fromEntries(
 
 export interface PreparedRare {
   readonly source: SweepSource;
-  readonly question: RareEventQuery;
+  readonly query: RareEventQuery;
   readonly seed: string;
   /** The scenario as written, with the settings applied. */
   readonly written: Scenario;
@@ -65,38 +65,38 @@ export interface PreparedRare {
   readonly spec: ClusterSpec;
   readonly plan: RarePlan;
   /** Why the scenario is not stationary, if it is not. */
-  readonly change: string | undefined;
+  readonly nonstationaryReason: string | undefined;
 }
 
 export function prepareRare(
   source: SweepSource,
-  question: RareEventQuery,
+  query: RareEventQuery,
 ): Result<PreparedRare, readonly InputError[]> {
   const written = parseCombination(source, []);
   if (!written.ok) return written;
   // The runs continue past `run.until`, so a load that ends at any time is temporary.
-  const change =
+  const nonstationaryReason =
     findScheduledChange(written.value) ??
     findTemporaryLoad({ ...written.value, untilUs: Infinity }) ??
     findReseed(written.value);
   const endless =
-    change === undefined
+    nonstationaryReason === undefined
       ? parseCombination({ ...source, set: [...source.set, ...UNBOUNDED_RUN_SETTINGS] }, [])
       : written;
   if (!endless.ok) return endless;
   const scenario = endless.value;
   const spec = compile(scenario);
-  const { gauge, baseline, threshold, splits } = question;
+  const { gauge, baseline, threshold, splits } = query;
   const watched = parseWatchedGauge(gauge, spec.nodes);
   if (!watched.ok) return err([errorInFlag("--gauge", watched.error)]);
   return ok({
     source,
-    question,
-    seed: question.seed ?? scenario.seed,
+    query,
+    seed: query.seed ?? scenario.seed,
     written: written.value,
     scenario,
     spec,
-    change,
+    nonstationaryReason,
     plan: { watched: watched.value, baseline, threshold, splits },
   });
 }
@@ -112,12 +112,14 @@ function findReseed(scenario: Scenario): string | undefined {
  * claims and metrics of the original, which describe a run with another seed and length.
  */
 export function rareScenarioText(
-  { written, change }: PreparedRare,
+  { written, nonstationaryReason }: PreparedRare,
   { seed, reseeds, reachedUs }: RarePath,
 ): string {
   const data = withoutLesson(dataOf(written.text));
   // A scenario that is not stationary keeps its original duration, because it may schedule events up to that time.
-  const until = formatDuration(change === undefined ? Math.ceil(reachedUs / 1e6 + 1) * 1e6 : written.untilUs);
+  const until = formatDuration(
+    nonstationaryReason === undefined ? Math.ceil(reachedUs / 1e6 + 1) * 1e6 : written.untilUs,
+  );
   const faults = [
     ...((data["faults"] ?? []) as readonly object[]),
     ...reseeds.map((one) => ({ at: formatDuration(one.atUs), reseed: one.seed })),
@@ -141,10 +143,10 @@ export class RareRunner {
    *
    * @param shouldStop - Polled during the direct run, which returns a partial result once it is true.
    */
-  run({ source, question, seed, probes }: RareJob, shouldStop = (): boolean => false): RareJobResult {
-    const key = JSON.stringify([source, question]);
+  run({ source, query, seed, probes }: RareJob, shouldStop = (): boolean => false): RareJobResult {
+    const key = JSON.stringify([source, query]);
     if (this.#prepared === undefined || key !== this.#key) {
-      const prepared = prepareRare(source, question);
+      const prepared = prepareRare(source, query);
       if (!prepared.ok) throw new Error(prepared.error[0]!.problem);
       [this.#key, this.#prepared] = [key, prepared.value];
     }

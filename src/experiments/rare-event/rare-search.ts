@@ -38,7 +38,7 @@ export interface RareResult {
 interface Limits {
   readonly confidence: number;
   readonly precision: number;
-  readonly most: number;
+  readonly maxEstimates: number;
 }
 
 type Finding = Pick<RareResult, "method" | "probability" | "meanTimeS" | "isPrecise">;
@@ -85,20 +85,20 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
 
   /** Returns one job, or none if the search is finished or is waiting for the direct run. */
   next(): RareJob[] {
-    const { source, question, seed } = this.#prepared;
+    const { source, query, seed } = this.#prepared;
     if (this.#started === 0) {
       this.#started++;
-      return [{ source, question, seed }];
+      return [{ source, query, seed }];
     }
     if (
       this.#direct === undefined ||
       this.#direct.isPartial ||
       this.#isOver ||
-      this.#started > this.#limits.most
+      this.#started > this.#limits.maxEstimates
     )
       return [];
     const probes = this.#direct.peaks.map(({ level }) => level);
-    return [{ source, question, seed: this.#seedOf(this.#started++), probes }];
+    return [{ source, query, seed: this.#seedOf(this.#started++), probes }];
   }
 
   take(results: readonly RareJobResult[]): void {
@@ -117,7 +117,7 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
       next !== undefined && !this.#isOver;
     ) {
       this.#estimates.push(next);
-      this.#isOver = this.#estimates.length === this.#limits.most || this.#isDecided();
+      this.#isOver = this.#estimates.length === this.#limits.maxEstimates || this.#isDecided();
       next = this.#outOfOrder.get(this.#seedOf(this.#estimates.length + 1));
     }
   }
@@ -137,15 +137,16 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
       ...(hitsUs.length === 0 ? {} : { firstHitUs: hitsUs[0]! }),
       maxLevel,
     };
-    const counted = this.#fromDirectRun(direct);
-    const split = this.#fromSplitting();
+    const directResult = this.#fromDirectRun(direct);
+    const splittingResult = this.#fromSplitting();
     // A direct count needs no assumptions, so it is preferred whenever it is precise enough.
-    const isCounted = counted?.isPrecise === true;
+    const isDirectPrecise = directResult?.isPrecise === true;
     const inapplicable =
-      isCounted || direct.isPartial
+      isDirectPrecise || direct.isPartial
         ? undefined
-        : (this.#findViolatedAssumption(direct) ?? (split && this.#findDisagreement(direct)));
-    const best = isCounted || inapplicable !== undefined ? counted : (split ?? counted);
+        : (this.#findViolatedAssumption(direct) ?? (splittingResult && this.#findDisagreement(direct)));
+    const best =
+      isDirectPrecise || inapplicable !== undefined ? directResult : (splittingResult ?? directResult);
     const path = direct.path ?? this.#estimates.find((one) => one.path !== undefined)?.path;
     return {
       ...(best ?? { isPrecise: false, inconclusive: this.#whyInconclusive(direct, inapplicable) }),
@@ -168,7 +169,8 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
 
   #whyInconclusive({ hitsUs, maxLevel, isPartial }: DirectRun, inapplicable: string | undefined): string {
     const estimates = this.#estimates;
-    if (this.#prepared.change !== undefined) return `the scenario is not stationary; ${this.#alternative()}`;
+    if (this.#prepared.nonstationaryReason !== undefined)
+      return `the scenario is not stationary; ${this.#alternative()}`;
     if (hitsUs[0] === 0) return "the level is reached at the start; try a higher --threshold";
     if (isPartial) return UNFINISHED;
     if (inapplicable !== undefined && maxLevel === 0)
@@ -195,14 +197,19 @@ export class RareSearch implements Experiment<RareJob, RareJobResult> {
       : "remove its scheduled changes";
   }
 
-  #findViolatedAssumption({ durationUs, calmUs, excursions, rareBranch }: DirectRun): string | undefined {
-    const { change, scenario, plan } = this.#prepared;
+  #findViolatedAssumption({
+    durationUs,
+    timeAtBaselineUs,
+    excursions,
+    rareBranch,
+  }: DirectRun): string | undefined {
+    const { nonstationaryReason, scenario, plan } = this.#prepared;
     const { baseline, splits } = plan;
-    if (change !== undefined) return change;
+    if (nonstationaryReason !== undefined) return nonstationaryReason;
     if (durationUs === 0 && excursions > 0) return `the level is above ${baseline} from the start`;
     if (excursions === 0) return `the level never rises above ${baseline} in the direct run`;
     if (excursions < splits)
-      return 2 * calmUs > durationUs
+      return 2 * timeAtBaselineUs > durationUs
         ? `the level seldom rises above ${baseline}: --baseline is above its usual level, or the load is very low`
         : `the level seldom returns to ${baseline}: the system is overloaded, or --baseline is below its usual level`;
     // Each splitting estimate branches from only the first `splits` excursions of a run. Those cover too little time to

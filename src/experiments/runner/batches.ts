@@ -24,8 +24,8 @@ export class Batches<Output> {
   readonly #waiting: Batch[];
   #waitingJobs: number;
   /** Out-of-order results, keyed by the index of their first job. */
-  readonly #early = new Map<number, readonly Output[]>();
-  #inOrder = 0;
+  readonly #outOfOrder = new Map<number, readonly Output[]>();
+  #delivered = 0;
 
   constructor(count: number) {
     this.#count = count;
@@ -35,13 +35,13 @@ export class Batches<Output> {
 
   /** Whether all results have been returned. */
   get isDone(): boolean {
-    return this.#inOrder === this.#count;
+    return this.#delivered === this.#count;
   }
 
   /** Returns the next batch, sized for the given number of workers, or undefined if none is currently available. */
   take(workers: number): Batch | undefined {
     const next = this.#waiting[0];
-    if (next === undefined || next.from > this.#inOrder + MAX_JOBS_AHEAD) return undefined;
+    if (next === undefined || next.from > this.#delivered + MAX_JOBS_AHEAD) return undefined;
     const size = Math.ceil(this.#waitingJobs / (workers * BATCHES_PER_WORKER));
     const until = Math.min(next.until, next.from + Math.min(size, MAX_BATCH_SIZE));
     if (until === next.until) this.#waiting.shift();
@@ -57,15 +57,15 @@ export class Batches<Output> {
   finish({ from, until }: Batch, results: readonly Output[]): readonly Output[] {
     const end = from + results.length;
     if (end < until) this.#requeue({ from: end, until });
-    this.#early.set(from, results);
+    this.#outOfOrder.set(from, results);
     const ready: Output[] = [];
     for (
-      let next = this.#early.get(this.#inOrder);
+      let next = this.#outOfOrder.get(this.#delivered);
       next !== undefined;
-      next = this.#early.get(this.#inOrder)
+      next = this.#outOfOrder.get(this.#delivered)
     ) {
-      this.#early.delete(this.#inOrder);
-      this.#inOrder += next.length;
+      this.#outOfOrder.delete(this.#delivered);
+      this.#delivered += next.length;
       for (const result of next) ready.push(result);
     }
     return ready;

@@ -27,8 +27,8 @@ const LOGARITHMIC = /^log\s*\(([^,]*)\)$/;
 
 /** Parses `0..0.3`, `log(1ms..1s)` or a list of at least two values. Returns a sentence on error. */
 export function parseFactorValues(path: string, text: string): Result<Factor, string> {
-  const inside = LOGARITHMIC.exec(text.trim())?.[1];
-  if (inside === undefined && splitValues(text).length > 1) {
+  const logArgument = LOGARITHMIC.exec(text.trim())?.[1];
+  if (logArgument === undefined && splitValues(text).length > 1) {
     const values = parseValueList(text);
     if (!values.ok) return values;
     const isDistinct = new Set(values.value).size === values.value.length;
@@ -36,11 +36,11 @@ export function parseFactorValues(path: string, text: string): Result<Factor, st
       ? ok({ path, kind: "list", values: values.value })
       : err(`a value of ${path} is given twice`);
   }
-  const range = parseRange(inside ?? text);
+  const range = parseRange(logArgument ?? text);
   if (!range.ok) return err(`${range.error}, and a list requires at least two values`);
-  const isLogarithmic = inside !== undefined;
+  const isLogarithmic = logArgument !== undefined;
   if (isLogarithmic && range.value.low <= 0)
-    return err(`a logarithmic range requires values greater than 0, not "${inside}"`);
+    return err(`a logarithmic range requires values greater than 0, not "${logArgument}"`);
   return ok({ path, kind: "range", range: range.value, isLogarithmic, isInteger: false });
 }
 

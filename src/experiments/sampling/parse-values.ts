@@ -25,8 +25,8 @@ export function parseValueList(text: string): Result<readonly string[], string> 
   return ok(values);
 }
 
-function parseSeries(text: string, isLogarithmic: boolean, inside: string): Result<string[], string> {
-  const [ends = "", count = "", ...more] = inside.split(",").map((part) => part.trim());
+function parseSeries(text: string, isLogarithmic: boolean, argumentText: string): Result<string[], string> {
+  const [ends = "", count = "", ...more] = argumentText.split(",").map((part) => part.trim());
   const steps = /^\d+$/.test(count) ? Number(count) : 0;
   if (more.length > 0 || steps < 2 || steps > MAX_SERIES_LENGTH)
     return err(

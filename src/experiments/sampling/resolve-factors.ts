@@ -24,10 +24,12 @@ export function resolveFactors(
       const parsed = read(factorValue(factor, end));
       if (!parsed.ok) return err(parsed.error);
     }
-    const whole = toIntegerFactor(factor);
+    const integerFactor = toIntegerFactor(factor);
     const requiresIntegers =
-      whole.kind === "range" && whole.isInteger && !read(rangeValue(whole.range, whole.range.low + 0.5)).ok;
-    resolved.push(requiresIntegers ? whole : factor);
+      integerFactor.kind === "range" &&
+      integerFactor.isInteger &&
+      !read(rangeValue(integerFactor.range, integerFactor.range.low + 0.5)).ok;
+    resolved.push(requiresIntegers ? integerFactor : factor);
   }
   return ok(resolved);
 }

@@ -40,18 +40,18 @@ export function screeningLevels(factor: Factor): readonly string[] {
  * @returns Undefined if no two levels both have results in `MIN_TRAJECTORIES` trajectories.
  */
 export function mainEffect(
-  walks: readonly (readonly number[])[],
+  trajectories: readonly (readonly number[])[],
   confidence: number,
   factors: number,
 ): MainEffect | undefined {
-  const levels = walks[0]?.length ?? 0;
+  const levels = trajectories[0]?.length ?? 0;
   const intervals = new SimultaneousIntervals(confidence, (factors * levels * (levels - 1)) / 2);
   let largest: { value: number; lowest: number; highest: number } | undefined;
   let [low, high, rises, falls] = [0, 0, false, false];
   for (let a = 0; a < levels; a++)
     for (let b = a + 1; b < levels; b++) {
-      const differences = walks
-        .map((walk) => difference(walk[b]!, walk[a]!))
+      const differences = trajectories
+        .map((trajectory) => difference(trajectory[b]!, trajectory[a]!))
         .filter((one) => !Number.isNaN(one));
       if (differences.length < MIN_TRAJECTORIES) continue;
       const mean = intervals.mean(differences);
@@ -73,9 +73,9 @@ export function mainEffect(
  * Returns the range (maximum minus minimum) of the results over a factor's levels, averaged over the trajectories, like
  * Morris's μ*. It includes noise, so a small value rules an effect out but a large value does not prove one.
  */
-export function meanSpread(walks: readonly (readonly number[])[]): number {
-  const spreads = walks.map((walk) => {
-    const values = walk.filter((value) => !Number.isNaN(value)).sort((a, b) => a - b);
+export function meanSpread(trajectories: readonly (readonly number[])[]): number {
+  const spreads = trajectories.map((trajectory) => {
+    const values = trajectory.filter((value) => !Number.isNaN(value)).sort((a, b) => a - b);
     return values.length === 0 ? 0 : difference(values.at(-1)!, values[0]!);
   });
   return createMoments(spreads).mean;

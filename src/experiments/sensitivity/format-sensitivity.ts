@@ -15,7 +15,7 @@ export interface RankedFactor {
   /**
    * The first-order and total Sobol indices. Absent if the factor was screened out and so has no indices of its own.
    */
-  readonly alone?: Estimate;
+  readonly firstOrder?: Estimate;
   readonly total?: Estimate;
 }
 
@@ -38,7 +38,7 @@ export function rankFactors(
   return effects
     .map((effect, index): RankedFactor => {
       const factor = factors[index]!;
-      const [alone, total] = [variance?.firstOrder, variance?.total].map(
+      const [firstOrder, total] = [variance?.firstOrder, variance?.total].map(
         (all) => all?.[examined.indexOf(index)],
       );
       return {
@@ -46,7 +46,7 @@ export function rankFactors(
         effect,
         finding: findingOf(factor, effect, format),
         ...(effect.trend && effect.size && { size: effect.size }),
-        ...(alone && total && { alone, total }),
+        ...(firstOrder && total && { firstOrder, total }),
       };
     })
     .sort((a, b) => rank(b) - rank(a));

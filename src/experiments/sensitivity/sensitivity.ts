@@ -113,12 +113,12 @@ export class Sensitivity implements Experiment {
    */
   readonly #levels: readonly { readonly values: readonly string[]; readonly offset: number }[];
   readonly #screening: PointRuns;
-  readonly #all: Cell;
+  readonly #totals: Cell;
   /** The number of censored runs by metric. */
   readonly #censored = new Map<string, number>();
   /** Indexes of the factors that get Sobol indices of their own. Undefined until screening is complete. */
   #examined: readonly number[] | undefined;
-  #variance: PointRuns | undefined;
+  #sobolRuns: PointRuns | undefined;
 
   constructor(plan: SensitivityPlan) {
     this.#plan = plan;
@@ -129,53 +129,53 @@ export class Sensitivity implements Experiment {
       return { values, offset: pointsPerBlock - values.length };
     });
     const bases = latinHypercube(factors.length, trajectories).map((point) => pointSettings(factors, point));
-    const pointsOf = (walk: number): SweepJob["set"][] =>
+    const pointsOf = (trajectory: number): SweepJob["set"][] =>
       factors.flatMap(({ path }, index) =>
-        this.#levels[index]!.values.map((value) => bases[walk]!.with(index, [path, value])),
+        this.#levels[index]!.values.map((value) => bases[trajectory]!.with(index, [path, value])),
       );
     this.#screening = new PointRuns(
       { blocks: trajectories, pointsPerBlock, replicates: 1, seeds, firstSeed: 1, pointsOf },
       metrics,
     );
-    this.#all = createCell(metrics.map((name) => ({ kind: "metric", name })));
+    this.#totals = createCell(metrics.map((name) => ({ kind: "metric", name })));
   }
 
   get progress(): Experiment["progress"] {
     const { factors, points, seeds } = this.#plan;
     const planned =
       factors.length < 2 ? 0 : 4 * points * seeds * (Math.min(factors.length, MAX_EXAMINED) + 1);
-    const second = this.#examined === undefined ? planned : (this.#variance?.count ?? 0);
-    return { runs: this.#all.runs, expected: this.#screening.count + second };
+    const second = this.#examined === undefined ? planned : (this.#sobolRuns?.count ?? 0);
+    return { runs: this.#totals.runs, expected: this.#screening.count + second };
   }
 
   next(): SweepJob[] {
     if (this.#screening.isComplete && this.#examined === undefined) {
       this.#examined = this.#selectFactors();
-      this.#variance = this.#planVariance();
+      this.#sobolRuns = this.#planVariance();
     }
-    return (this.#variance ?? this.#screening).next(this.#all.runs);
+    return (this.#sobolRuns ?? this.#screening).next(this.#totals.runs);
   }
 
   take(rows: readonly SweepRow[]): void {
     for (const row of rows) {
-      addRow(this.#all, row);
+      addRow(this.#totals, row);
       for (const name of this.#plan.metrics) {
         if (isCensored(row.coverage?.[name]) && observedValue(row, { kind: "metric", name }) !== null)
           this.#censored.set(name, (this.#censored.get(name) ?? 0) + 1);
       }
     }
-    (this.#variance ?? this.#screening).take(rows);
+    (this.#sobolRuns ?? this.#screening).take(rows);
   }
 
   result(): SensitivityResult {
-    const { runs, stoppedEarly, metrics } = summarizeCell(this.#all, this.#plan.confidence);
+    const { runs, stoppedEarly, metrics } = summarizeCell(this.#totals, this.#plan.confidence);
     const examined = this.#examined ?? [];
     const entries = Object.entries(metrics).map(
       ([metric, { missing, tooFew, coverage }]): [string, MetricSensitivity] => {
         const screened = this.#effectsOn(metric);
-        const shares = this.#varianceOf(metric, screened);
+        const sobol = this.#varianceOf(metric, screened);
         const effects = screened.map((effect, factor): Effect => {
-          const total = shares.variance?.total[examined.indexOf(factor)];
+          const total = sobol.variance?.total[examined.indexOf(factor)];
           return total !== undefined && total.low > 0 ? { ...effect, verdict: "detected" } : effect;
         });
         const censored = this.#censored.get(metric);
@@ -187,7 +187,7 @@ export class Sensitivity implements Experiment {
             ...(tooFew && { tooFew }),
             ...(coverage && { coverage }),
             effects,
-            ...shares,
+            ...sobol,
           },
         ];
       },
@@ -196,9 +196,9 @@ export class Sensitivity implements Experiment {
   }
 
   /** Returns the part of each trajectory in which one factor changes. */
-  #trajectoriesOf(factor: number, walks: readonly (readonly number[])[]): number[][] {
+  #trajectoriesOf(factor: number, results: readonly (readonly number[])[]): number[][] {
     const { values, offset } = this.#levels[factor]!;
-    return walks.map((walk) => walk.slice(offset, offset + values.length));
+    return results.map((trajectory) => trajectory.slice(offset, offset + values.length));
   }
 
   #effectsOn(metric: string): Effect[] {
@@ -206,15 +206,15 @@ export class Sensitivity implements Experiment {
     const [means, excluded] = [this.#screening.meansOf(metric), this.#screening.excludedOf(metric)];
     return this.#levels.map(({ values }, factor) => {
       const effect = mainEffect(this.#trajectoriesOf(factor, means), confidence, factors.length);
-      const gaps = this.#trajectoriesOf(factor, excluded);
+      const exclusions = this.#trajectoriesOf(factor, excluded);
       const levels = values.map((value, level) => ({
         value,
-        runs: gaps.length * seeds,
-        excluded: gaps.reduce((sum, walk) => sum + walk[level]!, 0),
+        runs: exclusions.length * seeds,
+        excluded: exclusions.reduce((sum, trajectory) => sum + trajectory[level]!, 0),
       }));
       const decidesExclusion =
         levels.some((level) => level.excluded > 0) &&
-        (mainEffect(gaps, confidence, factors.length)?.size.low ?? 0) > 0;
+        (mainEffect(exclusions, confidence, factors.length)?.size.low ?? 0) > 0;
       if (effect === undefined) return { verdict: "inconclusive", levels, decidesExclusion };
       const { size, direction, lowest, highest } = effect;
       if (direction !== "none") {
@@ -292,10 +292,10 @@ export class Sensitivity implements Experiment {
   ): Pick<MetricSensitivity, "variance" | "inconclusive"> {
     const { factors, points, seeds, confidence } = this.#plan;
     if (points === 0 || factors.length < 2) return {};
-    if (this.#hasTooManyExcluded(metric, this.#variance ?? this.#screening))
+    if (this.#hasTooManyExcluded(metric, this.#sobolRuns ?? this.#screening))
       return { inconclusive: "excluded-runs" };
-    if (this.#variance === undefined) return {};
-    const all = this.#variance
+    if (this.#sobolRuns === undefined) return {};
+    const all = this.#sobolRuns
       .meansOf(metric)
       .map((means): BlockResults => [
         means.filter((_, at) => at % 2 === 0),

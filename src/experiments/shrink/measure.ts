@@ -28,11 +28,11 @@ function sizesOf(sketch: Sketch): readonly number[] {
     countOf(cluster["nodes"] ?? 3),
     countOf(workload["clients"] ?? 1),
     stringsIn(rest).length,
-    faults.reduce((sum, { what }) => sum + rankOfFault(what), 0),
-    stringsIn(faults.map(({ what }) => what)).length,
-    stringsIn(script.map(({ what }) => what)).length,
+    faults.reduce((sum, { action }) => sum + rankOfFault(action), 0),
+    stringsIn(faults.map(({ action }) => action)).length,
+    stringsIn(script.map(({ action }) => action)).length,
     complexityOfTimes(sketch),
-    numbersIn(script.map(({ what }) => what)).reduce((sum, number) => sum + number, 0),
+    numbersIn(script.map(({ action }) => action)).reduce((sum, number) => sum + number, 0),
   ];
 }
 

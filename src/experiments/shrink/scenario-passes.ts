@@ -76,8 +76,10 @@ function* withoutClient(sketch: Sketch): Iterable<Sketch> {
 }
 
 function reassignClient(entry: Entry, removed: number, recipient: number): Entry {
-  const { client } = entry.what;
-  return client === `c${removed}` ? { ...entry, what: { ...entry.what, client: `c${recipient}` } } : entry;
+  const { client } = entry.action;
+  return client === `c${removed}`
+    ? { ...entry, action: { ...entry.action, client: `c${recipient}` } }
+    : entry;
 }
 
 /** Paths of the maps whose keys can be removed to restore their defaults. */
@@ -115,11 +117,11 @@ function* withoutKeyAt(data: RawScenario, path: readonly string[]): Iterable<Raw
 function* withSimplerEntries(sketch: Sketch): Iterable<Sketch> {
   const replicas = replicasOf(sketch);
   for (const [index, fault] of sketch.faults.entries())
-    for (const what of simplerFaults(fault.what, replicas))
-      yield { ...sketch, faults: sketch.faults.with(index, { ...fault, what }) };
+    for (const action of simplerFaults(fault.action, replicas))
+      yield { ...sketch, faults: sketch.faults.with(index, { ...fault, action }) };
   for (const [index, step] of sketch.script.entries())
-    for (const what of simplerOperations(step.what))
-      yield { ...sketch, script: sketch.script.with(index, { ...step, what }) };
+    for (const what of simplerOperations(step.action))
+      yield { ...sketch, script: sketch.script.with(index, { ...step, action: what }) };
 }
 
 /** Swaps the actions of two faults or two operations, keeping their times. */
@@ -132,7 +134,9 @@ function* withEntriesSwapped(sketch: Sketch): Iterable<Sketch> {
 function* withPairsSwapped(list: readonly Entry[]): Iterable<readonly Entry[]> {
   for (const [index, entry] of list.entries())
     for (const [before, other] of list.slice(0, index).entries())
-      yield list.with(index, { ...entry, what: other.what }).with(before, { ...other, what: entry.what });
+      yield list
+        .with(index, { ...entry, action: other.action })
+        .with(before, { ...other, action: entry.action });
 }
 
 /** Swaps node, client and key names, and merges keys, so that earlier names are preferred. */
@@ -159,12 +163,12 @@ function* withLowerNumbers(sketch: Sketch): Iterable<Sketch> {
   const seed = Number(sketch.rest["seed"] ?? 1);
   for (let lower = 2; lower < Math.min(seed, 20); lower++)
     yield { ...sketch, rest: { ...sketch.rest, seed: lower } };
-  const values = new Set(sketch.script.flatMap(({ what }) => numbersIn(what)));
+  const values = new Set(sketch.script.flatMap(({ action }) => numbersIn(action)));
   for (const [index, value] of Array.from(values).entries()) {
     if (value === index + 1) continue;
     const script = sketch.script.map((entry) => ({
       ...entry,
-      what: swapNumbers(entry.what, value, index + 1) as RawScenario,
+      action: swapNumbers(entry.action, value, index + 1) as RawScenario,
     }));
     yield { ...sketch, script };
   }
@@ -181,10 +185,10 @@ function swapNumbers(value: unknown, one: number, other: number): unknown {
 function withNames(sketch: Sketch, nameOf: (name: string) => string | undefined): Sketch {
   const entries = (list: readonly Entry[]): Entry[] =>
     list.flatMap((entry) => {
-      const what = mapNames(entry.what, nameOf) as RawScenario | undefined;
-      return what === undefined || Object.keys(what).length < Object.keys(entry.what).length
+      const action = mapNames(entry.action, nameOf) as RawScenario | undefined;
+      return action === undefined || Object.keys(action).length < Object.keys(entry.action).length
         ? []
-        : [{ ...entry, what }];
+        : [{ ...entry, action }];
     });
   const rest = (mapNames(sketch.rest, nameOf) ?? {}) as RawScenario;
   return { ...sketch, rest, faults: entries(sketch.faults), script: entries(sketch.script) };
@@ -205,8 +209,8 @@ function* simplerOperations({ client, ...what }: RawScenario): Iterable<RawScena
   for (const one of simplerForms(what)) yield { client, ...one };
 }
 
-function* simplerForms(what: RawScenario): Iterable<RawScenario> {
-  const [f, value] = Object.entries(what)[0] as [string, string | readonly unknown[]];
+function* simplerForms(action: RawScenario): Iterable<RawScenario> {
+  const [f, value] = Object.entries(action)[0] as [string, string | readonly unknown[]];
   if (f === "txn") {
     yield* simplerTransactions(value as readonly MicroOperation[]);
     return;
@@ -230,9 +234,9 @@ function* simplerTransactions(steps: readonly MicroOperation[]): Iterable<RawSce
   for (const some of shrinkList(steps)) if (some.length > 0) yield { txn: some };
   for (const [index, [f, key]] of steps.entries())
     if (f !== "r") yield { txn: steps.with(index, ["r", key]) };
-  const fresh = 1_000 + Math.max(0, ...numbersIn(steps));
+  const uniqueValue = 1_000 + Math.max(0, ...numbersIn(steps));
   for (const [f, key] of steps.filter((step) => step[0] !== "r"))
-    for (const index of steps.keys()) yield { txn: steps.with(index, [f, key, fresh]) };
+    for (const index of steps.keys()) yield { txn: steps.with(index, [f, key, uniqueValue]) };
 }
 
 /**
@@ -249,7 +253,7 @@ function* withPinnedClient(sketch: Sketch, replicas: readonly string[]): Iterabl
       for (const target of replicas.slice(1)) {
         const overrides = { ...(workload["overrides"] as RawScenario | undefined), [client]: { target } };
         const rest = { ...sketch.rest, workload: { ...workload, clients: clients + 1, overrides } };
-        const script = sketch.script.with(index, { ...entry, what: { ...entry.what, client } });
+        const script = sketch.script.with(index, { ...entry, action: { ...entry.action, client } });
         yield { ...sketch, rest, faults, script };
       }
 }
@@ -265,7 +269,7 @@ function* withClientsSwapped(sketch: Sketch): Iterable<Sketch> {
       const nameOf = swapNames(`c${one}`, `c${other}`);
       const script = sketch.script.map((entry) => ({
         ...entry,
-        what: mapNames(entry.what, nameOf) as RawScenario,
+        action: mapNames(entry.action, nameOf) as RawScenario,
       }));
       yield {
         ...sketch,
@@ -276,10 +280,10 @@ function* withClientsSwapped(sketch: Sketch): Iterable<Sketch> {
 }
 
 function normalizeScript(script: readonly Entry[]): readonly Entry[] {
-  const rank = ({ what }: Entry): number => numberIn(what["client"] as string, "c") ?? 0;
+  const rank = ({ action }: Entry): number => numberIn(action["client"] as string, "c") ?? 0;
   const sorted = script.toSorted((a, b) => a.atUs - b.atUs || rank(a) - rank(b));
-  const values = Array.from(new Set(sorted.flatMap(({ what }) => numbersIn(what))));
-  return sorted.map((entry) => ({ ...entry, what: renumber(entry.what, values) as RawScenario }));
+  const values = Array.from(new Set(sorted.flatMap(({ action }) => numbersIn(action))));
+  return sorted.map((entry) => ({ ...entry, action: renumber(entry.action, values) as RawScenario }));
 }
 
 function renumber(value: unknown, values: readonly number[]): unknown {

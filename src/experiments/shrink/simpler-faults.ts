@@ -14,8 +14,8 @@ const KINDS = [
   "disk-slow",
 ];
 
-export function rankOfFault(what: RawScenario): number {
-  const rank = KINDS.findIndex((kind) => kind in what);
+export function rankOfFault(fault: RawScenario): number {
+  const rank = KINDS.findIndex((kind) => kind in fault);
   return rank < 0 ? KINDS.length : rank;
 }
 
@@ -23,21 +23,21 @@ export function rankOfFault(what: RawScenario): number {
  * Yields replacements for a fault, simplest first: a simpler kind on one node or link, or the same kind with fewer
  * nodes or a lower probability.
  */
-export function* simplerFaults(what: RawScenario, replicas: readonly string[]): Iterable<RawScenario> {
-  const rank = rankOfFault(what);
+export function* simplerFaults(fault: RawScenario, replicas: readonly string[]): Iterable<RawScenario> {
+  const rank = rankOfFault(fault);
   for (const kind of ["crash", "pause", "isolate"])
     if (rank >= KINDS.indexOf(kind)) for (const name of replicas) yield { [kind]: name };
   if (rank > KINDS.indexOf("crash")) yield { crash: "all" };
   if (rank >= KINDS.indexOf("cut"))
     for (const from of replicas) for (const to of replicas) if (from !== to) yield { cut: [from, to] };
-  yield* withFewerNodes(what);
-  yield* withLowerProbability(what);
+  yield* withFewerNodes(fault);
+  yield* withLowerProbability(fault);
 }
 
 /** Removes one node from a list. A single-item list is replaced by its item. */
-function* withFewerNodes(what: RawScenario): Iterable<RawScenario> {
-  for (const [key, value] of Object.entries(what))
-    for (const fewer of shorterSelectors(value)) yield { ...what, [key]: fewer };
+function* withFewerNodes(fault: RawScenario): Iterable<RawScenario> {
+  for (const [key, value] of Object.entries(fault))
+    for (const fewer of shorterSelectors(value)) yield { ...fault, [key]: fewer };
 }
 
 function* shorterSelectors(value: unknown): Iterable<unknown> {
@@ -50,8 +50,8 @@ function* shorterSelectors(value: unknown): Iterable<unknown> {
     for (const fewer of shorterSelectors(item)) yield list.with(index, fewer);
 }
 
-function* withLowerProbability(what: RawScenario): Iterable<RawScenario> {
-  const { probability } = what;
+function* withLowerProbability(fault: RawScenario): Iterable<RawScenario> {
+  const { probability } = fault;
   if (typeof probability !== "number") return;
-  for (let tenths = 1; tenths / 10 < probability; tenths++) yield { ...what, probability: tenths / 10 };
+  for (let tenths = 1; tenths / 10 < probability; tenths++) yield { ...fault, probability: tenths / 10 };
 }

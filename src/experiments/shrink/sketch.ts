@@ -14,7 +14,7 @@ export interface Sketch {
 
 /** A timed fault or operation. */
 export interface Entry {
-  readonly what: RawScenario;
+  readonly action: RawScenario;
   readonly atUs: number;
   /** The duration of a fault that ends automatically. */
   readonly forUs?: number;
@@ -25,12 +25,14 @@ export function toSketch(data: RawScenario): Sketch {
   const faults = (plan as readonly RawScenario[]).map(toEntry);
   const { script: steps = [], ...clients } = (workload ?? {}) as RawScenario;
   const { until, ...limits } = run as RawScenario;
-  const drawn = (plan as readonly RawScenario[]).filter((_, index) => faults[index] === undefined);
+  const unshrinkableFaults = (plan as readonly RawScenario[]).filter(
+    (_, index) => faults[index] === undefined,
+  );
   return {
     rest: {
       ...rest,
       ...(workload === undefined ? {} : { workload: clients }),
-      ...(drawn.length === 0 ? {} : { faults: drawn }),
+      ...(unshrinkableFaults.length === 0 ? {} : { faults: unshrinkableFaults }),
       run: limits,
     },
     faults: faults.filter((entry) => entry !== undefined),
@@ -40,10 +42,11 @@ export function toSketch(data: RawScenario): Sketch {
 }
 
 /** Converts a fault or operation. Returns undefined if its time is random or repeats. */
-function toEntry({ at, for: span, ...what }: RawScenario): Entry | undefined {
+function toEntry({ at, for: span, ...action }: RawScenario): Entry | undefined {
   const [atUs, forUs] = [toUs(at), toUs(span)];
-  if (atUs === undefined || (span !== undefined && forUs === undefined) || "every" in what) return undefined;
-  return { what, atUs, ...(forUs === undefined ? {} : { forUs }) };
+  if (atUs === undefined || (span !== undefined && forUs === undefined) || "every" in action)
+    return undefined;
+  return { action, atUs, ...(forUs === undefined ? {} : { forUs }) };
 }
 
 function toUs(text: unknown): number | undefined {
@@ -52,8 +55,8 @@ function toUs(text: unknown): number | undefined {
 }
 
 export function fromSketch({ rest, faults, script, untilUs }: Sketch): RawScenario {
-  const { workload, faults: drawn = [], run, ...others } = rest;
-  const plan = [...(drawn as readonly RawScenario[]), ...faults.map(fromEntry)];
+  const { workload, faults: unshrinkableFaults = [], run, ...others } = rest;
+  const plan = [...(unshrinkableFaults as readonly RawScenario[]), ...faults.map(fromEntry)];
   return {
     ...others,
     ...(workload === undefined
@@ -74,10 +77,10 @@ function formatTime(us: number): string {
   return us === 0 ? "0s" : formatDuration(us);
 }
 
-function fromEntry({ what, atUs, forUs }: Entry): RawScenario {
+function fromEntry({ action, atUs, forUs }: Entry): RawScenario {
   return {
     at: formatTime(atUs),
-    ...what,
+    ...action,
     ...(forUs === undefined ? {} : { for: formatTime(forUs) }),
   };
 }

@@ -33,8 +33,8 @@ export function* withRounderGaps(sketch: Sketch): Iterable<Sketch> {
 /** Shifts all times after `fromUs` by `byUs`. */
 function shiftTimes({ rest, faults, script, untilUs }: Sketch, fromUs: number, byUs: number): Sketch {
   const move = (atUs: number): number => (atUs > fromUs ? atUs + byUs : atUs);
-  const moveEntry = ({ what, atUs, forUs }: Entry): Entry => ({
-    what,
+  const moveEntry = ({ action, atUs, forUs }: Entry): Entry => ({
+    action,
     atUs: move(atUs),
     ...(forUs === undefined ? {} : { forUs: move(atUs + forUs) - move(atUs) }),
   });

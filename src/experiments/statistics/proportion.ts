@@ -26,8 +26,8 @@ export function proportionDifferenceInterval(
   confidence: number,
 ): Estimate | undefined {
   const proportionOf = (winner: 0 | 1): Estimate | undefined => {
-    const won = pairs.filter((pair) => pair[winner] === 1 && pair[1 - winner] === 0).length;
-    return proportionInterval(won, pairs.length, (1 + confidence) / 2);
+    const count = pairs.filter((pair) => pair[winner] === 1 && pair[1 - winner] === 0).length;
+    return proportionInterval(count, pairs.length, (1 + confidence) / 2);
   };
   const [one, other] = [proportionOf(0), proportionOf(1)];
   if (one === undefined || other === undefined) return undefined;

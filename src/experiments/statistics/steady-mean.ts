@@ -43,11 +43,17 @@ export function steadyMean(
     ),
   });
   const warmUp = findWarmUp(pilot);
-  const cut = warmUp.kind === "found" ? warmUp.cut : 0;
-  const effective = pilot.length - cut < 2 ? Infinity : effectiveSamples(pilot.slice(cut));
-  const needed = cut + ((pilot.length - cut) * LENGTH_MARGIN * MIN_EFFECTIVE_SAMPLES) / effective;
+  const warmUpLength = warmUp.kind === "found" ? warmUp.truncationPoint : 0;
+  const effective = pilot.length - warmUpLength < 2 ? Infinity : effectiveSamples(pilot.slice(warmUpLength));
+  const needed =
+    warmUpLength + ((pilot.length - warmUpLength) * LENGTH_MARGIN * MIN_EFFECTIVE_SAMPLES) / effective;
   if (warmUp.kind === "too-short") return tooShort(Math.max(needed, warmUp.atLeast));
-  if (effective < MIN_EFFECTIVE_SAMPLES || values.length < Math.max(MIN_VALUES, 2 * cut))
-    return tooShort(Math.max(needed, 2 * cut));
-  return { kind: "found", values: values.length, warmUp: cut, ...seriesMean(values.slice(cut), confidence) };
+  if (effective < MIN_EFFECTIVE_SAMPLES || values.length < Math.max(MIN_VALUES, 2 * warmUpLength))
+    return tooShort(Math.max(needed, 2 * warmUpLength));
+  return {
+    kind: "found",
+    values: values.length,
+    warmUp: warmUpLength,
+    ...seriesMean(values.slice(warmUpLength), confidence),
+  };
 }

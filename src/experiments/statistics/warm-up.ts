@@ -1,6 +1,6 @@
 /** The warm-up: the prefix of a series that is discarded because it still depends on the initial state. */
 export type WarmUp =
-  | { readonly kind: "found"; readonly cut: number; readonly mean: number }
+  | { readonly kind: "found"; readonly truncationPoint: number; readonly mean: number }
   /**
    * The best truncation point is in the second half of the series, or the series is too short to look for one. The
    * series may not have converged. `atLeast` is a suggested length.
@@ -29,23 +29,23 @@ export function findWarmUp(values: readonly number[]): WarmUp {
   let mean = 0;
   let squares = 0;
   let minError = Infinity;
-  let cut = 0;
+  let truncationPoint = 0;
   let meanAfter = 0;
   for (let batch = batches - 1; batch >= 0; batch--) {
     const value = meanOf(values, batch * BATCH_SIZE);
-    const before = value - mean;
+    const delta = value - mean;
     count++;
-    mean += before / count;
-    squares += before * (value - mean);
+    mean += delta / count;
+    squares += delta * (value - mean);
     // Skip the last few batches, whose error can be small by chance.
     if (count <= BATCH_SIZE) continue;
     const error = squares / (count * count);
     if (error > minError) continue;
     minError = error;
-    cut = batch * BATCH_SIZE;
+    truncationPoint = batch * BATCH_SIZE;
     meanAfter = mean;
   }
-  return cut > values.length / 2 ? tooShort : { kind: "found", cut, mean: meanAfter };
+  return truncationPoint > values.length / 2 ? tooShort : { kind: "found", truncationPoint, mean: meanAfter };
 }
 
 function meanOf(values: readonly number[], from: number): number {

@@ -126,13 +126,13 @@ export async function steadyLatencies(
     pilots = measureGroups(pilot, groups);
   }
   const caveats = findFeedback(scenario, groups).map((feedback) => describeMetastability(run, feedback));
-  const at = (index: number, level: number): SteadyLatency => {
+  const estimateFor = (index: number, level: number): SteadyLatency => {
     const main = measured[index]!;
     return main.kind === "measured" ? estimate(main, pilots[index]!, level, caveats[index]) : main;
   };
-  const wide = groups.map((_, index) => at(index, LOOKAHEAD_CONFIDENCE));
+  const lookaheadEstimates = groups.map((_, index) => estimateFor(index, LOOKAHEAD_CONFIDENCE));
   const { untilUs } = cluster.spec;
-  const longer = wide.some(({ kind }) => kind === "found")
+  const longer = lookaheadEstimates.some(({ kind }) => kind === "found")
     ? extendRun(run, LOOKAHEAD_FACTOR * untilUs)
     : undefined;
   if (longer !== undefined) await execute(longer);
@@ -146,7 +146,7 @@ export async function steadyLatencies(
     isAtRisk && longer !== undefined && isDone(longer.cluster) ? createStressRun(run, longer) : undefined;
   if (stress !== undefined) await execute(stress.run);
   const confirm = (index: number, name = ""): SteadyLatency => {
-    const mean = wide[index]!;
+    const mean = lookaheadEstimates[index]!;
     if (mean.kind !== "found") return mean;
     const shift = findLaterChange(mean, name, later!);
     const endUs = later!.endUs < 1e6 ? later!.endUs : Math.floor(later!.endUs / 1e6) * 1e6;
@@ -165,7 +165,7 @@ export async function steadyLatencies(
       findUnseenOutage(longer!, stress?.run ?? longer!, 1 - MIN_SUCCESS_RATIO);
     if (rare !== undefined) return inconclusive(`${TOO_RARE}: ${rare}`);
     const collapse = stress && findCollapse(mean, name, stress);
-    return collapse === undefined ? at(index, confidence) : inconclusive(collapse);
+    return collapse === undefined ? estimateFor(index, confidence) : inconclusive(collapse);
   };
   return Object.fromEntries(groups.map(({ name }, index) => [name ?? "clients", confirm(index, name)]));
 }
@@ -210,11 +210,11 @@ function findLaterChange(
   if (requests - succeeded > tolerated + 3 * Math.sqrt(tolerated))
     return `${toPercent(1 - succeeded / requests, 1)}% of the later requests fail or are still in flight`;
   if (succeeded === 0) return undefined;
-  const [now, then] = [(low + high) / 2, sum("latencyUs") / succeeded / 1000];
+  const [currentMs, laterMs] = [(low + high) / 2, sum("latencyUs") / succeeded / 1000];
   // Allow for the sampling error of both means. The interval's full width is twice the margin of error of the estimate.
-  const margin = Math.max((high - low) * Math.sqrt(1 + values / succeeded), MIN_SHIFT * now);
-  return Math.abs(then - now) > margin
-    ? `the mean latency changes from ${Number(now.toPrecision(3))} ms to ${Number(then.toPrecision(3))} ms`
+  const margin = Math.max((high - low) * Math.sqrt(1 + values / succeeded), MIN_SHIFT * currentMs);
+  return Math.abs(laterMs - currentMs) > margin
+    ? `the mean latency changes from ${Number(currentMs.toPrecision(3))} ms to ${Number(laterMs.toPrecision(3))} ms`
     : undefined;
 }
 

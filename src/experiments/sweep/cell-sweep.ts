@@ -18,7 +18,7 @@ export interface CellSweepPlan {
    * The baseline value of one varied setting. Each combination is compared with the one that has this value and is
    * otherwise equal.
    */
-  readonly against?: readonly [path: string, value: string];
+  readonly baseline?: readonly [path: string, value: string];
 }
 
 /** The results for one combination of values. */
@@ -52,12 +52,12 @@ export class CellSweep implements Experiment {
   #runs = 0;
 
   constructor(results: SweepColumns["results"], plan: CellSweepPlan) {
-    const { points, replication, against } = plan;
+    const { points, replication, baseline } = plan;
     this.#plan = plan;
     this.#cells = points.map((set) => ({
       set,
       replication: new Replication(results, replication),
-      ...(against === undefined ? {} : { values: new Map() }),
+      ...(baseline === undefined ? {} : { values: new Map() }),
     }));
     this.#open = this.#cells;
   }
@@ -73,9 +73,9 @@ export class CellSweep implements Experiment {
     const ended = new Set<SweptCell>();
     for (const cell of this.#open) {
       if (jobs.length === MAX_BATCH) break;
-      const more = cell.replication.next(MAX_BATCH - jobs.length);
-      if (more.length === 0) ended.add(cell);
-      for (const { seed } of more) {
+      const cellJobs = cell.replication.next(MAX_BATCH - jobs.length);
+      if (cellJobs.length === 0) ended.add(cell);
+      for (const { seed } of cellJobs) {
         jobs.push({ index: this.#runs + jobs.length, seed, set: cell.set });
         batch.push(cell);
       }
@@ -96,9 +96,9 @@ export class CellSweep implements Experiment {
 
   result(): readonly CellResult[] {
     const results = this.#cells.map(({ set, replication }) => ({ set, ...replication.result() }));
-    const comparedWith = this.#comparisons();
+    const baselineIndexes = this.#comparisons();
     return results.map((result, index) => {
-      const other = comparedWith[index];
+      const other = baselineIndexes[index];
       if (other === undefined || other === index) return result;
       const [one, base] = [this.#cells[index]!.values!, this.#cells[other]!.values!];
       const comparable = Object.keys(result.metrics).filter((name) =>
@@ -114,12 +114,12 @@ export class CellSweep implements Experiment {
 
   /** Returns the index of each combination's baseline, or undefined if it has none. */
   #comparisons(): readonly (number | undefined)[] {
-    const { points, against } = this.#plan;
-    if (against === undefined) return [];
+    const { points, baseline } = this.#plan;
+    if (baseline === undefined) return [];
     const indexes = new Map(points.map((set, index) => [JSON.stringify(set), index]));
-    const [path] = against;
+    const [path] = baseline;
     return points.map((set) =>
-      indexes.get(JSON.stringify(set.map((one) => (one[0] === path ? against : one)))),
+      indexes.get(JSON.stringify(set.map((one) => (one[0] === path ? baseline : one)))),
     );
   }
 }

@@ -68,17 +68,17 @@ function differenceOf(
 ): MeanDifference {
   const intervalOf = isBooleanMetric(metric) ? proportionDifferenceInterval : differenceInterval;
   const max = maxOfMetric(metric);
-  const between = (values: readonly (readonly [number, number])[]) =>
+  const clampedInterval = (values: readonly (readonly [number, number])[]) =>
     clampInterval(intervalOf(values, confidence), -max, max);
-  const reported = between(pairs.map(([one, other]) => [one.value, other.value]));
+  const reported = clampedInterval(pairs.map(([one, other]) => [one.value, other.value]));
   const bounded = pairs.filter((pair) => pair.some(({ bounds }) => bounds !== undefined)).length;
   if (bounded === 0) return { pairs: pairs.length, ...reported };
   const counts = { pairs: pairs.length, bounded };
-  const end = ({ value, bounds }: RunValue, index: 0 | 1): number => bounds?.[index] ?? value;
-  if (pairs.some((pair) => pair.some((one) => end(one, 1) === Infinity))) return counts;
+  const boundOf = ({ value, bounds }: RunValue, index: 0 | 1): number => bounds?.[index] ?? value;
+  if (pairs.some((pair) => pair.some((one) => boundOf(one, 1) === Infinity))) return counts;
   if (pairs.length < 2) return { ...counts, ...reported };
-  const lowerInterval = between(pairs.map(([one, other]) => [end(one, 1), end(other, 0)]))!;
-  const upperInterval = between(pairs.map(([one, other]) => [end(one, 0), end(other, 1)]))!;
+  const lowerInterval = clampedInterval(pairs.map(([one, other]) => [boundOf(one, 1), boundOf(other, 0)]))!;
+  const upperInterval = clampedInterval(pairs.map(([one, other]) => [boundOf(one, 0), boundOf(other, 1)]))!;
   return {
     ...counts,
     value: reported!.value,

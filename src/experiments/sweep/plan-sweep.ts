@@ -1,6 +1,6 @@
 import { err, groupDigits, ok, type InputError, type Result } from "../../base/index.ts";
 import type { ParseOptions } from "../../scenario/index.ts";
-import { CONFIDENCE, MOST_RUNS } from "../experiment.ts";
+import { CONFIDENCE, MAX_EXPERIMENT_RUNS } from "../experiment.ts";
 import { CellSweep, type CellSweepPlan } from "./cell-sweep.ts";
 import type { SweepColumns } from "./sweep-columns.ts";
 import { prepareSweep, type InvalidSweep } from "./prepare-sweep.ts";
@@ -32,7 +32,7 @@ export interface SweepQuestion {
  * If a sweep has at most this many combinations, all of them are validated before the first run. Otherwise, each
  * individual value is validated, plus a sample of this many combinations.
  */
-const MOST_CHECKED = 500;
+const MAX_VALIDATED = 500;
 
 /** A validated sweep that is ready to run. */
 export interface ReadySweep {
@@ -58,14 +58,14 @@ export function readySweep(
   readLesson?: ParseOptions["readLesson"],
 ): Result<ReadySweep, readonly InputError[]> {
   const { vary, metric } = question;
-  const wrong = checkQuestion(question);
-  if (wrong.length > 0) return err(wrong);
-  const withAsked = withMetrics(ok(source), metric, vary);
-  const asked = withAsked.ok ? withAsked.value : source;
-  const prepared = prepareSweep(asked, vary, MOST_CHECKED);
-  if (!prepared.ok) return err(asMetricErrors(describeRefusal(prepared.error, question), metric));
+  const optionErrors = checkQuestion(question);
+  if (optionErrors.length > 0) return err(optionErrors);
+  const extended = withMetrics(ok(source), metric, vary);
+  const measuredSource = extended.ok ? extended.value : source;
+  const prepared = prepareSweep(measuredSource, vary, MAX_VALIDATED);
+  if (!prepared.ok) return err(asMetricErrors(invalidSweepErrors(prepared.error, question), metric));
   const first = parseCombination(
-    asked,
+    measuredSource,
     combinationAt(vary, 0),
     readLesson === undefined ? {} : { readLesson },
   );
@@ -77,22 +77,22 @@ export function readySweep(
     first.value,
     vary.map(([path]) => path),
   );
-  return ok({ title, untilUs, violations, columns, source: asked, cells });
+  return ok({ title, untilUs, violations, columns, source: measuredSource, cells });
 }
 
 /**
  * Returns the errors of the first invalid combination. If only some combinations are invalid, adds an error that says
  * how many.
  */
-function describeRefusal(
-  { errors, refused, tried, accepted }: InvalidSweep,
+function invalidSweepErrors(
+  { errors, invalidCount, checkedCount, validExamples }: InvalidSweep,
   question: SweepQuestion,
 ): readonly InputError[] {
-  const told = errors.map((error) => ({ ...error, file: placeOf(error.file, question) }));
-  if (refused === tried) return told;
-  const problem = `${groupDigits(refused)} of ${groupDigits(tried)} combinations checked are invalid`;
-  const examples = accepted.map((set) => set.map((pair) => pair.join("=")).join(" "));
-  return [...told, { file: "--vary", line: 0, column: 0, problem, accepted: examples }];
+  const relocated = errors.map((error) => ({ ...error, file: attributeToVary(error.file, question) }));
+  if (invalidCount === checkedCount) return relocated;
+  const problem = `${groupDigits(invalidCount)} of ${groupDigits(checkedCount)} combinations checked are invalid`;
+  const examples = validExamples.map((set) => set.map((pair) => pair.join("=")).join(" "));
+  return [...relocated, { file: "--vary", line: 0, column: 0, problem, accepted: examples }];
 }
 
 /**
@@ -100,7 +100,7 @@ function describeRefusal(
  * instead of by name, because the location contains the parameter's scenario path, which may differ from the name that
  * the user gave.
  */
-export function placeOf(file: string, { vary, set }: Pick<SweepQuestion, "vary" | "set">): string {
+export function attributeToVary(file: string, { vary, set }: Pick<SweepQuestion, "vary" | "set">): string {
   const hasValue = (value: string): boolean => file.endsWith(`=${value}`);
   const isVaried =
     vary.some(([, values]) => values.some(hasValue)) && !set.some(([, value]) => hasValue(value));
@@ -116,32 +116,32 @@ function planOf({
   metric,
   baseline,
 }: SweepQuestion): CellSweepPlan {
-  const often = precision === undefined ? { mostRuns: seeds } : { precision, mostRuns: maxRuns };
-  const replication = { confidence, ...often, ...(metric.length === 0 ? {} : { metrics: metric }) };
+  const stoppingRule = precision === undefined ? { maxRuns: seeds } : { precision, maxRuns: maxRuns };
+  const replication = { confidence, ...stoppingRule, ...(metric.length === 0 ? {} : { metrics: metric }) };
   return {
     points: combinationsOf(vary),
     replication,
-    ...(baseline === undefined ? {} : { against: baseline }),
+    ...(baseline === undefined ? {} : { baseline: baseline }),
   };
 }
 
 /** Maximum number of parameter combinations. The limit exists because the statistics of each are held in memory. */
-const MOST_COMBINATIONS = 100_000;
+const MAX_COMBINATIONS = 100_000;
 
 /** Returns the errors in a sweep's options that do not depend on the scenario. */
 function checkQuestion({ vary, seeds, baseline, metric }: SweepQuestion): InputError[] {
   const errors: InputError[] = [];
   const count = countCombinations(vary);
-  const tooMany = (number: number, what: string, most: number): void => {
-    const problem = `this gives ${groupDigits(number)} ${what}; the maximum is ${groupDigits(most)}`;
+  const tooMany = (number: number, noun: string, max: number): void => {
+    const problem = `this gives ${groupDigits(number)} ${noun}; the maximum is ${groupDigits(max)}`;
     errors.push({
       ...optionLocation("--vary"),
       problem,
       accepted: ["fewer values, such as linear(0..0.3, 7)"],
     });
   };
-  if (count > MOST_COMBINATIONS) tooMany(count, "combinations", MOST_COMBINATIONS);
-  else if (count * seeds > MOST_RUNS) tooMany(count * seeds, "runs", MOST_RUNS);
+  if (count > MAX_COMBINATIONS) tooMany(count, "combinations", MAX_COMBINATIONS);
+  else if (count * seeds > MAX_EXPERIMENT_RUNS) tooMany(count * seeds, "runs", MAX_EXPERIMENT_RUNS);
   if (metric.length > 0 && vary.some(([path]) => path === "metrics"))
     errors.push({
       ...optionLocation("--metric"),
@@ -150,12 +150,12 @@ function checkQuestion({ vary, seeds, baseline, metric }: SweepQuestion): InputE
   for (const [path, values, together] of vary) {
     if (together !== undefined) continue;
     const seen = new Set<string>();
-    const again = values.find((value) => seen.size === seen.add(value).size);
-    if (again !== undefined)
+    const duplicate = values.find((value) => seen.size === seen.add(value).size);
+    if (duplicate !== undefined)
       errors.push({
         ...optionLocation("--vary"),
         problem: `a value of ${path} is given twice`,
-        found: again,
+        found: duplicate,
       });
   }
   if (

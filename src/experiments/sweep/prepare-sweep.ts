@@ -67,10 +67,10 @@ export interface PreparedSweep {
 export interface InvalidSweep {
   /** The errors of the first invalid combination. */
   readonly errors: readonly InputError[];
-  readonly refused: number;
-  readonly tried: number;
+  readonly invalidCount: number;
+  readonly checkedCount: number;
   /** A few valid combinations. */
-  readonly accepted: readonly SweepSet[];
+  readonly validExamples: readonly SweepSet[];
 }
 
 const MAX_VALIDATED = 100;
@@ -89,19 +89,21 @@ export function prepareSweep(
     source,
     vary.map(([path]) => path),
   );
-  if (conflicts.length > 0) return err({ errors: conflicts, refused: 1, tried: 1, accepted: [] });
+  if (conflicts.length > 0)
+    return err({ errors: conflicts, invalidCount: 1, checkedCount: 1, validExamples: [] });
   const scenarios: Scenario[] = [];
-  const accepted: SweepSet[] = [];
+  const validExamples: SweepSet[] = [];
   const failures: (readonly InputError[])[] = [];
   for (const set of combinationsToValidate(vary, maxCombinations)) {
     const read = parseCombination(source, set);
     if (read.ok) scenarios.push(read.value);
     else failures.push(read.error);
-    if (read.ok && accepted.length < MAX_VALID_EXAMPLES) accepted.push(set);
+    if (read.ok && validExamples.length < MAX_VALID_EXAMPLES) validExamples.push(set);
   }
   const [errors] = failures;
-  const tried = scenarios.length + failures.length;
-  if (errors !== undefined) return err({ errors, refused: failures.length, tried, accepted });
+  const checkedCount = scenarios.length + failures.length;
+  if (errors !== undefined)
+    return err({ errors, invalidCount: failures.length, checkedCount, validExamples });
   const columns = sweepColumns(
     vary.map(([path]) => path),
     scenarios,

@@ -18,6 +18,6 @@ export interface TooFew {
 export function tooFewFor(metric: string, confidence: number, operations: number): TooFew | undefined {
   const percent = PERCENTILE.exec(metric)?.[1];
   if (percent === undefined) return undefined;
-  const atLeast = minSampleSize(Number(percent) / 100, confidence);
-  return operations < atLeast ? { operations, required: atLeast } : undefined;
+  const required = minSampleSize(Number(percent) / 100, confidence);
+  return operations < required ? { operations, required: required } : undefined;
 }

@@ -18,7 +18,7 @@ export interface ReplicationPlan {
   readonly confidence: number;
   /** The maximum half-width of an interval, relative to its mean. If absent, the maximum number of runs is executed. */
   readonly precision?: number;
-  readonly mostRuns: number;
+  readonly maxRuns: number;
   /** The metrics that must reach the precision. Default: all. */
   readonly metrics?: readonly string[];
 }
@@ -119,14 +119,14 @@ export class Replication implements Experiment {
   }
 
   #planNextCheck(): number {
-    const { precision, mostRuns } = this.#plan;
+    const { precision, maxRuns } = this.#plan;
     const { runs } = this.#cell;
-    if (precision === undefined) return mostRuns;
-    if (runs === 0) return Math.min(INITIAL_RUNS, mostRuns);
+    if (precision === undefined) return maxRuns;
+    if (runs === 0) return Math.min(INITIAL_RUNS, maxRuns);
     if (this.#isDone()) return runs;
     const minJobs = Math.ceil(runs * (1 + MIN_GROWTH));
     const maxJobs = runs * (1 + MAX_GROWTH);
-    return Math.min(mostRuns, Math.max(minJobs, Math.min(maxJobs, this.#expected())));
+    return Math.min(maxRuns, Math.max(minJobs, Math.min(maxJobs, this.#expected())));
   }
 
   /**
@@ -134,21 +134,21 @@ export class Replication implements Experiment {
    * that number.
    */
   #expected(): number {
-    const { precision, mostRuns } = this.#plan;
-    if (precision === undefined) return mostRuns;
+    const { precision, maxRuns } = this.#plan;
+    if (precision === undefined) return maxRuns;
     const { runs } = this.#cell;
-    if (runs === 0) return Math.min(INITIAL_RUNS, mostRuns);
+    if (runs === 0) return Math.min(INITIAL_RUNS, maxRuns);
     const ratio = (this.#slowest()?.relative ?? precision) / adjustedPrecision(precision);
     if (ratio === Infinity)
-      return Math.min(mostRuns, runs < MAX_RUNS_WITHOUT_EVIDENCE ? MAX_RUNS_WITHOUT_EVIDENCE : 2 * runs);
-    return Math.min(mostRuns, Math.max(INITIAL_RUNS, Math.ceil(runs * ratio * ratio)));
+      return Math.min(maxRuns, runs < MAX_RUNS_WITHOUT_EVIDENCE ? MAX_RUNS_WITHOUT_EVIDENCE : 2 * runs);
+    return Math.min(maxRuns, Math.max(INITIAL_RUNS, Math.ceil(runs * ratio * ratio)));
   }
 
   /** Returns whether more runs are unnecessary or would not help. */
   #isDone(): boolean {
     const { precision } = this.#plan;
     const slowest = this.#slowest();
-    const isMeasured = this.#cell.runs >= Math.min(INITIAL_RUNS, this.#plan.mostRuns);
+    const isMeasured = this.#cell.runs >= Math.min(INITIAL_RUNS, this.#plan.maxRuns);
     return (
       isMeasured && (slowest === undefined || slowest.relative <= adjustedPrecision(precision ?? Infinity))
     );
@@ -176,8 +176,8 @@ export class Replication implements Experiment {
    * Infinity until the metric has enough values for the first precision check.
    */
   #errorOf(metric: string): number {
-    const { confidence, mostRuns } = this.#plan;
-    const isMeasured = this.#cell.metrics.get(metric)!.count >= Math.min(INITIAL_RUNS, mostRuns);
+    const { confidence, maxRuns } = this.#plan;
+    const isMeasured = this.#cell.metrics.get(metric)!.count >= Math.min(INITIAL_RUNS, maxRuns);
     return isMeasured
       ? errorOfMean(this.#cell, metric, confidence) + biasOfMean(this.#cell, metric)
       : Infinity;

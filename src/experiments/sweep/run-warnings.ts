@@ -67,7 +67,7 @@ export interface SkippedFaultRuns {
 /** Collects the warnings that only the runs of an experiment reveal. The order of the rows does not matter. */
 export class RunWarnings {
   readonly #identical = new IdenticalRuns();
-  readonly #missed = { some: 0, all: 0, total: 0 };
+  readonly #skippedCounts = { some: 0, all: 0, total: 0 };
   /**
    * The run to cite in the warning about faults without effect. A run in which all faults had no effect is preferred.
    */
@@ -76,33 +76,34 @@ export class RunWarnings {
    * For each metric, the number of runs in which its value is censored (known only within bounds), and the first such
    * run.
    */
-  readonly #bounded = new Map<string, { readonly runs: number; readonly example: SweepRow }>();
+  readonly #censored = new Map<string, { readonly runs: number; readonly example: SweepRow }>();
 
   take(rows: readonly SweepRow[]): void {
     this.#identical.take(rows);
     for (const row of rows) {
-      if (row.exceededLimit === undefined) this.#missed.total++;
+      if (row.exceededLimit === undefined) this.#skippedCounts.total++;
       this.#countBounds(row);
       if (row.skippedFault === undefined) continue;
-      this.#missed.some++;
-      if (row.skippedFault.areAllMissed) this.#missed.all++;
+      this.#skippedCounts.some++;
+      if (row.skippedFault.areAllMissed) this.#skippedCounts.all++;
       if (this.#example === undefined || isBetterExample(row, this.#example)) this.#example = row;
     }
   }
 
   /** The counts, or undefined if every fault had an effect in every run. */
   get skippedFaultRuns(): SkippedFaultRuns | undefined {
-    return this.#missed.some === 0 ? undefined : { ...this.#missed };
+    return this.#skippedCounts.some === 0 ? undefined : { ...this.#skippedCounts };
   }
 
   /** Returns one sentence for each warning. */
   warnings(): string[] {
-    const missed = this.#example === undefined ? [] : [formatMissed(this.#missed, this.#example)];
-    const bounded = Array.from(this.#bounded.keys())
+    const missed =
+      this.#example === undefined ? [] : [formatSkippedFaults(this.#skippedCounts, this.#example)];
+    const bounded = Array.from(this.#censored.keys())
       .sort()
       .map((metric) => {
-        const { runs, example } = this.#bounded.get(metric)!;
-        return formatBounded(metric, runs, this.#missed.total, example);
+        const { runs, example } = this.#censored.get(metric)!;
+        return formatBounded(metric, runs, this.#skippedCounts.total, example);
       });
     return [...this.#identical.warnings(), ...missed, ...bounded];
   }
@@ -110,8 +111,8 @@ export class RunWarnings {
   #countBounds(row: SweepRow): void {
     for (const metric of Object.keys(row.metricBounds ?? {})) {
       if (observedBounds(row, metric) === undefined) continue;
-      const { runs = 0, example = row } = this.#bounded.get(metric) ?? {};
-      this.#bounded.set(metric, { runs: runs + 1, example: row.index < example.index ? row : example });
+      const { runs = 0, example = row } = this.#censored.get(metric) ?? {};
+      this.#censored.set(metric, { runs: runs + 1, example: row.index < example.index ? row : example });
     }
   }
 }
@@ -121,7 +122,7 @@ function isBetterExample(row: SweepRow, other: SweepRow): boolean {
   return areAllMissed === other.skippedFault!.areAllMissed ? row.index < other.index : areAllMissed;
 }
 
-function formatMissed({ some, all, total }: SkippedFaultRuns, example: SweepRow): string {
+function formatSkippedFaults({ some, all, total }: SkippedFaultRuns, example: SweepRow): string {
   const subject = all === some ? "no fault had an effect" : "a fault had no effect";
   const ofAll = all === some || all === 0 ? "" : ` (all faults in ${groupDigits(all)})`;
   return `${subject} in ${groupDigits(some)} of ${pluralize(total, "run")}${ofAll}, such as "${example.skippedFault!.text}" with ${formatRun(example)}.`;

@@ -18,7 +18,7 @@ export class ShardRuns implements Experiment {
   readonly #vary: Variations;
   readonly #seeds: readonly string[];
   readonly #shard: Shard;
-  readonly #all: number;
+  readonly #totalRuns: number;
   #planned = 0;
   #runs = 0;
 
@@ -26,18 +26,18 @@ export class ShardRuns implements Experiment {
     this.#vary = vary;
     this.#seeds = Array.from({ length: seeds }, (_, index) => String(index + 1));
     this.#shard = shard;
-    this.#all = countCombinations(vary) * seeds;
+    this.#totalRuns = countCombinations(vary) * seeds;
   }
 
   get progress(): Experiment["progress"] {
-    return { runs: this.#runs, expected: runsOfShard(this.#all, this.#shard) };
+    return { runs: this.#runs, expected: runsOfShard(this.#totalRuns, this.#shard) };
   }
 
   next(): SweepJob[] {
     const { number, of } = this.#shard;
     let jobs: SweepJob[] = [];
-    while (jobs.length === 0 && this.#planned < this.#all) {
-      const until = Math.min(this.#all, this.#planned + PLAN_BATCH_SIZE);
+    while (jobs.length === 0 && this.#planned < this.#totalRuns) {
+      const until = Math.min(this.#totalRuns, this.#planned + PLAN_BATCH_SIZE);
       const planned = planSweep(this.#vary, this.#seeds, this.#planned, until);
       jobs = planned.filter(({ index }) => index % of === number - 1);
       this.#planned = until;
@@ -51,6 +51,6 @@ export class ShardRuns implements Experiment {
 }
 
 /** Returns how many of a sweep's `totalRuns` runs belong to a shard. */
-function runsOfShard(all: number, { number, of }: Shard): number {
-  return Math.ceil((all - number + 1) / of);
+function runsOfShard(totalRuns: number, { number, of }: Shard): number {
+  return Math.ceil((totalRuns - number + 1) / of);
 }

@@ -50,7 +50,7 @@ export function sweepColumns(parameters: readonly string[], scenarios: readonly 
   // If parameters are varied and some claims are written for specific settings, omit all claim columns, because such
   // claims do not apply to the sweep's settings.
   const haveClaims =
-    parameters.length === 0 || scenarios.every(({ claimsElsewhere }) => claimsElsewhere.length === 0);
+    parameters.length === 0 || scenarios.every(({ variantClaims }) => variantClaims.length === 0);
   for (const { kind, name } of scenarios.flatMap(columnsOf))
     if (kind !== "claim" || haveClaims) results.set(`${kind} ${name}`, { kind, name });
   return {

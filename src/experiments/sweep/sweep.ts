@@ -307,16 +307,16 @@ export class JobRunner {
    */
   #decide(source: SweepSource, scenario: Scenario, job: SweepJob, factors: readonly number[]): SweepRow {
     const first = this.#execute(scenario, job);
-    let open: Pick<SweepRow, "evidence" | "extendedTo"> = { evidence: evidenceOf(first) };
+    let undecided: Pick<SweepRow, "evidence" | "extendedTo"> = { evidence: evidenceOf(first) };
     for (const factor of needsLongerRun(first) ? factors : []) {
       const longer = this.#runLonger(source, scenario, job, factor);
       if (longer === undefined) break;
       if (typeof longer === "string")
-        return { ...this.#toRow(job, first), ...open, evidence: `${open.evidence}; ${longer}` };
+        return { ...this.#toRow(job, first), ...undecided, evidence: `${undecided.evidence}; ${longer}` };
       const { result, evidence, extendedTo } = longer;
       const verdicts = new Set(result.claims.map(({ verdict }) => verdict));
-      const isOpen = verdicts.has("unknown") || (verdicts.size === 0 && needsLongerRun(result));
-      if (!isOpen && verdicts.size < 2) {
+      const isUndecided = verdicts.has("unknown") || (verdicts.size === 0 && needsLongerRun(result));
+      if (!isUndecided && verdicts.size < 2) {
         // Take the metrics from the original run, because costs are comparable only at the same duration. Only metrics
         // that describe the recovery come from the longer run.
         const sources = scenario.metrics.map(
@@ -332,14 +332,14 @@ export class JobRunner {
         const decided = { ...first, metrics, metricBounds, claims, skippedFault: result.skippedFault };
         return { ...this.#toRow(job, decided), evidence, extendedTo };
       }
-      open = {
+      undecided = {
         extendedTo,
-        evidence: isOpen
+        evidence: isUndecided
           ? evidence
           : `the result depends on the length of the run: ${evidence}. Give the metric a time span with from= and to=`,
       };
     }
-    return { ...this.#toRow(job, first), ...open };
+    return { ...this.#toRow(job, first), ...undecided };
   }
 
   /**
@@ -356,9 +356,13 @@ export class JobRunner {
     if (result.exceededLimit !== undefined)
       return `a run of ${extendedTo} exceeds the budget of ${result.exceededLimit} (see run.limits)`;
     const [whole, last] = result.claims;
-    const inLast =
+    const finalWindowNote =
       last?.found === whole?.found ? "" : `; in its last ${formatDuration(untilUs)}, ${last!.found}`;
-    return { result, extendedTo, evidence: `in a run of ${extendedTo}, ${evidenceOf(result)}${inLast}` };
+    return {
+      result,
+      extendedTo,
+      evidence: `in a run of ${extendedTo}, ${evidenceOf(result)}${finalWindowNote}`,
+    };
   }
 
   #execute(scenario: Scenario, job: SweepJob): JobResult {

@@ -3,8 +3,11 @@ import type { Scenario } from "../../scenario/index.ts";
 import { combinationAt, parseCombination, type SweepSource, type Variations } from "./sweep.ts";
 
 /** Returns a setting that appends metrics to the scenario's own. Metrics that it already has keep their position. */
-export function metricsSetting({ metrics }: Scenario, more: readonly string[]): readonly [string, string] {
-  const all = new Set([...metrics.map(({ text }) => text), ...more]);
+export function metricsSetting(
+  { metrics }: Scenario,
+  extraMetrics: readonly string[],
+): readonly [string, string] {
+  const all = new Set([...metrics.map(({ text }) => text), ...extraMetrics]);
   return ["metrics", JSON.stringify(Array.from(all))];
 }
 
@@ -30,9 +33,9 @@ export function withMetrics(
  */
 export function asMetricErrors(
   errors: readonly InputError[],
-  asked: readonly string[],
+  requested: readonly string[],
 ): readonly InputError[] {
-  if (asked.length === 0) return errors;
+  if (requested.length === 0) return errors;
   return errors.map((error) =>
     error.file.startsWith("--set metrics=") ? { ...error, file: "--metric" } : error,
   );

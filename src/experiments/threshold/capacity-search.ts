@@ -33,7 +33,7 @@ export class CapacitySearch implements Experiment {
   #low = UNKNOWN_CAPACITY.low;
   #high = UNKNOWN_CAPACITY.high;
   /** The highest load at which a run passed. */
-  #passed: number;
+  #highestPassingLoad: number;
   /** The availability at the lowest load. */
   #baseline: number | undefined;
   /** The loads of the current round. */
@@ -44,11 +44,14 @@ export class CapacitySearch implements Experiment {
   constructor(source: SweepSource, plan: LoadSearchPlan, from: number) {
     this.#plan = plan;
     this.#from = from;
-    this.#passed = from;
+    this.#highestPassingLoad = from;
     this.#condition = parseSearchCondition(`recovered from ${plan.untilUs / 2e6}s`);
     const metrics = ["metrics", JSON.stringify([this.#condition.text, "goodput", "availability"])] as const;
     const settings = conditionSettings(this.#condition).filter(([path]) => path !== "metrics");
-    this.source = { ...source, set: [...source.set, ...(plan.unharmed ?? []), ...settings, metrics] };
+    this.source = {
+      ...source,
+      set: [...source.set, ...(plan.faultFreeSettings ?? []), ...settings, metrics],
+    };
   }
 
   get progress(): ExperimentProgress {
@@ -58,9 +61,9 @@ export class CapacitySearch implements Experiment {
   next(): SweepJob[] {
     if (this.#isFinished()) return [];
     const [parameter, range] = this.#plan.vary;
-    const step = (Math.min(this.#high, 2 * range.high) - this.#passed) / LOADS_PER_ROUND;
+    const step = (Math.min(this.#high, 2 * range.high) - this.#highestPassingLoad) / LOADS_PER_ROUND;
     this.#loads = Array.from({ length: LOADS_PER_ROUND }, (_, index) =>
-      Number((this.#passed + (index + 1) * step).toPrecision(3)),
+      Number((this.#highestPassingLoad + (index + 1) * step).toPrecision(3)),
     );
     if (this.#rounds++ === 0 && this.#from > 0) this.#loads.unshift(Number(this.#from.toPrecision(3)));
     return this.#loads.map((load, index) => ({
@@ -82,7 +85,7 @@ export class CapacitySearch implements Experiment {
         this.#high = load;
         return;
       }
-      this.#passed = load;
+      this.#highestPassingLoad = load;
       this.#low = Math.max(this.#low, sustainedLoad(load, row));
     }
   }
@@ -93,9 +96,9 @@ export class CapacitySearch implements Experiment {
 
   #isFinished(): boolean {
     // Random faults cannot be disabled, so the capacity is unknown.
-    if (this.#plan.unharmed === undefined) return true;
+    if (this.#plan.faultFreeSettings === undefined) return true;
     if (this.#rounds > 0 && this.#high === Infinity) return true;
-    return this.#rounds === MAX_ROUNDS || this.#passed >= (1 - RESOLUTION) * this.#high;
+    return this.#rounds === MAX_ROUNDS || this.#highestPassingLoad >= (1 - RESOLUTION) * this.#high;
   }
 }
 

@@ -44,14 +44,14 @@ export function curveInterval(
   if (near.length < 3 || near.some(({ undecided }) => undecided > 0)) return undefined;
   const likelihoodAt = (at: number): number => profileLogLikelihood(near, at, width, logitOf(probability));
   const [first, last] = [near[0]!.at, near.at(-1)!.at];
-  const top = argMax(first, last, likelihoodAt);
-  const best = likelihoodAt(top);
+  const bestValue = argMax(first, last, likelihoodAt);
+  const best = likelihoodAt(bestValue);
   if (2 * (logLikelihood(fallingBlocks(poolNeighbors(near, POOL_WIDTHS * width))) - best) > MAX_DEVIANCE)
     return undefined;
   const z = normalQuantile(1 - (1 - confidence) / 4, 0, 1);
   const isOutside = (at: number): boolean => 2 * (best - likelihoodAt(at)) > z * z;
   if (!isOutside(first) || !isOutside(last)) return undefined;
-  return { low: lastOutside(first, top, isOutside), high: lastOutside(last, top, isOutside) };
+  return { low: lastOutside(first, bestValue, isOutside), high: lastOutside(last, bestValue, isOutside) };
 }
 
 /**

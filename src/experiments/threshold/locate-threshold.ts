@@ -34,18 +34,20 @@ export interface ThresholdEstimate extends ThresholdInterval {
 }
 
 export function locateThreshold(trials: readonly Trials[], plan: ThresholdPlan): ThresholdEstimate {
-  const { range, isWhole, confidence } = plan;
+  const { range, isInteger, confidence } = plan;
   const isFalling = isDecreasing(trials);
   const falling = toDecreasing(trials, isFalling);
-  const share = isFalling ? plan.share : 1 - plan.share;
+  const probability = isFalling ? plan.probability : 1 - plan.probability;
   const { middle, width } = fitCurve(falling, range.low, range.high);
-  const fitted = middle - width * logitOf(share);
-  const curve = isWhole ? undefined : curveInterval(falling, { point: fitted, width }, confidence, share);
-  const interval = curve ?? thresholdInterval(falling, confidence, share);
+  const fitted = middle - width * logitOf(probability);
+  const curve = isInteger
+    ? undefined
+    : curveInterval(falling, { point: fitted, width }, confidence, probability);
+  const interval = curve ?? thresholdInterval(falling, confidence, probability);
   const { low = range.low, high = range.high } = interval;
   const point = Math.min(high, Math.max(low, fitted));
   const isPrecise = isNarrow(interval, plan);
-  const isSettled = isPrecise || isNarrow(decidedInterval(falling, confidence, share), plan);
+  const isSettled = isPrecise || isNarrow(decidedInterval(falling, confidence, probability), plan);
   return {
     trials,
     isFalling,
@@ -71,13 +73,13 @@ export function reconcile(
   plan: ThresholdPlan,
 ): ThresholdEstimate {
   const falling = toDecreasing(trials, estimate.isFalling);
-  const share = estimate.isFalling ? plan.share : 1 - plan.share;
+  const probability = estimate.isFalling ? plan.probability : 1 - plan.probability;
   // A logistic fit averages out the noise at single values, so overruling it takes two standard errors instead of one.
-  const allowed = likelihoodInterval(falling, share, estimate.assumes === "logistic" ? 2 : 1);
+  const allowed = likelihoodInterval(falling, probability, estimate.assumes === "logistic" ? 2 : 1);
   const low = Math.max(estimate.low ?? -Infinity, allowed.low ?? -Infinity);
   const high = Math.min(estimate.high ?? Infinity, allowed.high ?? Infinity);
   if (low >= high) {
-    const interval = thresholdInterval(falling, plan.confidence, share);
+    const interval = thresholdInterval(falling, plan.confidence, probability);
     const isPrecise = isNarrow(interval, plan);
     return reconcile(
       { ...estimate, trials, falling, ...interval, isPrecise, assumes: "falling" },
@@ -111,7 +113,7 @@ export function toleranceAt(value: number, { range, precision }: ThresholdPlan):
  */
 function isNarrow({ low, high }: ThresholdInterval, plan: ThresholdPlan): boolean {
   if (low === undefined || high === undefined) return low === plan.range.high || high === plan.range.low;
-  return (high - low) / 2 <= toleranceAt((low + high) / 2, plan) || (plan.isWhole && high - low <= 1);
+  return (high - low) / 2 <= toleranceAt((low + high) / 2, plan) || (plan.isInteger && high - low <= 1);
 }
 
 /** Returns true unless the condition holds more often at higher values. */

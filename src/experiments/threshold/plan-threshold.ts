@@ -22,24 +22,25 @@ export function planThreshold(
     maxRuns,
   }: ThresholdArguments,
 ): Result<{ readonly plan: ThresholdPlan; readonly scenario: Scenario }, readonly InputError[]> {
-  const at = (value: number): Result<Scenario, readonly InputError[]> =>
+  const parseAt = (value: number): Result<Scenario, readonly InputError[]> =>
     parseCombination(source, [[parameter, rangeValue(range, value)]]);
-  const scenario = at(range.low);
+  const scenario = parseAt(range.low);
   if (!scenario.ok) return scenario;
-  const last = at(range.high);
+  const last = parseAt(range.high);
   if (!last.ok) return last;
   if (condition.kind === "metric" && !isBooleanMetric(condition.text))
     return err([noCondition(condition.text)]);
-  const isWhole = Number.isInteger(range.low) && Number.isInteger(range.high) && !at(range.low + 0.5).ok;
+  const isInteger =
+    Number.isInteger(range.low) && Number.isInteger(range.high) && !parseAt(range.low + 0.5).ok;
   const plan = {
     parameter,
     range,
-    isWhole,
+    isInteger,
     condition,
-    share: probability,
+    probability: probability,
     confidence,
     precision,
-    mostRuns: maxRuns,
+    maxRuns: maxRuns,
   };
   return ok({ plan, scenario: scenario.value });
 }

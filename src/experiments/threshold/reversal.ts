@@ -18,8 +18,11 @@ const CRITICAL_VALUE = 16;
  * of values with a likelihood ratio test of two proportions against one (Wilks 1938). Returns undefined if no increase
  * is significant.
  */
-export function findReversal(trials: readonly Trials[], atLeast = CRITICAL_VALUE): Reversal | undefined {
-  let maxStatistic = atLeast;
+export function findReversal(
+  trials: readonly Trials[],
+  criticalValue = CRITICAL_VALUE,
+): Reversal | undefined {
+  let maxStatistic = criticalValue;
   let found: Reversal | undefined;
   for (let from = 0; from < trials.length - 1; from++)
     for (let middle = from + 1; middle < trials.length; middle++)

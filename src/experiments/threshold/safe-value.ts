@@ -43,21 +43,22 @@ export class SafeValueSearch {
   /** −1 if lower values are safer, 1 if higher ones are. */
   readonly #direction: number;
   #stride: number;
-  #error: number;
+  #errorProbability: number;
   #candidate: number | undefined;
   #passed = 0;
   #runs = 0;
   #longRuns: LongRunCheck | undefined;
 
   constructor(plan: ThresholdPlan, { isFalling, point, width, low, high }: ThresholdEstimate) {
-    const { range, share, confidence } = plan;
+    const { range, probability, confidence } = plan;
     this.#plan = plan;
-    this.#probability = safeProbability(share);
+    this.#probability = safeProbability(probability);
     this.#direction = isFalling ? -1 : 1;
-    this.#error = (1 - confidence) / 2;
+    this.#errorProbability = (1 - confidence) / 2;
     const [edge, far] = isFalling ? [low ?? range.low, range.high] : [high ?? range.high, range.low];
     // Without a threshold in the range, the fitted curve is meaningless.
-    const margin = edge === far ? 0 : width * (logitOf(1 - (1 - this.#probability) / 5) - logitOf(share));
+    const margin =
+      edge === far ? 0 : width * (logitOf(1 - (1 - this.#probability) / 5) - logitOf(probability));
     const distance = Math.min(
       Math.max(margin, Math.abs(point - edge)),
       Math.abs(point - (isFalling ? range.low : range.high)) / 2,
@@ -114,12 +115,12 @@ export class SafeValueSearch {
     const next = this.#rounded(this.#candidate! + this.#direction * stride);
     this.#candidate = next === this.#candidate ? undefined : next;
     this.#stride *= 2;
-    this.#error /= 2;
+    this.#errorProbability /= 2;
     [this.#passed, this.#runs] = [0, 0];
   }
 
   #missingEvidence(): number {
-    return -ln(this.#error) - this.#evidence(this.#passed, this.#runs - this.#passed);
+    return -ln(this.#errorProbability) - this.#evidence(this.#passed, this.#runs - this.#passed);
   }
 
   /**
@@ -132,8 +133,8 @@ export class SafeValueSearch {
 
   /** Rounds toward the safe side, within the range. */
   #rounded(value: number): number {
-    const { range, isWhole } = this.#plan;
-    const step = Math.max(isWhole ? 1 : 0, roundStep(toleranceAt(value, this.#plan) / 2));
+    const { range, isInteger } = this.#plan;
+    const step = Math.max(isInteger ? 1 : 0, roundStep(toleranceAt(value, this.#plan) / 2));
     const steps = this.#direction < 0 ? Math.floor(value / step + 1e-9) : Math.ceil(value / step - 1e-9);
     return Math.min(range.high, Math.max(range.low, Number((steps * step).toPrecision(12))));
   }

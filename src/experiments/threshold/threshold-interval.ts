@@ -29,15 +29,15 @@ export function thresholdInterval(
 ): ThresholdInterval {
   if (trials.every(({ undecided }) => undecided === 0))
     return decidedInterval(trials, confidence, probability);
-  const asIfHeld = (all: 0 | 1): readonly Trials[] =>
+  const resolveUndecided = (outcome: 0 | 1): readonly Trials[] =>
     trials.map(({ at, passed, runs, undecided }) => ({
       at,
-      passed: passed + all * undecided,
+      passed: passed + outcome * undecided,
       runs: runs + undecided,
       undecided: 0,
     }));
-  const { low } = decidedInterval(asIfHeld(0), confidence, probability);
-  const { high } = decidedInterval(asIfHeld(1), confidence, probability);
+  const { low } = decidedInterval(resolveUndecided(0), confidence, probability);
+  const { high } = decidedInterval(resolveUndecided(1), confidence, probability);
   return { low, high };
 }
 

@@ -7,12 +7,12 @@ export interface ThresholdPlan {
   readonly parameter: string;
   readonly range: ValueRange;
   /** Whether the parameter takes only integers. */
-  readonly isWhole: boolean;
+  readonly isInteger: boolean;
   readonly condition: Condition;
   /** The probability that the condition holds at the threshold, in (0, 1). */
-  readonly share: number;
+  readonly probability: number;
   readonly confidence: number;
   /** The maximum half-width of the interval, relative to the threshold. */
   readonly precision: number;
-  readonly mostRuns: number;
+  readonly maxRuns: number;
 }

@@ -184,13 +184,13 @@ export class ThresholdSearch implements Experiment {
   }
 
   next(): SweepJob[] {
-    const { parameter, range, mostRuns } = this.#plan;
+    const { parameter, range, maxRuns } = this.#plan;
     const values = this.#probes === undefined ? this.#nextValues() : [];
     const probe = values.length === 0 ? this.#nextProbe() : undefined;
     this.#probe = probe;
-    this.#batch = (probe ? repeatValue(probe.at, probe.check.wantedRuns) : values).slice(
+    this.#batch = (probe ? repeatValue(probe.at, probe.check.nextBatchSize) : values).slice(
       0,
-      mostRuns - this.#runs,
+      maxRuns - this.#runs,
     );
     return this.#batch.map((value, index) => ({
       index,
@@ -274,7 +274,7 @@ export class ThresholdSearch implements Experiment {
 
   #takeLongRuns({ at, check }: Probe, rows: readonly SweepRow[]): void {
     for (const row of rows) check.take(row);
-    this.#longRunsSkipped ??= check.skipped;
+    this.#longRunsSkipped ??= check.skipReason;
     const { result } = check;
     if (result?.contradiction === undefined) return;
     this.#contradictions.push({ at, ...result });
@@ -291,9 +291,9 @@ export class ThresholdSearch implements Experiment {
     if (this.#plan.condition.kind === "metric" || estimate === undefined) return undefined;
     if (this.#reversal(estimate) !== undefined) return undefined;
     const check = this.#safe?.longRuns;
-    if (check !== undefined && check.wantedRuns > 0) return { at: this.#safe!.result!.value, check };
+    if (check !== undefined && check.nextBatchSize > 0) return { at: this.#safe!.result!.value, check };
     this.#probes ??= this.#thresholdProbes(estimate);
-    return this.#probes.find((probe) => probe.check.wantedRuns > 0);
+    return this.#probes.find((probe) => probe.check.nextBatchSize > 0);
   }
 
   /**
@@ -320,8 +320,8 @@ export class ThresholdSearch implements Experiment {
     const above = trials.filter(({ at }) => at >= high);
     // Skip the passing side if long runs have already rejected a safe value, which shows that the threshold does not
     // hold in longer runs.
-    const holding = this.#contradictions.length > 0 ? [] : isFalling ? below : above;
-    return [...probe(holding, "holds"), ...probe(isFalling ? above : below, "fails")];
+    const passingSide = this.#contradictions.length > 0 ? [] : isFalling ? below : above;
+    return [...probe(passingSide, "holds"), ...probe(isFalling ? above : below, "fails")];
   }
 
   #kindOf({
@@ -380,10 +380,10 @@ export class ThresholdSearch implements Experiment {
     }
     const safe = this.#safe.result;
     if (safe === undefined) return this.#safe.next();
-    const doubtful = this.#sorted().filter(
+    const toRecheck = this.#sorted().filter(
       ({ at, passed, runs }) => passed < runs && (estimate.isFalling ? at < safe.value : at > safe.value),
     );
-    return doubtful.flatMap(({ at, runs, undecided }) =>
+    return toRecheck.flatMap(({ at, runs, undecided }) =>
       repeatValue(at, Math.max(0, RECHECK_RUNS - runs - undecided)),
     );
   }
@@ -409,10 +409,10 @@ export class ThresholdSearch implements Experiment {
   #balanceEnds({ trials }: ThresholdEstimate): readonly number[] {
     const { passed, runs } = pool(trials);
     if (passed > 0 && passed < runs) return [];
-    const { share, confidence } = this.#plan;
+    const { probability, confidence } = this.#plan;
     const [first, last] = [trials[0]!, trials.at(-1)!];
     const [end, opposite] = passed === 0 ? [last, first] : [first, last];
-    const safeRuns = passed === 0 ? 0 : Math.ceil(ln(1 - confidence) / ln(safeProbability(share)));
+    const safeRuns = passed === 0 ? 0 : Math.ceil(ln(1 - confidence) / ln(safeProbability(probability)));
     return repeatValue(end.at, Math.max(0, Math.max(opposite.runs, safeRuns) - end.runs - end.undecided));
   }
 
@@ -427,7 +427,7 @@ export class ThresholdSearch implements Experiment {
       ({ at, undecided }) => undecided > 0 && at > (low ?? -Infinity) && at < (high ?? Infinity),
     );
     const tolerance = toleranceAt(point, this.#plan);
-    const step = Math.max(this.#plan.isWhole ? 1 : 0, roundStep(tolerance / 2));
+    const step = Math.max(this.#plan.isInteger ? 1 : 0, roundStep(tolerance / 2));
     return [
       [low, inside[0]?.at],
       [inside.at(-1)?.at, high],
@@ -443,47 +443,49 @@ export class ThresholdSearch implements Experiment {
    * for confirming a safe value. If half would be too few to confirm even one candidate, nothing is reserved.
    */
   #thresholdBudget(): number {
-    const { mostRuns, share } = this.#plan;
-    const reserve = Math.round(SAFE_RESERVE / (1 - safeProbability(share)));
-    return mostRuns / 2 < reserve / 3 ? mostRuns : mostRuns - Math.min(reserve, Math.floor(mostRuns / 2));
+    const { maxRuns, probability } = this.#plan;
+    const reserve = Math.round(SAFE_RESERVE / (1 - safeProbability(probability)));
+    return maxRuns / 2 < reserve / 3 ? maxRuns : maxRuns - Math.min(reserve, Math.floor(maxRuns / 2));
   }
 
   /** Returns values for a batch with half of its runs below the threshold and half above it. */
   #pairs({ point, width, low, high, assumes }: ThresholdEstimate): readonly number[] {
-    const { range, isWhole } = this.#plan;
+    const { range, isInteger } = this.#plan;
     const tolerance = toleranceAt(point, this.#plan);
     const half = ((high ?? range.high) - (low ?? range.low)) / 2;
     const isWide = half > 4 * tolerance;
     const offset = isWide
       ? Math.max(tolerance, Math.min(half / 2, 1.5 * width))
       : Math.max(0.95 * tolerance, assumes === "logistic" ? MIN_OFFSET_WIDTHS * width : 0);
-    const step = isWhole ? Math.max(1, roundStep(tolerance / 2)) : roundStep(tolerance / 2);
+    const step = isInteger ? Math.max(1, roundStep(tolerance / 2)) : roundStep(tolerance / 2);
     const below = Math.min(Math.ceil((point - offset) / step), Math.floor(point / step)) * step;
     const above = Math.max(Math.floor((point + offset) / step) * step, below + step);
-    const each = isWide ? WIDE_RUNS / 2 : Math.ceil(Math.max(NARROW_RUNS, this.#runs * BATCH_GROWTH) / 2);
+    const runsPerSide = isWide
+      ? WIDE_RUNS / 2
+      : Math.ceil(Math.max(NARROW_RUNS, this.#runs * BATCH_GROWTH) / 2);
     return [below, above].flatMap((value) => {
       const exact = Number(value.toPrecision(12));
-      return repeatValue(Math.min(range.high, Math.max(range.low, exact)), each);
+      return repeatValue(Math.min(range.high, Math.max(range.low, exact)), runsPerSide);
     });
   }
 
   /** Estimates the total number of runs. The interval narrows at least with the square root of that number. */
   #expected(): number {
-    const { range, mostRuns } = this.#plan;
-    if (this.#estimate === undefined) return mostRuns;
-    if (this.#safe !== undefined) return Math.min(mostRuns, this.#runs + this.#safe.remainingRuns);
+    const { range, maxRuns } = this.#plan;
+    if (this.#estimate === undefined) return maxRuns;
+    if (this.#safe !== undefined) return Math.min(maxRuns, this.#runs + this.#safe.remainingRuns);
     const { low = range.low, high = range.high, point, isPrecise } = this.#estimate;
     if (isPrecise) return this.#runs;
     const ratio = (high - low) / 2 / toleranceAt(point, this.#plan);
-    return Math.min(mostRuns, Math.ceil(this.#runs * Math.max(1, Math.min(8, ratio * ratio))));
+    return Math.min(maxRuns, Math.ceil(this.#runs * Math.max(1, Math.min(8, ratio * ratio))));
   }
 }
 
 /** Returns evenly spaced values over the range, including both ends. */
-function scanValues({ range, isWhole }: ThresholdPlan): readonly number[] {
+function scanValues({ range, isInteger }: ThresholdPlan): readonly number[] {
   const step = (range.high - range.low) / (SCAN_VALUES - 1);
   const values = Array.from({ length: SCAN_VALUES }, (_, index) => range.low + index * step);
-  const exact = values.map((value) => (isWhole ? Math.round(value) : Number(value.toPrecision(12))));
+  const exact = values.map((value) => (isInteger ? Math.round(value) : Number(value.toPrecision(12))));
   return Array.from(new Set(exact));
 }
 

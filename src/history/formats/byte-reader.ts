@@ -19,13 +19,13 @@ export class ByteReader {
     return this.offset >= this.#view.byteLength;
   }
 
-  byte(what: string): number {
-    return this.#view.getUint8(this.#take(1, what));
+  byte(label: string): number {
+    return this.#view.getUint8(this.#take(1, label));
   }
 
   /** Reads an unsigned 64-bit integer. Returns it as a decimal string if a number cannot represent it exactly. */
-  integer(what: string): number | string {
-    const offset = this.#take(8, what);
+  integer(label: string): number | string {
+    const offset = this.#take(8, label);
     const [first, second] = [this.#word(offset), this.#word(offset + 4)];
     const [high, low] = this.#littleEndian ? [second, first] : [first, second];
     if (high < 0x200000) return high * 0x100000000 + low;
@@ -35,30 +35,30 @@ export class ByteReader {
   /**
    * Reads a count of items that take at least `size` bytes each, and checks that the rest of the file can hold them.
    */
-  count(what: string, size = 1): number {
+  count(label: string, size = 1): number {
     const start = this.offset;
-    const count = this.integer(what);
+    const count = this.integer(label);
     if (typeof count === "number" && count * size <= this.#view.byteLength - this.offset) return count;
-    throw new HistorySyntaxError(start, `the file ends inside ${what}, whose declared length is ${count}`);
+    throw new HistorySyntaxError(start, `the file ends inside ${label}, whose declared length is ${count}`);
   }
 
   /** Reads a length-prefixed UTF-8 string. */
-  text(what: string): string {
-    const length = this.count(what);
-    const start = this.#take(length, what);
+  text(label: string): string {
+    const length = this.count(label);
+    const start = this.#take(length, label);
     const text = decodeUtf8(new Uint8Array(this.#view.buffer, this.#view.byteOffset + start, length));
     if (text.ok) return text.value;
-    throw new HistorySyntaxError(start + text.error.offset, `${what} is not UTF-8`);
+    throw new HistorySyntaxError(start + text.error.offset, `${label} is not UTF-8`);
   }
 
   #word(offset: number): number {
     return this.#view.getUint32(offset, this.#littleEndian);
   }
 
-  #take(size: number, what: string): number {
+  #take(size: number, label: string): number {
     const start = this.offset;
     if (start + size > this.#view.byteLength)
-      throw new HistorySyntaxError(start, `the file ends inside ${what}`);
+      throw new HistorySyntaxError(start, `the file ends inside ${label}`);
     this.offset += size;
     return start;
   }

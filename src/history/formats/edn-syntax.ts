@@ -57,7 +57,7 @@ export function parseEdnEntry(cursor: Cursor, entry: RawEntry): void {
 /** The syntax of micro-operations as Clojure prints them. */
 export const EDN_STEPS: StepSyntax = {
   names: [":r ", ":w ", ":append "],
-  separate: (cursor) => {
+  skipSeparator: (cursor) => {
     const before = cursor.offset;
     skipEdnSpace(cursor);
     return cursor.offset > before;
@@ -131,10 +131,10 @@ function readFields(cursor: Cursor, depth: number, onField: (name: string) => vo
   }
 }
 
-function readSequence(cursor: Cursor, depth: number, close: string, what: string): Value[] {
+function readSequence(cursor: Cursor, depth: number, close: string, kind: string): Value[] {
   const start = enter(cursor, depth);
   const values: Value[] = [];
-  while (!isClosed(cursor, depth, start, close, what)) values.push(readForm(cursor, depth + 1));
+  while (!isClosed(cursor, depth, start, close, kind)) values.push(readForm(cursor, depth + 1));
   return shrinkToFit(values);
 }
 
@@ -148,11 +148,11 @@ function enter(cursor: Cursor, depth: number): number {
  * Consumes the closing bracket if it is next. If the input ends first, throws an error located at the start of the
  * collection.
  */
-function isClosed(cursor: Cursor, depth: number, start: number, close: string, what: string): boolean {
+function isClosed(cursor: Cursor, depth: number, start: number, close: string, kind: string): boolean {
   skipEdnSpace(cursor, depth);
   const next = cursor.text[cursor.offset];
   if (next === undefined) {
-    throw new HistorySyntaxError(start, `the file ends inside the ${what} that begins here`, {
+    throw new HistorySyntaxError(start, `the file ends inside the ${kind} that begins here`, {
       accepted: [close],
     });
   }
@@ -161,7 +161,7 @@ function isClosed(cursor: Cursor, depth: number, start: number, close: string, w
     return true;
   }
   if (next === "]" || next === ")" || next === "}") {
-    throw new HistorySyntaxError(cursor.offset, `${next} cannot close this ${what}`, {
+    throw new HistorySyntaxError(cursor.offset, `${next} cannot close this ${kind}`, {
       found: next,
       accepted: [close],
     });

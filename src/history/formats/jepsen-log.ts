@@ -18,8 +18,8 @@ import { toCanonicalJson, type Value } from "../value.ts";
 export function parseJepsenLog(text: string, onEntry: (entry: RawEntry) => void, isContinued = false): void {
   let isInMessage = isContinued;
   for (let start = 0; start < text.length;) {
-    const feed = text.indexOf("\n", start);
-    const end = feed < 0 ? text.length : feed;
+    const newline = text.indexOf("\n", start);
+    const end = newline < 0 ? text.length : newline;
     const kind = readLine(text.slice(start, end).replace(/\r$/, ""), start, isInMessage, onEntry);
     if (kind !== "blank") isInMessage = kind === "message";
     start = end + 1;
@@ -95,9 +95,9 @@ function readOperation(
   setField(entry, "type", columns[2]!, typeAt);
   if (columns[3] === undefined) throw missingColumn(start + line.length, "operation's name", ":read");
   setField(entry, "f", columns[3], start + line.indexOf(columns[3], typeAt - start + columns[2]!.length));
-  const isWhole = readValue(line, bodyAt + columns[0].length, start, entry);
+  const isComplete = readValue(line, bodyAt + columns[0].length, start, entry);
   onEntry(entry);
-  return isWhole;
+  return isComplete;
 }
 
 /** Parses a nemesis entry, whose description need not be valid EDN. */
@@ -197,8 +197,8 @@ function errorText(value: Value): string {
   return typeof value === "string" ? value : toCanonicalJson(value);
 }
 
-function missingColumn(offset: number, what: string, example: string): HistorySyntaxError {
-  return new HistorySyntaxError(offset, `this line ends before the ${what}`, {
+function missingColumn(offset: number, columnName: string, example: string): HistorySyntaxError {
+  return new HistorySyntaxError(offset, `this line ends before the ${columnName}`, {
     accepted: [`0\t:invoke\t:read\tnil`, example],
   });
 }

@@ -50,7 +50,7 @@ export function parseJsonEntry(cursor: Cursor, entry: RawEntry): void {
 /** The syntax of micro-operations as `JSON.stringify` writes them. */
 export const JSON_STEPS: StepSyntax = {
   names: ['"r",', '"w",', '"append",'],
-  separate: (cursor) => {
+  skipSeparator: (cursor) => {
     skipJsonSpace(cursor);
     if (!skipIf(cursor, ",")) return false;
     skipJsonSpace(cursor);
@@ -202,14 +202,14 @@ function expectedValueError(cursor: Cursor): HistorySyntaxError {
 function unexpected(
   cursor: Cursor,
   start: number,
-  what: string,
+  kind: string,
   accepted: readonly string[],
 ): HistorySyntaxError {
   if (cursor.offset >= cursor.text.length) {
-    return new HistorySyntaxError(start, `the file ends inside the ${what} that begins here`, { accepted });
+    return new HistorySyntaxError(start, `the file ends inside the ${kind} that begins here`, { accepted });
   }
   const found = excerpt(cursor.text, cursor.offset);
-  return new HistorySyntaxError(cursor.offset, `${found} does not belong in this ${what}`, {
+  return new HistorySyntaxError(cursor.offset, `${found} does not belong in this ${kind}`, {
     found,
     accepted,
   });

@@ -5,13 +5,13 @@ import { excerpt, HistorySyntaxError } from "./source.ts";
  * Streams the elements of the array at the cursor, so that a large array need not be held in memory. `onElement` must
  * advance the cursor past each element.
  */
-export function walkArray(cursor: Cursor, what: string, onElement: () => void): void {
-  walk(cursor, { open: "[", close: "]", what }, onElement);
+export function walkArray(cursor: Cursor, label: string, onElement: () => void): void {
+  walk(cursor, { open: "[", close: "]", label }, onElement);
 }
 
 /** Streams the fields of the object at the cursor. `onField` must advance the cursor past each value. */
-export function walkObject(cursor: Cursor, what: string, onField: (name: string) => void): void {
-  walk(cursor, { open: "{", close: "}", what }, () => {
+export function walkObject(cursor: Cursor, label: string, onField: (name: string) => void): void {
+  walk(cursor, { open: "{", close: "}", label }, () => {
     const offset = cursor.offset;
     const name = parseJsonValue(cursor);
     skipJsonSpace(cursor);
@@ -26,15 +26,15 @@ export function walkObject(cursor: Cursor, what: string, onField: (name: string)
 interface Brackets {
   readonly open: string;
   readonly close: string;
-  readonly what: string;
+  readonly label: string;
 }
 
-function walk(cursor: Cursor, { open, close, what }: Brackets, onEach: () => void): void {
+function walk(cursor: Cursor, { open, close, label }: Brackets, onEach: () => void): void {
   skipJsonSpace(cursor);
   const start = cursor.offset;
   if (cursor.text[start] !== open) {
     const found = excerpt(cursor.text, start);
-    throw new HistorySyntaxError(start, `${what} must begin with ${open}, not ${found}`, {
+    throw new HistorySyntaxError(start, `${label} must begin with ${open}, not ${found}`, {
       found,
       accepted: [open],
     });
@@ -42,19 +42,19 @@ function walk(cursor: Cursor, { open, close, what }: Brackets, onEach: () => voi
   cursor.offset++;
   skipJsonSpace(cursor);
   for (let isFirst = true; cursor.text[cursor.offset] !== close; isFirst = false) {
-    if (!isFirst) skipComma(cursor, start, what, close);
-    if (cursor.offset >= cursor.text.length) throw unterminated(start, what, close);
+    if (!isFirst) skipComma(cursor, start, label, close);
+    if (cursor.offset >= cursor.text.length) throw unterminated(start, label, close);
     onEach();
     skipJsonSpace(cursor);
   }
   cursor.offset++;
 }
 
-function skipComma(cursor: Cursor, start: number, what: string, close: string): void {
-  if (cursor.offset >= cursor.text.length) throw unterminated(start, what, close);
+function skipComma(cursor: Cursor, start: number, label: string, close: string): void {
+  if (cursor.offset >= cursor.text.length) throw unterminated(start, label, close);
   if (cursor.text[cursor.offset] !== ",") {
     const found = excerpt(cursor.text, cursor.offset);
-    throw new HistorySyntaxError(cursor.offset, `${found} does not belong in ${what}`, {
+    throw new HistorySyntaxError(cursor.offset, `${found} does not belong in ${label}`, {
       found,
       accepted: [",", close],
     });
@@ -63,8 +63,8 @@ function skipComma(cursor: Cursor, start: number, what: string, close: string): 
   skipJsonSpace(cursor);
 }
 
-function unterminated(start: number, what: string, close: string): HistorySyntaxError {
-  return new HistorySyntaxError(start, `the file ends inside ${what} that begins here`, {
+function unterminated(start: number, label: string, close: string): HistorySyntaxError {
+  return new HistorySyntaxError(start, `the file ends inside ${label} that begins here`, {
     accepted: [close],
   });
 }

@@ -67,10 +67,10 @@ export function syntaxErrorToInputError(
   locator: SourceLocator,
   text: string,
 ): InputError {
-  const mixture = findFormatChange(text, problem.offset);
-  return mixture === undefined
+  const formatChange = findFormatChange(text, problem.offset);
+  return formatChange === undefined
     ? errorAt(locator, problem.offset, problem.message, problem.details)
-    : errorAt(locator, mixture.start, mixture.problem, mixture.details);
+    : errorAt(locator, formatChange.start, formatChange.problem, formatChange.details);
 }
 
 /** Returns the word that starts at `offset`, truncated for use in an error message. */

@@ -34,8 +34,8 @@ export class StepColumns {
   readonly #draft = new Int32Array(MAX_CELLS);
   #length = 0;
   readonly #keys: Value[] = [];
-  readonly #numbers = new Map<Value, number>();
-  readonly #longest: Value[][] = [];
+  readonly #keyIds = new Map<Value, number>();
+  readonly #longestLists: Value[][] = [];
   readonly #others: Value[] = [];
 
   /** All keys, in the form in which they appeared in the input. */
@@ -60,11 +60,11 @@ export class StepColumns {
 
   /** Interns a key and returns its ID. The key must be a string or number, because objects do not compare by value. */
   internKey(key: Value): number {
-    const known = this.#numbers.get(key);
+    const known = this.#keyIds.get(key);
     if (known !== undefined) return known;
     const number = this.#keys.push(key) - 1;
-    this.#numbers.set(key, number);
-    this.#longest.push([]);
+    this.#keyIds.set(key, number);
+    this.#longestLists.push([]);
     return number;
   }
 
@@ -90,7 +90,7 @@ export class StepColumns {
    * end. The caller must have matched all earlier elements.
    */
   matchOrExtend(key: number, at: number, element: unknown): boolean {
-    const longest = this.#longest[key]!;
+    const longest = this.#longestLists[key]!;
     if (at < longest.length) return longest[at] === element;
     longest.push(element as Value);
     return true;
@@ -144,7 +144,7 @@ export class StepColumns {
   #valueOf(key: number, encoding: number, cell: number): Value {
     if (encoding === ENCODING.nothing) return null;
     if (encoding === ENCODING.integer) return cell;
-    return encoding === ENCODING.other ? this.#others[cell]! : this.#longest[key]!;
+    return encoding === ENCODING.other ? this.#others[cell]! : this.#longestLists[key]!;
   }
 }
 

@@ -9,7 +9,7 @@ export interface StepSyntax {
   /** The source text of each step name, including its trailing separator, in the order r, w, append. */
   readonly names: readonly string[];
   /** Advances from the end of one element to the start of the next. Returns false if there is none. */
-  readonly separate: (cursor: Cursor) => boolean;
+  readonly skipSeparator: (cursor: Cursor) => boolean;
   readonly readValue: (cursor: Cursor, depth: number) => Value;
 }
 
@@ -36,7 +36,7 @@ const [OPEN, CLOSE, COMMA, SPACE] = [0x5b, 0x5d, 0x2c, 0x20];
 export class StepReader {
   readonly #columns: StepColumns;
   readonly #syntax: StepSyntax;
-  readonly #known = new Map<number, CachedList>();
+  readonly #cachedLists = new Map<number, CachedList>();
 
   constructor(columns: StepColumns, syntax: StepSyntax) {
     this.#columns = columns;
@@ -64,7 +64,7 @@ export class StepReader {
     const { text } = cursor;
     if (text.charCodeAt(cursor.offset++) !== OPEN) return false;
     do if (!this.#readStep(cursor)) return false;
-    while (text.charCodeAt(cursor.offset) !== CLOSE && this.#syntax.separate(cursor));
+    while (text.charCodeAt(cursor.offset) !== CLOSE && this.#syntax.skipSeparator(cursor));
     return text.charCodeAt(cursor.offset++) === CLOSE;
   }
 
@@ -73,9 +73,9 @@ export class StepReader {
     if (text.charCodeAt(cursor.offset++) !== OPEN) return false;
     const name = this.#readName(cursor);
     if (name < 0) return false;
-    const written = this.#readPart(cursor);
-    if (!isPlainKey(written) || !this.#syntax.separate(cursor)) return false;
-    const key = this.#columns.internKey(written);
+    const rawKey = this.#readPart(cursor);
+    if (!isPlainKey(rawKey) || !this.#syntax.skipSeparator(cursor)) return false;
+    const key = this.#columns.internKey(rawKey);
     const start = cursor.offset;
     const length = name === 0 && text.charCodeAt(start) === OPEN ? this.#readList(cursor, key) : undefined;
     if (length === undefined) {
@@ -106,27 +106,28 @@ export class StepReader {
    */
   #readList(cursor: Cursor, key: number): number | undefined {
     const { text, offset: start } = cursor;
-    const known = this.#known.get(key);
-    const common = known === undefined ? 0 : countCommon(known, text, start);
-    cursor.offset += common === 0 ? 1 : known!.ends[common - 1]!;
+    const cached = this.#cachedLists.get(key);
+    const common = cached === undefined ? 0 : countCommon(cached, text, start);
+    cursor.offset += common === 0 ? 1 : cached!.ends[common - 1]!;
     if (text.charCodeAt(cursor.offset) === CLOSE) {
       cursor.offset++;
       return common;
     }
-    const ends = common === 0 ? [] : known!.ends.slice();
+    const ends = common === 0 ? [] : cached!.ends.slice();
     for (; text.charCodeAt(cursor.offset) !== CLOSE; ends.push(cursor.offset - start)) {
-      if (ends.length > 0 && !this.#syntax.separate(cursor)) return undefined;
+      if (ends.length > 0 && !this.#syntax.skipSeparator(cursor)) return undefined;
       const element = this.#readPart(cursor);
       if (!this.#columns.matchOrExtend(key, ends.length, element)) return undefined;
     }
-    this.#remember(key, { text: text.slice(start, cursor.offset++), ends });
+    this.#cacheList(key, { text: text.slice(start, cursor.offset++), ends });
     return ends.length;
   }
 
-  #remember(key: number, known: CachedList): void {
-    this.#known.delete(key);
-    this.#known.set(key, known);
-    if (this.#known.size > MAX_CACHED_KEYS) this.#known.delete(this.#known.keys().next().value!);
+  #cacheList(key: number, cached: CachedList): void {
+    this.#cachedLists.delete(key);
+    this.#cachedLists.set(key, cached);
+    if (this.#cachedLists.size > MAX_CACHED_KEYS)
+      this.#cachedLists.delete(this.#cachedLists.keys().next().value!);
   }
 }
 
@@ -134,15 +135,15 @@ export class StepReader {
  * Compares the list at `start` with the cached list. If either is a prefix of the other, returns the number of elements
  * they share. Otherwise returns 0.
  */
-function countCommon({ text: known, ends }: CachedList, text: string, start: number): number {
-  const end = start + known.length;
+function countCommon({ text: cached, ends }: CachedList, text: string, start: number): number {
+  const end = start + cached.length;
   const next = text.charCodeAt(end);
   const isAtBoundary = next === CLOSE || next === COMMA || next === SPACE;
   // Comparing a slice is about 20 times faster than `startsWith`.
-  if (isAtBoundary && text.slice(start, end) === known) return ends.length;
+  if (isAtBoundary && text.slice(start, end) === cached) return ends.length;
   const length = text.indexOf("]", start) - start;
   const count = ends.indexOf(length) + 1;
-  return count > 0 && text.slice(start, start + length) === known.slice(0, length) ? count : 0;
+  return count > 0 && text.slice(start, start + length) === cached.slice(0, length) ? count : 0;
 }
 
 function isAt(word: string, { text, offset }: Cursor): boolean {

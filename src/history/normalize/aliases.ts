@@ -35,7 +35,7 @@ interface Role {
   readonly field: FieldName;
   /** Priority. The lowest rank wins. */
   readonly rank: number;
-  readonly only?: "given" | "answered" | "steps";
+  readonly appliesTo?: "given" | "answered" | "steps";
 }
 
 const roles = new Map<string, Role | undefined>();
@@ -53,19 +53,19 @@ const CONSISTENTLY_NAMED_FIELDS = ["process", "key"] as const;
  * applied: one recorder uses it for the object, another for the element added to a set.
  */
 export class FieldAliasResolver {
-  readonly #read = new Map<FieldName, Set<string>>();
-  readonly #steady = new Map<FieldName, string>();
+  readonly #appliedAliases = new Map<FieldName, Set<string>>();
+  readonly #firstAliases = new Map<FieldName, string>();
   /** Whether any timestamp was a number whose field name does not indicate a unit. */
   hasUnitlessTimes = false;
 
   apply(raw: RawEntry, locator: SourceLocator): InputError | undefined {
     const found = raw.others.length === 0 ? undefined : findRoles(raw);
-    if (found !== undefined) for (const [field, other] of found) this.#take(raw, field, other);
+    if (found !== undefined) for (const [field, other] of found) this.#applyAlias(raw, field, other);
     for (const field of CONSISTENTLY_NAMED_FIELDS) {
       if (raw.fields[field] === undefined) continue;
       const name = found?.get(field)?.name ?? field;
-      const before = this.#steady.get(field);
-      if (before === undefined) this.#steady.set(field, name);
+      const before = this.#firstAliases.get(field);
+      if (before === undefined) this.#firstAliases.set(field, name);
       else if (before !== name) {
         const problem = `\`${name}\` is used here for the field that earlier entries call \`${before}\`; use the same name in every entry`;
         return errorAt(locator, raw.offsets[field], problem, { found: name, accepted: [before] });
@@ -76,14 +76,14 @@ export class FieldAliasResolver {
 
   /** Returns a note listing the aliases that were applied, or undefined if there were none. */
   describe(): string | undefined {
-    const pairs = [...this.#read].map(([field, names]) => {
+    const pairs = [...this.#appliedAliases].map(([field, names]) => {
       const quoted = [...names].map((name) => `\`${name}\``).join(" and ");
       return `${quoted} as \`${field}\``;
     });
     return pairs.length === 0 ? undefined : `Fields read under other names: ${pairs.join(", ")}.`;
   }
 
-  #take(raw: RawEntry, field: FieldName, other: OtherField): void {
+  #applyAlias(raw: RawEntry, field: FieldName, other: OtherField): void {
     const date =
       field === "time" && typeof other.value === "string" ? parseIsoDateUs(other.value) : undefined;
     const value = normalizeFieldValue(field, other.value);
@@ -93,8 +93,8 @@ export class FieldAliasResolver {
     if (field === "error" && other.value === "") raw.fields.error = null;
     if (field === "time" && date === undefined && !IN_NANOSECONDS.includes(bareName(other.name)))
       this.hasUnitlessTimes = true;
-    const names = this.#read.get(field) ?? new Set();
-    this.#read.set(field, names.add(other.name));
+    const names = this.#appliedAliases.get(field) ?? new Set();
+    this.#appliedAliases.set(field, names.add(other.name));
   }
 }
 
@@ -123,12 +123,16 @@ function findRoles(raw: RawEntry): Map<FieldName, OtherField> | undefined {
  * Returns whether an alias applies to this entry. An input alias requires an invocation, an output alias a completion,
  * and a step-list alias a transaction value.
  */
-function aliasApplies({ field, only }: Role, { fields, others }: RawEntry, { value }: OtherField): boolean {
+function aliasApplies(
+  { field, appliesTo }: Role,
+  { fields, others }: RawEntry,
+  { value }: OtherField,
+): boolean {
   if (field === "time") return fields.timeUs === undefined;
-  if (only === undefined) return true;
-  if (only === "steps") return looksLikeTransaction(value);
+  if (appliesTo === undefined) return true;
+  if (appliesTo === "steps") return looksLikeTransaction(value);
   const type = fields.type ?? others.find(({ name }) => roleOf(name)?.field === "type")?.value;
-  return (entryTypeOf(type) === "invoke") === (only === "given");
+  return (entryTypeOf(type) === "invoke") === (appliesTo === "given");
 }
 
 function roleOf(name: string): Role | undefined {
@@ -141,9 +145,9 @@ function findRole(name: string): Role | undefined {
     const rank = names.indexOf(name);
     if (rank >= 0) return { field, rank };
   }
-  if (INPUT_ALIASES.includes(name)) return { field: "value", rank: 10, only: "given" };
-  if (STEP_LISTS.includes(name)) return { field: "value", rank: 0, only: "steps" };
-  return OUTPUT_ALIASES.includes(name) ? { field: "value", rank: 10, only: "answered" } : undefined;
+  if (INPUT_ALIASES.includes(name)) return { field: "value", rank: 10, appliesTo: "given" };
+  if (STEP_LISTS.includes(name)) return { field: "value", rank: 0, appliesTo: "steps" };
+  return OUTPUT_ALIASES.includes(name) ? { field: "value", rank: 10, appliesTo: "answered" } : undefined;
 }
 
 /** Returns whether `other` is an alias of `field`, including ambiguous aliases that are never applied. */

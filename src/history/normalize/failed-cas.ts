@@ -15,14 +15,15 @@ const UNKNOWN_REASON = "no reason given";
  */
 export function markAmbiguousCasFailures(entries: LocatedEntry[]): {
   entries: LocatedEntry[];
-  because: LocatedEntry | undefined;
+  evidence: LocatedEntry | undefined;
 } {
-  const isBare = ({ type, error }: LocatedEntry): boolean => type === "fail" && error === undefined;
-  const because = entries.find((entry) => isBare(entry) && entry.f !== "cas");
-  if (because === undefined || !entries.some((entry) => isBare(entry) && entry.f === "cas"))
-    return { entries, because: undefined };
+  const failedWithoutError = ({ type, error }: LocatedEntry): boolean =>
+    type === "fail" && error === undefined;
+  const evidence = entries.find((entry) => failedWithoutError(entry) && entry.f !== "cas");
+  if (evidence === undefined || !entries.some((entry) => failedWithoutError(entry) && entry.f === "cas"))
+    return { entries, evidence: undefined };
   const marked = entries.map((entry) =>
-    isBare(entry) && entry.f === "cas" ? { ...entry, error: UNKNOWN_REASON } : entry,
+    failedWithoutError(entry) && entry.f === "cas" ? { ...entry, error: UNKNOWN_REASON } : entry,
   );
-  return { entries: marked, because };
+  return { entries: marked, evidence };
 }

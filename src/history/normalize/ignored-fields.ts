@@ -15,18 +15,18 @@ import { toCanonicalJson, type Value } from "../value.ts";
  */
 export class IgnoredFieldTracker {
   readonly #names = new Set<string>();
-  #object: OtherField | undefined;
-  #latest: OtherField | undefined;
+  #firstKeyField: OtherField | undefined;
+  #lastTimeField: OtherField | undefined;
 
   /** Inspects an entry. Must be called for each entry in file order. */
-  watch({ fields, others }: RawEntry, locator: SourceLocator): InputError | undefined {
+  inspect({ fields, others }: RawEntry, locator: SourceLocator): InputError | undefined {
     let problem: InputError | undefined;
     for (const field of others) {
       if (field.name !== "index") this.#names.add(field.name);
       if (fields.key === undefined && fields.f !== TRANSACTION && isFieldAlias("key", field.name))
-        problem ??= this.#watchObject(field, locator);
+        problem ??= this.#inspectKeyField(field, locator);
       if (fields.time === undefined && fields.timeUs === undefined && isFieldAlias("time", field.name))
-        problem ??= this.#watchTime(field, locator);
+        problem ??= this.#inspectTimeField(field, locator);
     }
     return problem;
   }
@@ -37,8 +37,8 @@ export class IgnoredFieldTracker {
     return `Ignored fields: ${formatList(Array.from(this.#names, (name) => `\`${shorten(name)}\``))}.`;
   }
 
-  #watchObject(field: OtherField, locator: SourceLocator): InputError | undefined {
-    const before = (this.#object ??= field);
+  #inspectKeyField(field: OtherField, locator: SourceLocator): InputError | undefined {
+    const before = (this.#firstKeyField ??= field);
     if (before.name !== field.name || toCanonicalJson(before.value) === toCanonicalJson(field.value))
       return undefined;
     const both = `${shorten(toCanonicalJson(before.value))} and ${shorten(toCanonicalJson(field.value))}`;
@@ -46,9 +46,9 @@ export class IgnoredFieldTracker {
     return errorAt(locator, field.offset, problem, { found: field.name, nearest: "key", accepted: ["key"] });
   }
 
-  #watchTime(field: OtherField, locator: SourceLocator): InputError | undefined {
-    const before = this.#latest;
-    this.#latest = field;
+  #inspectTimeField(field: OtherField, locator: SourceLocator): InputError | undefined {
+    const before = this.#lastTimeField;
+    this.#lastTimeField = field;
     if (before?.name !== field.name || !isBefore(field.value, before.value)) return undefined;
     const problem = `\`${field.name}\` is not a recognized time field, but its values show that the lines are not in chronological order`;
     const accepted = ["time (nanoseconds)", "timeUs (microseconds)", "lines in order"];

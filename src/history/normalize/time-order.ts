@@ -23,13 +23,13 @@ export interface TimeOrder {
  * - If sorting is needed but an entry has no timestamp, the file is rejected.
  */
 export function orderByTime(file: string, entries: LocatedEntry[]): TimeOrder {
-  const back = findTimeRegression(entries);
-  if (back === undefined) return { entries, isReordered: false, errors: [] };
+  const regression = findTimeRegression(entries);
+  if (regression === undefined) return { entries, isReordered: false, errors: [] };
   const untimed = entries.find(({ timeUs }) => timeUs === undefined);
   if (untimed !== undefined) {
-    const problem = `the entries cannot be sorted by time: this entry is earlier than line ${back.before.line}, but line ${untimed.line} has no time`;
+    const problem = `the entries cannot be sorted by time: this entry is earlier than line ${regression.before.line}, but line ${untimed.line} has no time`;
     const accepted = ["a time in every entry", "entries in the order in which they happened"];
-    return { entries, isReordered: false, errors: [errorOf(file, back.entry, problem, accepted)] };
+    return { entries, isReordered: false, errors: [errorOf(file, regression.entry, problem, accepted)] };
   }
   return { entries: sortByTime(entries), isReordered: true, errors: [] };
 }

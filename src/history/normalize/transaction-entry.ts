@@ -15,7 +15,7 @@ type Fields = Pick<LocatedEntry, "type" | "process" | "f" | "line" | "column"> &
 class TransactionEntry implements LocatedEntry {
   static readonly #value: PropertyDescriptor & ThisType<TransactionEntry> = {
     get(): Value {
-      return this.#steps.read(this.#place);
+      return this.#steps.read(this.#handle);
     },
     enumerable: true,
     configurable: true,
@@ -33,7 +33,7 @@ class TransactionEntry implements LocatedEntry {
   declare readonly error?: string;
   declare readonly index?: number;
   readonly #steps: StepColumns;
-  readonly #place: number;
+  readonly #handle: number;
 
   constructor(entry: Fields, steps: StepColumns, handle: number) {
     this.type = entry.type;
@@ -43,7 +43,7 @@ class TransactionEntry implements LocatedEntry {
     this.line = entry.line;
     this.column = entry.column;
     this.#steps = steps;
-    this.#place = handle;
+    this.#handle = handle;
     if (entry.timeUs !== undefined) this.timeUs = entry.timeUs;
     if (entry.processName !== undefined) this.processName = entry.processName;
     if (entry.key !== undefined) this.key = entry.key;
@@ -52,13 +52,13 @@ class TransactionEntry implements LocatedEntry {
   }
 
   visitSteps(visit: StepVisitor): void {
-    this.#steps.visit(this.#place, visit);
+    this.#steps.visit(this.#handle, visit);
   }
 
   with(changes: Partial<Fields>): TransactionEntry {
     const { type, process, f, line, column, processName, key, timeUs, error, index } = this;
     const fields = { type, process, f, line, column, processName, key, timeUs, error, index, ...changes };
-    return new TransactionEntry(fields, this.#steps, this.#place);
+    return new TransactionEntry(fields, this.#steps, this.#handle);
   }
 }
 
@@ -66,8 +66,12 @@ class TransactionEntry implements LocatedEntry {
  * Moves a transaction entry's steps into the compact `StepColumns` storage if possible. Returns any other entry
  * unchanged. Pass `storedHandle` if the parser has already stored the steps.
  */
-export function storeStepsInColumns(entry: LocatedEntry, steps: StepColumns, known?: number): LocatedEntry {
-  const handle = known ?? (entry.f === TRANSACTION ? steps.add(entry.value) : undefined);
+export function storeStepsInColumns(
+  entry: LocatedEntry,
+  steps: StepColumns,
+  storedHandle?: number,
+): LocatedEntry {
+  const handle = storedHandle ?? (entry.f === TRANSACTION ? steps.add(entry.value) : undefined);
   return handle === undefined ? entry : new TransactionEntry(entry, steps, handle);
 }
 

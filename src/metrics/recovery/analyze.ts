@@ -77,7 +77,7 @@ export const MIN_LASTING_SUCCESSES = 20;
  */
 const MIN_HEALTHY_US = 4_000_000;
 /** A healthy period of this length contradicts "no recovery" even if the system is degraded again later, µs. */
-const MIN_RESPITE_US = 10_000_000;
+const MIN_HEALTHY_PERIOD_US = 10_000_000;
 /** The number of time windows into which the run after the fault is divided when searching for a healthy period. */
 const MAX_WINDOWS = 64;
 /**
@@ -86,7 +86,7 @@ const MAX_WINDOWS = 64;
  */
 const MIN_SAMPLES = 2 * BLOCKS;
 /** A fault can affect requests that started up to this many microseconds before it. */
-const CAUGHT_US = 2 * REQUEST_BIN_US;
+const PRE_FAULT_MARGIN_US = 2 * REQUEST_BIN_US;
 /** The maximum number of later faults within a time span that are examined individually. */
 const MAX_LATER_FAULTS = 16;
 /** The explanation of a verdict lists at most this many faults. */
@@ -157,7 +157,7 @@ function stoppedTooEarly(group: ClientGroupEvidence, evidence: RecoveryEvidence)
  */
 export function normalSince(before: RecoveryEvidence): number | undefined {
   if (!isObservable(before)) return undefined;
-  const evidence = truncate(before, before.endUs - CAUGHT_US);
+  const evidence = truncate(before, before.endUs - PRE_FAULT_MARGIN_US);
   const findings = checkSignals(evidence);
   return findings.some(isAbnormal) ? undefined : lastNormalFrom(findings, evidence);
 }
@@ -178,7 +178,9 @@ export function describeOnset(evidence: RecoveryEvidence): string | undefined {
   const normal = stages.findLastIndex((stage) => normalSince(stage) !== undefined);
   const first = stages
     .slice(normal + 1)
-    .find((stage) => degradedOwners(truncate(stage, stage.endUs - CAUGHT_US)).some((one) => owners.has(one)));
+    .find((stage) =>
+      degradedOwners(truncate(stage, stage.endUs - PRE_FAULT_MARGIN_US)).some((one) => owners.has(one)),
+    );
   if (first === undefined) return undefined;
   // When one reconfiguration replaces another, the end of the first and the start of the second are the same event.
   // List it once.
@@ -195,7 +197,7 @@ export function describeOnset(evidence: RecoveryEvidence): string | undefined {
 /** Returns true if the time between a fault and the next one is long enough to decide whether the system is normal. */
 export function isObservable(evidence: RecoveryEvidence): boolean {
   const { faultEndUs } = evidence;
-  const lastUs = evidence.endUs - CAUGHT_US;
+  const lastUs = evidence.endUs - PRE_FAULT_MARGIN_US;
   return lastUs - faultEndUs >= BLOCKS * REQUEST_BIN_US && observedAtUs(evidence, faultEndUs) <= lastUs;
 }
 
@@ -291,7 +293,7 @@ export function firstRecoveryTime(
     if (
       early.kind === "recovered" &&
       spanUs - early.recoveryTimeUs >= Math.max(MIN_HEALTHY_US, spanUs / 2) &&
-      isRespite(evidence, symptoms, faultEndUs + early.recoveryTimeUs, faultEndUs + spanUs)
+      isHealthyPeriod(evidence, symptoms, faultEndUs + early.recoveryTimeUs, faultEndUs + spanUs)
     )
       return early.recoveryTimeUs;
   }
@@ -302,7 +304,7 @@ export function firstRecoveryTime(
  * Whether the system is really healthy in a time span in which all signals look normal. Signals can also look normal
  * because the span has too few requests to show the symptoms.
  */
-function isRespite(
+function isHealthyPeriod(
   evidence: RecoveryEvidence,
   symptoms: readonly Finding[],
   fromUs: number,
@@ -335,7 +337,7 @@ function isIntermittent(evidence: RecoveryEvidence, symptoms: readonly Finding[]
  * @param mayGrowAnyway - Whether the run without faults is degraded too, so that a growing signal may be unrelated to
  *   the fault.
  */
-export function describeRespite(
+export function describeHealthyPeriod(
   evidence: RecoveryEvidence,
   fromUs: number,
   observedUs: number,
@@ -344,7 +346,7 @@ export function describeRespite(
   if (evidence.isLasting) return undefined;
   const symptoms = checkSignals(evidence);
   if (!mayGrowAnyway && isAnyGrowing(evidence, symptoms)) return undefined;
-  const spanUs = Math.max(MIN_RESPITE_US, observedUs / BLOCKS, evidence.cycleUs ?? 0);
+  const spanUs = Math.max(MIN_HEALTHY_PERIOD_US, observedUs / BLOCKS, evidence.cycleUs ?? 0);
   const stepUs = Math.max(spanUs / 2, (evidence.endUs - fromUs) / MAX_WINDOWS);
   const endsUs = [];
   for (let us = fromUs + spanUs; us <= evidence.endUs; us += stepUs) endsUs.push(nextBinUs(us));
@@ -375,7 +377,7 @@ function findHealthyWindow(
   const groups = evidence.groups.flatMap((group) => [group, ...findDegradedMembers(group, evidence)]);
   const separated = { ...evidence, groups };
   return endsUs.find((toUs) => {
-    if (!isRespite(separated, symptoms, toUs - spanUs, toUs)) return false;
+    if (!isHealthyPeriod(separated, symptoms, toUs - spanUs, toUs)) return false;
     const window = analyzeSignals({ ...truncate(separated, toUs), faultEndUs: toUs - spanUs });
     return window.kind === "recovered" && window.recoveryTimeUs === 0;
   });

@@ -117,7 +117,7 @@ interface GaugeSummary {
    * A stricter version of `normal`, computed from the lowest plausible baseline mean. The measured mean can be too
    * high, because a short baseline can consist of a single busy period.
    */
-  readonly surelyNormal: number;
+  readonly strictNormal: number;
   readonly baselineMax: number;
   readonly baselineMean: number;
   /** The last sample before the fault. */
@@ -144,9 +144,9 @@ export function checkSystem(
   const waiting = summarizeBacklog(system.backlog, slack, evidence);
   // By Little's law, a system that a permanent fault has slowed down holds more work. If it still keeps up with its
   // load, the higher level is its new normal.
-  const turnsOver = evidence.isLasting && isTurningOver(lag);
+  const keepsUp = evidence.isLasting && isKeepingUp(lag);
   const rebase = (level: GaugeSummary, isKnownBounded = false): GaugeSummary =>
-    turnsOver && !hasTrend(level) && (isKnownBounded || isStationary(level) || isStationary(lag))
+    keepsUp && !hasTrend(level) && (isKnownBounded || isStationary(level) || isStationary(lag))
       ? { ...level, normal: Math.max(level.normal, 2 * mean(level.late) + 1 + slack) }
       : level;
   // Updates travel to a replica in parallel, so with a constant delay the number in flight is Poisson distributed.
@@ -177,7 +177,7 @@ export function checkSystem(
   const isDegraded = levels.some(({ state }) => state === "degraded" || state === "growing");
   return [
     ...(isSynchronous(system) ? levels : levels.map((level): Finding => ({ ...level, isAsync: true }))),
-    ...(isDegraded ? [] : [checkLag(system, lag, turnsOver, evidence)]),
+    ...(isDegraded ? [] : [checkLag(system, lag, keepsUp, evidence)]),
     checkWarming(name, system.warmth, evidence),
     checkBurst(name, system.burst, evidence),
     checkResumed(name, system.completed, evidence),
@@ -395,8 +395,8 @@ export function findGrowingInFlight(
  */
 function hasServedFirst(byStart: RequestBins, inFlight: number, endUs: number): boolean {
   const { requests, succeeded, failed, lastEndUs } = byStart;
-  let left = (5 * sumBins(byStart, 0, Infinity).requests) / inFlight;
-  for (let row = 0; left > 0; left -= requests[row++]!)
+  let remaining = (5 * sumBins(byStart, 0, Infinity).requests) / inFlight;
+  for (let row = 0; remaining > 0; remaining -= requests[row++]!)
     if (succeeded[row]! + failed[row]! < requests[row]! || lastEndUs[row]! > endUs / 2) return false;
   return true;
 }
@@ -513,7 +513,7 @@ function isFilling(level: GaugeSummary): boolean {
  * Whether a system keeps up with its work. That requires that its lag (the age of the oldest pending work) has no
  * trend, and that all work pending at the midpoint of the time after the fault has completed.
  */
-function isTurningOver(lag: GaugeSummary): boolean {
+function isKeepingUp(lag: GaugeSummary): boolean {
   return lag.blocks.length > 0 && lag.after.at(-1)! < lag.lastSampleUs - lag.lateFromUs && !hasTrend(lag);
 }
 
@@ -547,7 +547,7 @@ const LATER_LAG_FACTOR = 1.5;
 function checkLag(
   system: SystemEvidence,
   lag: GaugeSummary,
-  turnsOver: boolean,
+  keepsUp: boolean,
   evidence: RecoveryEvidence,
 ): Finding {
   const { faultEndUs, isLasting } = evidence;
@@ -574,7 +574,7 @@ function checkLag(
     MIN_LAG_US,
     3 * lag.baselineMax,
     LATER_LAG_FACTOR * laterUs,
-    turnsOver ? 3 * Math.min(...lag.blocks) : 0,
+    keepsUp ? 3 * Math.min(...lag.blocks) : 0,
   );
   // A permanent fault also delays work that arrives shortly after it starts, until the system has adapted. Such work
   // postpones the recovery only if its lag exceeds three times the peak lag at the end of the run (the last quarter of
@@ -645,7 +645,7 @@ function checkUnacknowledged(name: string, level: GaugeSummary, evidence: Recove
   const normal = Math.max(level.normal + level.baselineMean, level.baselineMax);
   return checkBacklog(
     `the number of unacknowledged messages of ${name}`,
-    { ...level, normal, surelyNormal: normal },
+    { ...level, normal, strictNormal: normal },
     false,
     evidence,
   );
@@ -774,11 +774,11 @@ function isRoutine({ after, late, baselineMax }: GaugeSummary, samples: number):
  * fell within the looser limit `normal`.
  */
 function endOfDrain(
-  { after, surelyNormal, beforeFault, baselineMean }: GaugeSummary,
+  { after, strictNormal, beforeFault, baselineMean }: GaugeSummary,
   settled: number,
 ): number {
   if (after[0]! <= beforeFault + Math.max(MIN_EXCESS, baselineMean)) return settled;
-  const limit = Math.max(surelyNormal, beforeFault);
+  const limit = Math.max(strictNormal, beforeFault);
   return (
     settled +
     Math.max(
@@ -808,7 +808,7 @@ export function endOfStalledWork(evidence: RecoveryEvidence): number {
   return maximum(
     (evidence.isLasting ? evidence.systems : []).map((system) => {
       const lag = summarizeBacklog(system.lag, 0, evidence, MIN_LAG_US);
-      return checkLag(system, lag, isTurningOver(lag), evidence).normalFromUs ?? 0;
+      return checkLag(system, lag, isKeepingUp(lag), evidence).normalFromUs ?? 0;
     }),
   );
 }
@@ -1004,7 +1004,7 @@ function summarizeGauge(values: readonly number[], slack: number, evidence: Timi
     baselineUs: [timeOf(baselineRow), timeOf(baselineRow + baseline.length - 1)],
     lastSampleUs: evidence.sampleTimesUs.at(-1) ?? endUs,
     normal: 2 * mean(baseline) + 1 + slack,
-    surelyNormal:
+    strictNormal:
       Math.max(2 * (mean(baseline) - 3 * standardError(quarters)), Math.min(...quarters)) + 1 + slack,
     baselineMax: maximum(baseline),
     baselineMean: mean(baseline),

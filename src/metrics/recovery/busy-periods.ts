@@ -43,15 +43,19 @@ export const FAILURE_NOISE = 0.01;
 export function withBusyPeriod(evidence: RecoveryEvidence, recovery: Recovered): Recovery {
   const { faultEndUs, recoveryTimeUs } = recovery;
   if (recoveryTimeUs === 0 || evidence.isLasting) return recovery;
-  const { lullFromUs = Infinity, failsLikeControlFromUs = Infinity, matchesControlUs } = evidence;
+  const { firstNormalFromUs = Infinity, failsLikeControlFromUs = Infinity, matchesControlUs } = evidence;
   const normalUs = faultEndUs + recoveryTimeUs;
   const isUncertainFrom = (us: number): boolean => us >= faultEndUs && normalUs - us >= MIN_UNCERTAIN_US;
   const rangeFrom = (fromUs: number): Recovery => ({
     ...recovery,
     busyPeriod: { signal: recovery.lastSignal ?? "the latency", fromUs, toUs: normalUs },
   });
-  if (isUncertainFrom(lullFromUs) && !hasBusyQueue(evidence) && !hasFailures(evidence, lullFromUs, normalUs))
-    return rangeFrom(lullFromUs);
+  if (
+    isUncertainFrom(firstNormalFromUs) &&
+    !hasBusyQueue(evidence) &&
+    !hasFailures(evidence, firstNormalFromUs, normalUs)
+  )
+    return rangeFrom(firstNormalFromUs);
   if (isUncertainFrom(failsLikeControlFromUs)) return rangeFrom(failsLikeControlFromUs);
   if (matchesControlUs || !hasBusyQueue(evidence)) return recovery;
   const controls = new Map(queuesOf(evidence.controlSystems ?? []).map((one) => [one.signal, one.values]));

@@ -89,7 +89,7 @@ export interface RecoveryEvidence extends LastingEffects {
    */
   readonly failsLikeControlFromUs?: number;
   /** When the signals first returned to normal, µs. Set only if they peak again later and the control run also has peaks. */
-  readonly lullFromUs?: number;
+  readonly firstNormalFromUs?: number;
   /**
    * Returns the fraction of requests that fail at random. An outage ends where this rate can explain its remaining
    * failures.
@@ -255,7 +255,7 @@ export interface SystemEvidence {
    * For an asynchronous system: `dropped` broken down by what happened to the messages, such as `lost` or
    * `dead-lettered`. Unlike the other series, `truncate` does not shorten these.
    */
-  readonly droppedByFate?: ReadonlyMap<string, readonly number[]>;
+  readonly droppedByOutcome?: ReadonlyMap<string, readonly number[]>;
   /**
    * For an asynchronous system: the number of deliveries that got no response and whose message the system no longer
    * holds. Unlike the other series, `truncate` does not shorten this one.

@@ -100,7 +100,7 @@ export function timeRecoveries(
       const last = stage.intervals.find(({ fromUs, toUs }) => fromUs > faultEndUs && toUs === normalUs);
       return (last && normalInControl(faultEndUs, last.fromUs)) ?? normalUs;
     }
-    const gap = withoutCaught({ ...stage, faultEndUs, endUs: nextUs - 1 });
+    const gap = withoutInFlightAtFault({ ...stage, faultEndUs, endUs: nextUs - 1 });
     if (isObservable(gap)) return firstNormalUs(gap) ?? normalInControl(faultEndUs, nextUs);
     // This gap between faults is too short to observe. Use a control run only for the first such gap, which limits the
     // cost of rapidly repeating faults.
@@ -140,14 +140,16 @@ export function mergeOverlapping(faults: readonly FaultInterval[]): FaultInterva
  * not.
  */
 function normalBeforeFault(stage: RecoveryEvidence): number | undefined {
-  return normalSince(stage) === undefined ? firstNormalUs(withoutCaught(stage)) : testedNormalUs(stage);
+  return normalSince(stage) === undefined
+    ? firstNormalUs(withoutInFlightAtFault(stage))
+    : testedNormalUs(stage);
 }
 
 /**
  * Shortens the evidence to exclude the requests that are in flight when the next fault starts. They would make the time
  * before that fault look degraded.
  */
-function withoutCaught(before: RecoveryEvidence): RecoveryEvidence {
+function withoutInFlightAtFault(before: RecoveryEvidence): RecoveryEvidence {
   return { ...before, endUs: before.endUs - typicalMaxDurationUs(before) };
 }
 

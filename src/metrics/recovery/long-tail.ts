@@ -34,7 +34,7 @@ const NEIGHBOR_BINS = 10;
  * A slow request that completes within this time after a fault is attributed to the fault, not to a normal latency
  * tail, µs.
  */
-const CAUGHT_US = 1_000_000;
+const POST_FAULT_MARGIN_US = 1_000_000;
 /**
  * A request is an outlier, not part of the normal tail, if it takes this multiple of the longest request in the run
  * without the faults.
@@ -102,7 +102,7 @@ export function hasSlowOutliers({ operations }: ClientGroupEvidence, evidence: R
       const doneUs = startUs + durationUs;
       return (
         around(counts) <= MAX_TAIL_FRACTION * around(series.byStart.requests) &&
-        !faults.some(({ fromUs, toUs }) => doneUs >= fromUs && doneUs < toUs + CAUGHT_US)
+        !faults.some(({ fromUs, toUs }) => doneUs >= fromUs && doneUs < toUs + POST_FAULT_MARGIN_US)
       );
     });
   });

@@ -43,7 +43,9 @@ function findUnconfirmed(system: SystemEvidence, evidence: RecoveryEvidence): Fi
   // Deliveries that a fault affected can time out in a single wave long after the fault. To rule that out, require a
   // rise in each of the last two quarters.
   const quarterUs = (endUs - faultEndUs) / 4;
-  const isSteady = [1, 2].every((back) => rise(endUs - back * quarterUs, endUs - (back - 1) * quarterUs) > 0);
+  const isSteady = [1, 2].every(
+    (quartersAgo) => rise(endUs - quartersAgo * quarterUs, endUs - (quartersAgo - 1) * quarterUs) > 0,
+  );
   return {
     state: "unclear",
     description: `${pluralize(count, "more delivery", "more deliveries")} of ${formatSystem(system)} became unconfirmed ${formatSpan(middleUs, endUs)}, and may be lost`,
@@ -133,9 +135,9 @@ function describeLoss(
 }
 
 /** Names the ways in which a system loses messages in the second half of the observation. */
-function describeLossCauses({ droppedByFate }: SystemEvidence, evidence: RecoveryEvidence): string {
+function describeLossCauses({ droppedByOutcome }: SystemEvidence, evidence: RecoveryEvidence): string {
   const { faultEndUs, endUs } = evidence;
-  const causes = Array.from(droppedByFate ?? []).flatMap(([cause, totals]) =>
+  const causes = Array.from(droppedByOutcome ?? []).flatMap(([cause, totals]) =>
     countIn(totals, (faultEndUs + endUs) / 2, endUs, evidence) > 0 ? cause : [],
   );
   return causes.length === 0 ? "discarded" : causes.join(" or ");

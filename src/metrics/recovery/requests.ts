@@ -517,14 +517,15 @@ function checkGoodput(
   const since = sumBins(stream.bins, last.toUs, Infinity);
   const isSucceeding =
     since.requests * rate >= 3 && since.requests - since.succeeded < (since.requests * rate) / 2;
-  const lullUs = longestLullUs(stream, outages);
-  if (isSucceeding && endUs - last.toUs > (evidence.isLasting ? 2 : 1) * lullUs)
+  const maxQuietUs = longestQuietPeriodUs(stream, outages);
+  if (isSucceeding && endUs - last.toUs > (evidence.isLasting ? 2 : 1) * maxQuietUs)
     return {
       state: "improving",
       description: `${description}, but ${since.succeeded} ${formatSpan(last.toUs, endUs)} succeeded and ${since.failed} failed`,
     };
   const isRecent =
-    last.toUs >= Math.min(endUs - Math.max((endUs - faultEndUs) / BLOCKS, lullUs), stream.overdueBeforeUs);
+    last.toUs >=
+    Math.min(endUs - Math.max((endUs - faultEndUs) / BLOCKS, maxQuietUs), stream.overdueBeforeUs);
   const isBetterIn = (fromUs: number, toUs: number): boolean => {
     const { known, failed } = outcomesIn(stream, fromUs, toUs);
     return isClearlyFewer(failed, rate * known);
@@ -768,7 +769,9 @@ function hasEnded(
   const isConvincing =
     (since.known * during.failed) / during.known >= Math.min(3, during.failed) + 2 * since.failed * tolerated;
   return (
-    since.known > 0 && isConvincing && endUs - toUs >= Math.max(2 * longestLullUs(stream, outages), seriesUs)
+    since.known > 0 &&
+    isConvincing &&
+    endUs - toUs >= Math.max(2 * longestQuietPeriodUs(stream, outages), seriesUs)
   );
 }
 
@@ -779,7 +782,7 @@ function hasEnded(
  *
  * A healthy period at the end of a run shows a recovery only if it is longer than every earlier quiet period.
  */
-function longestLullUs(stream: Stream, outages: readonly Outage[]): number {
+function longestQuietPeriodUs(stream: Stream, outages: readonly Outage[]): number {
   const { timesUs } = stream.bins;
   const since = outcomesIn(stream, outages[0]!.toUs, Infinity);
   const rate = since.failed / Math.max(1, since.known);
@@ -1675,7 +1678,7 @@ function checkBlockedClients(
     // clients may finish later.
     let unblocked = 0;
     const last = streams
-      .flatMap((stream) => requestsAcross(stream, faultEndUs))
+      .flatMap((stream) => requestsInFlightAt(stream, faultEndUs))
       .filter(
         ({ doneUs, durationUs, isFailed }) =>
           doneUs > faultEndUs + (isFailed || durationUs > overdueUs ? typicalUs : overdueUs),
@@ -1698,7 +1701,7 @@ function checkBlockedClients(
  * Returns the requests that were in flight at `atUs` and later completed. They are grouped into batches, and each batch
  * completed within 100 ms after its `doneUs`.
  */
-function requestsAcross(
+function requestsInFlightAt(
   { byDuration }: Stream,
   atUs: number,
 ): { doneUs: number; durationUs: number; requests: number; isFailed: boolean }[] {

@@ -29,7 +29,7 @@ const MIN_MISSING_SLOW = 7;
  * Slow requests come in bursts. An excess has ended once the time since the last slow request exceeds this multiple of
  * the longest gap between bursts.
  */
-const LULL_FACTOR = 2;
+const QUIET_TIME_FACTOR = 2;
 /** Fewer slow requests than this can be a coincidence. */
 const MIN_SLOW_REQUESTS = 10;
 /**
@@ -90,8 +90,8 @@ export function checkEndOfTail(
     (a, b) => b.endUs - a.endUs,
   );
   if (last === undefined) return { state: "normal" };
-  const { percent, endUs, lullUs } = last;
-  if (!isLasting || observed.toUs - endUs > LULL_FACTOR * lullUs) return endedAt(endUs, label);
+  const { percent, endUs, maxGapUs } = last;
+  if (!isLasting || observed.toUs - endUs > QUIET_TIME_FACTOR * maxGapUs) return endedAt(endUs, label);
   const whole = checkTail(label, observed, reference, compare);
   if (whole.state !== "normal") return whole;
   const toUs = Math.min(endUs, observed.toUs);
@@ -111,7 +111,7 @@ function findInitialExcess(
   percent: number,
   { samples, fromUs }: Observation,
   reference: readonly LatencySample[],
-): { percent: number; endUs: number; lullUs: number } | undefined {
+): { percent: number; endUs: number; maxGapUs: number } | undefined {
   const referenceCount = countOf(reference);
   const { slowUs, maxFraction } = tailLimit(reference, (100 - percent) / 100);
   if (countOf(samples.filter(({ latencyUs }) => latencyUs > slowUs)) < MIN_SLOW_REQUESTS) return undefined;
@@ -120,8 +120,8 @@ function findInitialExcess(
     .filter(({ startUs }) => startUs >= fromUs)
     .sort((a, b) => a.startUs - b.startUs);
   const sums = [0];
-  const peaks: { atUs: number; lullUs: number }[] = [];
-  let [count, slow, largest, peakUs, lullUs] = [0, 0, 0, fromUs, 0];
+  const peaks: { atUs: number; maxGapUs: number }[] = [];
+  let [count, slow, largest, peakUs, maxGapUs] = [0, 0, 0, fromUs, 0];
   for (const { startUs, latencyUs, requests } of byStart) {
     // An excess that begins later is a relapse.
     if (largest === 0 && startUs > fromUs + AFTERMATH_US) break;
@@ -130,13 +130,13 @@ function findInitialExcess(
     const sum = slow - maxFraction * count;
     sums.push(sum);
     if (sum <= largest) continue;
-    [largest, peakUs, lullUs] = [sum, startUs, Math.max(lullUs, startUs - peakUs)];
-    if (isSignificant(slow, count, referenceCount)) peaks.push({ atUs: startUs, lullUs });
+    [largest, peakUs, maxGapUs] = [sum, startUs, Math.max(maxGapUs, startUs - peakUs)];
+    if (isSignificant(slow, count, referenceCount)) peaks.push({ atUs: startUs, maxGapUs });
   }
   const sumAt = (us: number): number =>
     sums[countLeading(byStart.length, (row) => byStart[row]!.startUs <= us)]!;
   const peak = peaks.findLast(({ atUs }) => isSustained(differences(blockBounds(fromUs, atUs).map(sumAt))));
-  return peak && { percent, endUs: nextBinUs(peak.atUs), lullUs: peak.lullUs };
+  return peak && { percent, endUs: nextBinUs(peak.atUs), maxGapUs: peak.maxGapUs };
 }
 
 /**
@@ -216,7 +216,7 @@ function checkPercentile(
   const endsUs = slow.map(({ endUs }) => endUs).sort((a, b) => a - b);
   const lastUs = endsUs.at(-1)!;
   if (
-    toUs - lastUs > LULL_FACTOR * maximum(differences([fromUs, ...endsUs])) &&
+    toUs - lastUs > QUIET_TIME_FACTOR * maximum(differences([fromUs, ...endsUs])) &&
     fraction * countOf(samples.filter(({ endUs }) => endUs > lastUs)) >= MIN_MISSING_SLOW
   )
     return endedAt(lastUs, label);

@@ -41,13 +41,13 @@ const JUMP_DEVIATIONS = 5;
 
 /** Returns the mean of a non-empty list of steps, excluding one-time upward jumps such as those caused by a pause. */
 export function sustainedStep(steps: readonly number[]): number {
-  const typical = percentile(
+  const medianStep = percentile(
     steps.toSorted((a, b) => a - b),
     0.5,
   );
-  const deviations = steps.map((step) => Math.abs(step - typical)).sort((a, b) => a - b);
+  const deviations = steps.map((step) => Math.abs(step - medianStep)).sort((a, b) => a - b);
   const deviation = percentile(deviations, 0.5);
-  return mean(steps.filter((step) => step <= typical + JUMP_DEVIATIONS * deviation));
+  return mean(steps.filter((step) => step <= medianStep + JUMP_DEVIATIONS * deviation));
 }
 
 export function differences(values: readonly number[]): number[] {
@@ -102,11 +102,12 @@ export function settlingIndex(
   const lateExcursion = 3 * Math.max(normal, maximum(values.slice(Math.floor(values.length * 0.75))));
   const excursion =
     isLasting || baselineMax === undefined ? lateExcursion : 3 * Math.max(normal, baselineMax);
-  const isCalm = (from: number): boolean => maximum(values.slice(from, from + SETTLED_VALUES)) <= excursion;
+  const hasNoExcursion = (from: number): boolean =>
+    maximum(values.slice(from, from + SETTLED_VALUES)) <= excursion;
   let index =
     values.findLastIndex(
       (value, at) => value > (isLasting ? 1 : 2) * Math.max(excursion, at < aftermath ? 0 : lateExcursion),
     ) + 1;
-  while (index < values.length && (values[index]! > normal || !isCalm(index))) index++;
+  while (index < values.length && (values[index]! > normal || !hasNoExcursion(index))) index++;
   return index;
 }

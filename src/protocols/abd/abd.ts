@@ -37,10 +37,10 @@ function describe({ copies, calls }: AbdState, names: NodeNames): NodeDescriptio
       ["keys", String(copies.size)],
       ...shownCopies.map(([key, version]) => [key, formatVersion(version, names)] as const),
       ...inFlight.map(
-        ({ request, phase, answered }) =>
+        ({ request, phase, responded }) =>
           [
             `${request.f} ${describeRequest(request)}`,
-            `${phase} phase, responses from ${answered.map(names).join(", ") || "no node yet"}`,
+            `${phase} phase, responses from ${responded.map(names).join(", ") || "no node yet"}`,
           ] as const,
       ),
     ],
@@ -103,10 +103,10 @@ export const abd: Program<AbdState, AnyMessage, AbdOptions> = {
       bug: untriggeredBug(observed),
     }),
     ineffectiveOptions: ({ bug }, { replicas, hasReads }) => {
-      const isAlone = replicas === 1 && "the system has only one node";
+      const singleNodeReason = replicas === 1 && "the system has only one node";
       return {
-        retransmitInterval: isAlone,
-        bug: bug === "no-write-back" ? !hasReads && "no client reads" : isAlone,
+        retransmitInterval: singleNodeReason,
+        bug: bug === "no-write-back" ? !hasReads && "no client reads" : singleNodeReason,
       };
     },
   },

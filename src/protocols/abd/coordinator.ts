@@ -17,9 +17,9 @@ export const RESEND = "resend";
  */
 export function onRequest(state: AbdState, from: NodeId, request: ClientRequest, ctx: Context): void {
   const { session, id } = request;
-  const refusal = request.f === "cas" ? "unsupported" : requestErrorOf(request);
+  const requestError = request.f === "cas" ? "unsupported" : requestErrorOf(request);
   const known = state.sessions.get(session);
-  if (refusal !== undefined) ctx.respond(from, { session, id, outcome: "fail", error: refusal });
+  if (requestError !== undefined) ctx.respond(from, { session, id, outcome: "fail", error: requestError });
   else if (known !== undefined && known.id >= id)
     resendResponse(from, request, known.id, known.response, ctx);
   else if (request.f === "write" && (request.attempt ?? 1) > 1)
@@ -46,9 +46,9 @@ function begin(state: AbdState, client: NodeId, request: ClientRequest, ctx: Con
   const call: Call = {
     request,
     client,
-    sinceUs: ctx.intervalStart(),
+    startUs: ctx.intervalStart(),
     phase: "query",
-    answered: [ctx.self],
+    responded: [ctx.self],
     version,
   };
   state.calls.set(number, call);
@@ -59,8 +59,8 @@ function begin(state: AbdState, client: NodeId, request: ClientRequest, ctx: Con
 
 export function onQueryReply(state: AbdState, from: NodeId, reply: QueryReply, ctx: Context): void {
   const call = state.calls.get(reply.call);
-  if (call?.phase !== "query" || call.answered.includes(from)) return;
-  call.answered.push(from);
+  if (call?.phase !== "query" || call.responded.includes(from)) return;
+  call.responded.push(from);
   if (isNewer(reply.version, call.version)) call.version = reply.version;
   if (hasQuorum(state, call, ctx)) onQueried(state, reply.call, call, ctx);
 }
@@ -78,7 +78,7 @@ function onQueried(state: AbdState, number: number, call: Call, ctx: Context): v
     call.version = { number: call.version.number + 1, writer: ctx.self, call: number, value };
   }
   call.phase = "update";
-  call.answered = [];
+  call.responded = [];
   adopt(state, call.request.key, call.version, ctx);
   awaitSync(state, number, ctx.self, ctx);
   if (f === "read") sendPhase(number, call, ctx);
@@ -101,7 +101,7 @@ export function onUpdateReply(state: AbdState, from: NodeId, reply: UpdateReply,
 }
 
 function recordAck(state: AbdState, from: NodeId, number: number, call: Call, ctx: Context): void {
-  if (!call.answered.includes(from)) call.answered.push(from);
+  if (!call.responded.includes(from)) call.responded.push(from);
   if (hasQuorum(state, call, ctx)) finish(state, number, call, ctx);
 }
 
@@ -116,7 +116,7 @@ function finish(state: AbdState, number: number, call: Call, ctx: Context): void
 
 function hasQuorum(state: AbdState, call: Call, ctx: Context): boolean {
   const majority = Math.floor(ctx.replicas.length / 2) + 1;
-  const { length } = call.answered;
+  const { length } = call.responded;
   return length >= majority || (length === majority - 1 && triggersBug(state, "minority-quorum"));
 }
 
@@ -124,7 +124,7 @@ function hasQuorum(state: AbdState, call: Call, ctx: Context): boolean {
 function sendPhase(number: number, call: Call, ctx: Context): void {
   const { key } = call.request;
   for (const peer of ctx.peers) {
-    if (call.answered.includes(peer)) continue;
+    if (call.responded.includes(peer)) continue;
     if (call.phase === "query") ctx.send<Query>(peer, { kind: "Query", call: number, key });
     else ctx.send<Update>(peer, { kind: "Update", call: number, key, version: call.version });
   }
@@ -143,13 +143,13 @@ function scheduleResend({ options }: AbdState, number: number, elapsedUs: number
 export function onResend(state: AbdState, number: number, ctx: Context): void {
   const call = state.calls.get(number);
   if (call === undefined) return;
-  const elapsedUs = ctx.localTime() - call.sinceUs;
+  const elapsedUs = ctx.localTime() - call.startUs;
   if (elapsedUs >= state.options.operationTimeoutUs) {
     state.calls.delete(number);
     return;
   }
-  const isOwnCopySafe =
-    call.phase === "query" || call.request.f === "read" || call.answered.includes(ctx.self);
-  if (isOwnCopySafe) sendPhase(number, call, ctx);
+  const canRetransmit =
+    call.phase === "query" || call.request.f === "read" || call.responded.includes(ctx.self);
+  if (canRetransmit) sendPhase(number, call, ctx);
   scheduleResend(state, number, elapsedUs, ctx);
 }

@@ -31,12 +31,12 @@ export interface Call {
   readonly request: ClientRequest;
   readonly client: NodeId;
   /** Start time on this node's clock, in microseconds. */
-  readonly sinceUs: number;
+  readonly startUs: number;
   phase: "query" | "update";
   /**
    * Nodes that have replied in this phase. In the update phase, the coordinator counts once its own copy is durable.
    */
-  answered: NodeId[];
+  responded: NodeId[];
   /** The newest version found in the query phase, then the version being written. */
   version: Version;
 }

@@ -43,16 +43,17 @@ export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
   timing: { readsWallClock: () => false },
   config: {
     ineffectiveOptions: (_, { hasSessionTokens, hasWrites, replicas }) => {
-      const isAlone = replicas === 1 && "the system has only one node";
+      const singleNodeReason = replicas === 1 && "the system has only one node";
       const noWrites = !hasWrites && "no client writes";
       return {
-        dependencies: isAlone || noWrites,
+        dependencies: singleNodeReason || noWrites,
         // A session with a token assigns its own timestamps, so its writes can conflict with others even on a single
         // node.
-        conflicts: (!hasSessionTokens && isAlone) || noWrites,
-        antiEntropyInterval: isAlone,
-        maxBatch: isAlone || noWrites,
-        dependencyTimeout: isAlone || (!hasSessionTokens && "it requires clients with `session: token`"),
+        conflicts: (!hasSessionTokens && singleNodeReason) || noWrites,
+        antiEntropyInterval: singleNodeReason,
+        maxBatch: singleNodeReason || noWrites,
+        dependencyTimeout:
+          singleNodeReason || (!hasSessionTokens && "it requires clients with `session: token`"),
       };
     },
     untriggeredOptions: (
@@ -106,17 +107,17 @@ function start(options: CausalOptions, durable: Durable | undefined, ctx: Contex
     index: ctx.index,
     replicas: ctx.replicas,
     logs,
-    early: logs.map(() => new Map()),
+    outOfOrder: logs.map(() => new Map()),
     durable: logs.map(({ length }) => length),
     visible: logs.map(() => 0),
     syncing: null,
     clock: 0,
     store: new PersistentMap(),
     applied: new PersistentMap(),
-    taken: new PersistentMap(),
-    unanswered: [],
+    lastAccepted: new PersistentMap(),
+    pendingWrites: [],
     waiting: [],
-    waits: 0,
+    waitCount: 0,
   };
   recoverFromLogs(state);
   applyReadyWrites(state);
@@ -129,7 +130,7 @@ function recoverFromLogs(state: CausalState): void {
   for (const log of state.logs) {
     for (const { origin, number, stamp, session, id } of valuesOf(log)) {
       state.clock = Math.max(state.clock, stamp.counter);
-      if (origin === state.index) state.taken.set(session, { id, number });
+      if (origin === state.index) state.lastAccepted.set(session, { id, number });
     }
   }
 }

@@ -40,7 +40,7 @@ export function describe(state: CausalState, names: NodeNames): NodeDescription 
 function heldWrites(state: CausalState): Write[] {
   return state.logs.flatMap((log, origin) => {
     const next = valueAt(log, state.visible[origin]!);
-    return [...(next === undefined ? [] : [next]), ...state.early[origin]!.values()];
+    return [...(next === undefined ? [] : [next]), ...state.outOfOrder[origin]!.values()];
   });
 }
 

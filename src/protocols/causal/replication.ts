@@ -12,20 +12,20 @@ import { apply, noteHeld, applyReadyWrites } from "./visibility.ts";
  * writes.
  */
 export function onWritesDurable(state: CausalState, ctx: Context): void {
-  const fresh = takeDurable(state);
+  const newlyDurable = takeDurable(state);
   applyReadyWrites(state, ctx);
-  const own = fresh.filter(({ origin }) => origin === state.index);
+  const own = newlyDurable.filter(({ origin }) => origin === state.index);
   if (own.length > 0) {
     for (const peer of ctx.peers) ctx.send<Writes>(peer, { kind: "Writes", writes: own, hasMore: false });
     acknowledgeWrites(state, ctx);
   }
-  noteHidden(state, fresh, ctx);
+  noteHidden(state, newlyDurable, ctx);
   serveWaiting(state, ctx);
   syncWrites(state, ctx);
 }
 
-function noteHidden(state: CausalState, fresh: readonly Write[], ctx: Context): void {
-  for (const write of fresh) {
+function noteHidden(state: CausalState, newlyDurable: readonly Write[], ctx: Context): void {
+  for (const write of newlyDurable) {
     if (write.number > state.visible[write.origin]!) noteHeld(state, write, ctx);
   }
 }
@@ -37,22 +37,22 @@ export function onWrites(state: CausalState, from: NodeId, { writes, hasMore }: 
   let isNew = false;
   for (const write of writes) {
     const { origin, number, stamp } = write;
-    if (number <= state.logs[origin]!.length || state.early[origin]!.has(number)) continue;
+    if (number <= state.logs[origin]!.length || state.outOfOrder[origin]!.has(number)) continue;
     isNew = true;
     const isEarly = write.dependencies.some((count, other) => count > state.logs[other]!.length);
     if (isEarly || number > state.logs[origin]!.length + 1) state.observed.hasEarlyWrite = true;
     state.clock = Math.max(state.clock, stamp.counter);
     if (!state.options.dependencies) apply(state, write, ctx);
-    state.early[origin]!.set(number, write);
+    state.outOfOrder[origin]!.set(number, write);
     appendInOrder(state, origin, ctx);
-    if (state.early[origin]!.has(number)) noteHeld(state, write, ctx);
+    if (state.outOfOrder[origin]!.has(number)) noteHeld(state, write, ctx);
   }
   syncWrites(state, ctx);
   if (hasMore && isNew) ctx.send<Digest>(from, { kind: "Digest", received: receivedOf(state) });
 }
 
 function appendInOrder(state: CausalState, origin: number, ctx: Context): void {
-  const early = state.early[origin]!;
+  const early = state.outOfOrder[origin]!;
   for (let number = state.logs[origin]!.length + 1; early.has(number); number++) {
     appendWrite(state, early.get(number)!, ctx);
     early.delete(number);

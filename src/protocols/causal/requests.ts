@@ -13,9 +13,9 @@ import { firstMissing } from "./visibility.ts";
  */
 export function onRequest(state: CausalState, from: NodeId, request: ClientRequest, ctx: Context): void {
   const { session, id } = request;
-  const refusal = request.f === "cas" ? "unsupported" : requestErrorOf(request);
-  if (refusal !== undefined) {
-    ctx.respond(from, { session, id, outcome: "fail", error: refusal });
+  const requestError = request.f === "cas" ? "unsupported" : requestErrorOf(request);
+  if (requestError !== undefined) {
+    ctx.respond(from, { session, id, outcome: "fail", error: requestError });
   } else if (request.token === null && request.f === "write") {
     // Redirect a new session to this same replica in order to give it a token before its first write. The write's
     // timestamp comes from the token, so a retry on another replica creates an identical write (see `Token`).
@@ -47,9 +47,9 @@ function respondToRead(state: CausalState, client: NodeId, request: ClientReques
  * al. 1992, limited to one replica.
  */
 function acceptWrite(state: CausalState, client: NodeId, request: ClientRequest, ctx: Context): void {
-  const { index, taken } = state;
+  const { index, lastAccepted } = state;
   const { session, id } = request;
-  const known = taken.get(session);
+  const known = lastAccepted.get(session);
   if (known !== undefined && id <= known.id) {
     const pending = { client, request, number: known.number };
     if (id === known.id && known.number <= state.durable[index]!) acknowledgeWrite(state, pending, ctx);
@@ -59,8 +59,8 @@ function acceptWrite(state: CausalState, client: NodeId, request: ClientRequest,
   const write = toWrite(state, request, number, ctx);
   noteVersion(request, ctx);
   state.clock = Math.max(state.clock, write.stamp.counter);
-  taken.set(session, { id, number });
-  state.unanswered.push({ client, request, number });
+  lastAccepted.set(session, { id, number });
+  state.pendingWrites.push({ client, request, number });
   appendWrite(state, write, ctx);
   syncWrites(state, ctx);
 }
@@ -85,18 +85,18 @@ function toWrite(state: CausalState, request: ClientRequest, number: number, ctx
 
 /** Responds to the clients whose writes are now durable. */
 export function acknowledgeWrites(state: CausalState, ctx: Context): void {
-  const { unanswered, index } = state;
+  const { pendingWrites, index } = state;
   let ackCount = 0;
-  while (ackCount < unanswered.length && unanswered[ackCount]!.number <= state.durable[index]!) {
-    acknowledgeWrite(state, unanswered[ackCount]!, ctx);
+  while (ackCount < pendingWrites.length && pendingWrites[ackCount]!.number <= state.durable[index]!) {
+    acknowledgeWrite(state, pendingWrites[ackCount]!, ctx);
     ackCount++;
   }
-  unanswered.splice(0, ackCount);
+  pendingWrites.splice(0, ackCount);
 }
 
 function acknowledgeWrite(
   state: CausalState,
-  { client, request, number }: CausalState["unanswered"][number],
+  { client, request, number }: CausalState["pendingWrites"][number],
   ctx: Context,
 ): void {
   const { session, id, value } = request;
@@ -105,7 +105,7 @@ function acknowledgeWrite(
 }
 
 function wait(state: CausalState, client: NodeId, request: ClientRequest, ctx: Context): void {
-  const timer = ++state.waits;
+  const timer = ++state.waitCount;
   state.waiting.push({ client, request, timer });
   ctx.setTimer("wait-timeout", state.options.dependencyTimeout, timer);
   const { origin, number } = firstMissing(state, seenBy(request))!;

@@ -25,7 +25,7 @@ export interface CausalState {
   /** The writes of each origin, without gaps. Write number k is at index k − 1. */
   readonly logs: readonly AppendList<Write>[];
   /** Writes that arrived out of order, by origin and number. Lost in a crash. */
-  readonly early: readonly Map<number, Write>[];
+  readonly outOfOrder: readonly Map<number, Write>[];
   /** The number of durable log entries, by origin. Never exceeds the length of the log. */
   readonly durable: number[];
   /** The number of readable writes, by origin (`val_ts` in lazy replication). Never exceeds `durable`. */
@@ -38,13 +38,13 @@ export interface CausalState {
   /** The ID of the latest applied write of each session with a token. Maintained only with `conflicts: arrival`. */
   readonly applied: PersistentMap<number, number>;
   /** The latest write that this replica accepted from each session, used to deduplicate requests. */
-  readonly taken: PersistentMap<number, AcceptedWrite>;
+  readonly lastAccepted: PersistentMap<number, AcceptedWrite>;
   /** Client writes that are not yet durable, oldest first. */
-  unanswered: PendingWrite[];
+  pendingWrites: PendingWrite[];
   /** Requests whose sessions have seen writes that are not yet visible here. */
   waiting: WaitingRequest[];
   /** The number of requests that have had to wait so far. It also serves as a unique key for each one's timer. */
-  waits: number;
+  waitCount: number;
 }
 
 export interface Version extends WrittenValue {

@@ -25,15 +25,15 @@ export function syncWrites(state: CausalState, ctx: Context): void {
 
 /** Records a completed fsync and returns the writes that it made durable, ordered by origin and number. */
 export function takeDurable(state: CausalState): Write[] {
-  const fresh: Write[] = [];
+  const newlyDurable: Write[] = [];
   state.logs.forEach((log, origin) => {
     const upTo = state.syncing![origin]!;
     for (let position = state.durable[origin]!; position < upTo; position++)
-      fresh.push(valueAt(log, position)!);
+      newlyDurable.push(valueAt(log, position)!);
     state.durable[origin] = upTo;
   });
   state.syncing = null;
-  return fresh;
+  return newlyDurable;
 }
 
 /** Reads the logs from disk, by origin. A missing file yields an empty log. */

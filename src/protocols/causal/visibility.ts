@@ -45,18 +45,19 @@ function applyNext(state: CausalState, origin: number, ctx: Context | undefined)
  */
 export function apply(state: CausalState, write: Write, ctx?: Context): void {
   const { key, value, operationId, stamp } = write;
-  const held = state.store.get(key);
-  if (held !== undefined && compareLamport(held.stamp, stamp) > 0) state.observed.hasConflict = true;
+  const stored = state.store.get(key);
+  if (stored !== undefined && compareLamport(stored.stamp, stamp) > 0) state.observed.hasConflict = true;
   if (stamp.node >= state.logs.length) state.observed.hasSessionWrite = true;
   const isSuperseded =
     state.options.conflicts === "lww"
-      ? held !== undefined && compareLamport(held.stamp, stamp) >= 0
+      ? stored !== undefined && compareLamport(stored.stamp, stamp) >= 0
       : isDuplicate(state, write);
   if (!isSuperseded) state.store.set(key, { value, operationId, stamp });
-  if (ctx === undefined || held === undefined || state.options.conflicts !== "lww") return;
-  if (isSuperseded && held.stamp !== stamp) ctx.noteDiscard(key, write, held);
+  if (ctx === undefined || stored === undefined || state.options.conflicts !== "lww") return;
+  if (isSuperseded && stored.stamp !== stamp) ctx.noteDiscard(key, write, stored);
   // A local write may lose to a concurrent write that was not yet visible here when the local write was made.
-  else if (held.stamp.node === state.index && stamp.node !== state.index) ctx.noteDiscard(key, held, write);
+  else if (stored.stamp.node === state.index && stamp.node !== state.index)
+    ctx.noteDiscard(key, stored, write);
 }
 
 /**

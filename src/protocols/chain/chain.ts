@@ -143,19 +143,19 @@ function start(options: ChainOptions, ctx: Context, durable?: Durable): ChainSta
     observed: {},
     configuration: stored?.configuration ?? firstConfiguration(ctx),
     isCurrent: stored?.isCurrent ?? true,
-    goal: -1,
-    currentSync: 0,
+    catchUpIndex: -1,
+    caughtUpSync: 0,
     log,
     applied: log.durable,
     machine: replay(log, log.durable),
     matched: 0,
     acknowledged: 0,
-    progress: { match: 0, next: lastIndex(log) + 1, backRound: 0 },
+    progress: { match: 0, next: lastIndex(log) + 1, rewindRound: 0 },
     round: 0,
     // Start at a random number, so that a reply to a heartbeat from before a restart cannot match a new heartbeat.
-    beat: Math.floor(ctx.random() * 1_000_000_000),
-    leaseBeat: 0,
-    endedBeat: 0,
+    lastHeartbeat: Math.floor(ctx.random() * 1_000_000_000),
+    leaseHeartbeat: 0,
+    expiredHeartbeat: 0,
   };
   noteRole(state, ctx);
   sendHeartbeats(state, ctx);

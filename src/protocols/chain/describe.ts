@@ -13,7 +13,7 @@ export function describe(state: ChainState, names: NodeNames): NodeDescription {
 }
 
 function describeMaster(
-  { configuration, published, current }: MasterState,
+  { configuration, published, caughtUp }: MasterState,
   names: NodeNames,
 ): NodeDescription {
   return {
@@ -22,21 +22,21 @@ function describeMaster(
     rows: [
       ["chain", formatChain(configuration, names)],
       ["announced", published.number === configuration.number ? "yes" : "when it is on disk"],
-      ["caught up", current.map(names).join(" ")],
+      ["caught up", caughtUp.map(names).join(" ")],
     ],
   };
 }
 
 function describeServer(state: ServerState, names: NodeNames): NodeDescription {
-  const { configuration, self, log, applied, acknowledged, progress, isCurrent, leaseBeat } = state;
+  const { configuration, self, log, applied, acknowledged, progress, isCurrent, leaseHeartbeat } = state;
   const successor = successorOf(configuration, self);
   return {
     role: roleIn(configuration, self),
     term: configuration.number,
     rows: [
       ["chain", formatChain(configuration, names)],
-      ["caught up", isCurrent ? "yes" : state.goal < 0 ? "no" : `at entry ${state.goal}`],
-      ["lease", leaseBeat > 0 ? "held" : "none"],
+      ["caught up", isCurrent ? "yes" : state.catchUpIndex < 0 ? "no" : `at entry ${state.catchUpIndex}`],
+      ["lease", leaseHeartbeat > 0 ? "held" : "none"],
       logRow(log),
       ["Hist", pluralize(applied, "update")],
       ["Sent", `${applied - acknowledged} not acknowledged by the tail`],
@@ -76,8 +76,9 @@ export function describeMessage(message: AnyMessage, names: NodeNames): string {
 function describeUpdate({ configuration, prevIndex, entries }: Update): string {
   const first = prevIndex + 1;
   const last = prevIndex + entries.length;
-  const what = last < first ? "nothing new" : first === last ? `update ${first}` : `updates ${first}–${last}`;
-  return `chain ${configuration}, ${what} after ${prevIndex}`;
+  const summary =
+    last < first ? "nothing new" : first === last ? `update ${first}` : `updates ${first}–${last}`;
+  return `chain ${configuration}, ${summary} after ${prevIndex}`;
 }
 
 /** Describes a disk cell. The master stores a configuration, and a server also stores whether it has caught up. */

@@ -4,7 +4,7 @@ import type { ServerState } from "./state.ts";
 
 /** Returns whether the server holds a lease, which guarantees that it has not been removed from the chain. */
 export function holdsLease(state: ServerState): boolean {
-  return state.leaseBeat > 0 || triggersBug(state, "ignore-lease");
+  return state.leaseHeartbeat > 0 || triggersBug(state, "ignore-lease");
 }
 
 /** Returns whether the server is the tail, has caught up and holds a lease. */

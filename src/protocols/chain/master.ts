@@ -27,10 +27,10 @@ export function firstConfiguration(ctx: Context): Configuration {
 export function startMaster(options: ChainOptions, ctx: Context, durable?: Durable): MasterState {
   const stored = durable?.cells[CELL] as Configuration | undefined;
   const configuration = stored ?? firstConfiguration(ctx);
-  const current = stored === undefined ? configuration.members.slice() : [];
+  const caughtUp = stored === undefined ? configuration.members.slice() : [];
   ctx.annotate("role", "master", configuration.number);
   for (const member of configuration.members) resetFailureTimer(options, member, ctx);
-  return { kind: "master", options, self: ctx.self, configuration, published: configuration, current };
+  return { kind: "master", options, self: ctx.self, configuration, published: configuration, caughtUp };
 }
 
 export function onHeartbeat(state: MasterState, from: NodeId, message: Heartbeat, ctx: Context): void {
@@ -38,20 +38,20 @@ export function onHeartbeat(state: MasterState, from: NodeId, message: Heartbeat
   const since = sinceOf(state.configuration, from);
   if (since === 0)
     reconfigure(state, withNewTail(state.configuration, from), `${ctx.nameOf(from)} joins`, ctx);
-  else if (message.since === since && message.isCurrent && !state.current.includes(from))
-    state.current.push(from);
+  else if (message.since === since && message.isCurrent && !state.caughtUp.includes(from))
+    state.caughtUp.push(from);
   sendConfiguration(state, from, message.round, message.since === since ? since : 0, ctx);
 }
 
 /** Removes a server whose heartbeats have timed out (§3). The last server that has caught up is never removed. */
 export function onFailureTimeout(state: MasterState, node: NodeId, ctx: Context): void {
-  const others = state.current.filter((member) => member !== node);
+  const others = state.caughtUp.filter((member) => member !== node);
   if (sinceOf(state.configuration, node) === 0) return;
   if (others.length === 0) {
     resetFailureTimer(state.options, node, ctx);
     return;
   }
-  state.current = others;
+  state.caughtUp = others;
   reconfigure(state, withoutMember(state.configuration, node), `${ctx.nameOf(node)} is removed`, ctx);
 }
 

@@ -24,10 +24,10 @@ export function sendHeartbeats(state: ServerState, ctx: Context): void {
 }
 
 export function sendHeartbeat(state: ServerState, ctx: Context): void {
-  state.beat++;
-  armLease(state.options, state.beat, ctx);
+  state.lastHeartbeat++;
+  armLease(state.options, state.lastHeartbeat, ctx);
   const since = sinceOf(state.configuration, state.self);
-  const { beat: round, isCurrent } = state;
+  const { lastHeartbeat: round, isCurrent } = state;
   ctx.send<Heartbeat>(state.master, { kind: "Heartbeat", round, since, isCurrent });
 }
 
@@ -37,7 +37,7 @@ export function onChainIs(state: ServerState, message: ChainIs, ctx: Context): v
   if (
     isMember &&
     isFromThisIncarnation(state, message.round) &&
-    message.round > Math.max(state.endedBeat, state.leaseBeat)
+    message.round > Math.max(state.expiredHeartbeat, state.leaseHeartbeat)
   )
     renewLease(state, message.round, ctx);
   respondToClients(state, ctx);
@@ -53,8 +53,8 @@ const MAX_HEARTBEATS_IN_FLIGHT = 1_000;
  * Returns whether a heartbeat was sent since the last restart. A lease granted for an earlier heartbeat would have no
  * timer to expire it.
  */
-function isFromThisIncarnation({ beat }: ServerState, round: number): boolean {
-  return round <= beat && round > beat - MAX_HEARTBEATS_IN_FLIGHT;
+function isFromThisIncarnation({ lastHeartbeat }: ServerState, round: number): boolean {
+  return round <= lastHeartbeat && round > lastHeartbeat - MAX_HEARTBEATS_IN_FLIGHT;
 }
 
 /**
@@ -62,17 +62,17 @@ function isFromThisIncarnation({ beat }: ServerState, round: number): boolean {
  * heartbeats.
  */
 function renewLease(state: ServerState, beat: number, ctx: Context): void {
-  if (state.leaseBeat > 0)
-    for (let earlier = state.leaseBeat; earlier < beat; earlier++) ctx.cancelTimer("lease", earlier);
-  state.leaseBeat = beat;
+  if (state.leaseHeartbeat > 0)
+    for (let earlier = state.leaseHeartbeat; earlier < beat; earlier++) ctx.cancelTimer("lease", earlier);
+  state.leaseHeartbeat = beat;
 }
 
 /**
  * Handles the expiry of a heartbeat's lease timer. The lease ends unless the master has acknowledged a later heartbeat.
  */
 export function onLeaseEnd(state: ServerState, beat: number): void {
-  state.endedBeat = beat;
-  if (state.leaseBeat <= beat) state.leaseBeat = 0;
+  state.expiredHeartbeat = beat;
+  if (state.leaseHeartbeat <= beat) state.leaseHeartbeat = 0;
 }
 
 /**
@@ -83,13 +83,13 @@ function adopt(state: ServerState, configuration: Configuration, ctx: Context): 
   const since = sinceOf(configuration, state.self);
   if (since !== sinceOf(state.configuration, state.self)) {
     state.isCurrent = triggersBug(state, "join-without-history");
-    state.goal = -1;
-    state.currentSync = 0;
-    state.leaseBeat = 0;
+    state.catchUpIndex = -1;
+    state.caughtUpSync = 0;
+    state.leaseHeartbeat = 0;
   }
   state.configuration = configuration;
   state.matched = 0;
-  state.progress = { match: 0, next: lastIndex(state.log) + 1, backRound: 0 };
+  state.progress = { match: 0, next: lastIndex(state.log) + 1, rewindRound: 0 };
   writeMember(state, ctx);
   noteRole(state, ctx);
   ship(state, ctx);
@@ -97,7 +97,7 @@ function adopt(state: ServerState, configuration: Configuration, ctx: Context): 
 
 export function writeMember(state: ServerState, ctx: Context): void {
   const { log, configuration } = state;
-  const isCurrent = state.isCurrent || state.currentSync > 0;
+  const isCurrent = state.isCurrent || state.caughtUpSync > 0;
   writeCell(log, MEMBER_CELL, { configuration, isCurrent } satisfies StoredMember, ctx);
 }
 

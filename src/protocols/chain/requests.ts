@@ -22,9 +22,9 @@ export function onRequest(
   hops: number,
   ctx: Context,
 ): void {
-  const refusal = requestErrorOf(request);
+  const requestError = requestErrorOf(request);
   const { session, id } = request;
-  if (refusal !== undefined) ctx.respond(client, { session, id, outcome: "fail", error: refusal });
+  if (requestError !== undefined) ctx.respond(client, { session, id, outcome: "fail", error: requestError });
   else if (request.f === "read") onRead(state, client, request, hops, ctx);
   else onWrite(state, client, request, hops, ctx);
 }

@@ -27,7 +27,7 @@ function respondsEarly(state: ServerState): boolean {
   return (
     state.acknowledged < state.applied &&
     headOf(state.configuration) === state.self &&
-    state.leaseBeat > 0 &&
+    state.leaseHeartbeat > 0 &&
     triggersBug(state, "respond-before-tail")
   );
 }

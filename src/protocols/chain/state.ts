@@ -18,7 +18,7 @@ export interface MasterState {
   /** The latest durable configuration. Only this one is sent to servers. */
   published: Configuration;
   /** Members that have reported being caught up. At least one of them always stays in the chain. */
-  current: NodeId[];
+  caughtUp: NodeId[];
 }
 
 /** The state of a server, in or out of the chain, as plain data. */
@@ -33,12 +33,12 @@ export interface ServerState {
   /** Whether the server has every update acknowledged before it joined. Persisted with the configuration. */
   isCurrent: boolean;
   /** The index that the server must reach to catch up, as reported by its predecessor, or −1 if unknown. */
-  goal: number;
+  catchUpIndex: number;
   /**
    * The number of the fsync that persists the server's caught-up flag, or 0 until the server reaches `catchUpIndex`.
    * The server counts as caught up once that fsync completes.
    */
-  currentSync: number;
+  caughtUpSync: number;
 
   /** The processed updates (`Hist` in the paper). Only durable entries are executed and forwarded. */
   readonly log: DurableLog;
@@ -54,12 +54,12 @@ export interface ServerState {
   round: number;
 
   /** The number of the latest heartbeat sent to the master. It starts at a random value after each restart. */
-  beat: number;
+  lastHeartbeat: number;
   /**
    * The number of the heartbeat that granted the current lease, or 0 if there is no lease. The lease ends when that
    * heartbeat's timer fires.
    */
-  leaseBeat: number;
+  leaseHeartbeat: number;
   /** The number of the latest heartbeat whose lease timer has fired. A late reply to it no longer grants a lease. */
-  endedBeat: number;
+  expiredHeartbeat: number;
 }

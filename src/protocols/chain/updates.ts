@@ -7,7 +7,7 @@ import {
   replay,
   store,
 } from "../replicated-log/replication.ts";
-import { cutFrom, entryAt, lastIndex } from "../replicated-log/log.ts";
+import { truncateFrom, entryAt, lastIndex } from "../replicated-log/log.ts";
 import { executeOnce } from "../state-machines/sessions.ts";
 import { respondToClients } from "./responses.ts";
 import { predecessorOf, successorOf } from "./configuration.ts";
@@ -51,10 +51,10 @@ export function onUpdate(state: ServerState, from: NodeId, message: Update, ctx:
  */
 function catchUp(state: ServerState, message: Update, ctx: Context): void {
   if (state.isCurrent) return;
-  if (state.goal < 0) state.goal = message.lastIndex;
+  if (state.catchUpIndex < 0) state.catchUpIndex = message.lastIndex;
   if (state.matched < message.lastIndex || lastIndex(state.log) <= message.lastIndex) return;
   rollBack(state, message.lastIndex + 1);
-  cutFrom(state.log, message.lastIndex + 1, ctx);
+  truncateFrom(state.log, message.lastIndex + 1, ctx);
 }
 
 /** Rolls back the entries from `index` on. Commands cannot be undone, so the remaining ones are replayed. */
@@ -77,7 +77,7 @@ export function onDurable(state: ServerState, sync: number, ctx: Context): void 
     state.applied++;
     executeOnce(state.machine, entryAt(log, state.applied)!.command!);
   }
-  const hasCaughtUp = becomeCurrent(state, sync, ctx);
+  const hasCaughtUp = markCaughtUp(state, sync, ctx);
   if (state.applied > before || hasCaughtUp) ship(state, ctx);
   respondToClients(state, ctx);
   replyToPredecessor(state, 0, ctx);
@@ -87,11 +87,11 @@ export function onDurable(state: ServerState, sync: number, ctx: Context): void 
  * Marks the server as caught up once it has reached `catchUpIndex`, and returns whether this just happened. The flag is
  * persisted first so that it survives a crash.
  */
-function becomeCurrent(state: ServerState, sync: number, ctx: Context): boolean {
+function markCaughtUp(state: ServerState, sync: number, ctx: Context): boolean {
   if (state.isCurrent) return false;
-  if (state.currentSync > 0) state.isCurrent = sync >= state.currentSync;
-  else if (hasReachedGoal(state)) {
-    state.currentSync = state.log.issued + 1;
+  if (state.caughtUpSync > 0) state.isCurrent = sync >= state.caughtUpSync;
+  else if (hasReachedCatchUpIndex(state)) {
+    state.caughtUpSync = state.log.issued + 1;
     writeMember(state, ctx);
   }
   return state.isCurrent;
@@ -101,8 +101,8 @@ function becomeCurrent(state: ServerState, sync: number, ctx: Context): boolean 
  * Returns whether all entries up to `catchUpIndex` are durable, and the log has no leftover entries from before a crash
  * that the predecessor has not confirmed.
  */
-function hasReachedGoal({ goal, matched, log }: ServerState): boolean {
-  return goal >= 0 && Math.min(matched, log.durable) >= goal && lastIndex(log) <= matched;
+function hasReachedCatchUpIndex({ catchUpIndex, matched, log }: ServerState): boolean {
+  return catchUpIndex >= 0 && Math.min(matched, log.durable) >= catchUpIndex && lastIndex(log) <= matched;
 }
 
 /**

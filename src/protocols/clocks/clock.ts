@@ -24,7 +24,7 @@ export interface Clock<S extends Stamp = Stamp> {
   receive(last: S, sent: S, place: EventContext): S;
   /** Orders two events by their timestamps. */
   compare(a: S, b: S): Causality;
-  text(stamp: S): string;
+  format(stamp: S): string;
   sizeBytes(stamp: S): number;
 }
 
@@ -33,7 +33,7 @@ const physical: Clock<number> = {
   tick: (_last, { physicalUs }) => physicalUs,
   receive: (_last, _sent, { physicalUs }) => physicalUs,
   compare: (a, b) => toCausality(a - b),
-  text: formatClockTime,
+  format: formatClockTime,
   sizeBytes: () => 8,
 };
 
@@ -42,7 +42,7 @@ const lamport: Clock<LamportStamp> = {
   tick: ({ counter }, { node }) => ({ counter: tickLamport(counter), node }),
   receive: ({ counter }, sent, { node }) => ({ counter: receiveLamport(counter, sent.counter), node }),
   compare: (a, b) => toCausality(compareLamport(a, b)),
-  text: ({ counter }) => String(counter),
+  format: ({ counter }) => String(counter),
   sizeBytes: () => 8,
 };
 
@@ -51,7 +51,7 @@ const vector: Clock<VectorClock> = {
   tick: (last, { node }) => increment(last, node),
   receive: (last, sent, { node }) => increment(merge(last, sent), node),
   compare: compareVector,
-  text: (stamp) => `[${stamp.join(" ")}]`,
+  format: (stamp) => `[${stamp.join(" ")}]`,
   sizeBytes: (stamp) => 8 * stamp.length,
 };
 
@@ -61,7 +61,7 @@ const hybrid: Clock<HybridStamp> = {
   tick: (last, { physicalUs }) => tickHybrid(last, physicalUs),
   receive: (last, sent, { physicalUs }) => receiveHybrid(last, sent, physicalUs),
   compare: (a, b) => toCausality(compareHybrid(a, b)),
-  text: ({ l, c }) => `${formatClockTime(l)} + ${c}`,
+  format: ({ l, c }) => `${formatClockTime(l)} + ${c}`,
   sizeBytes: () => 8,
 };
 

@@ -92,7 +92,7 @@ function start(options: ClocksOptions, ctx: Context): ClocksState {
     from: ctx.self,
     past: [],
     physicalUs,
-    greatestUs: physicalUs,
+    maxPhysicalUs: physicalUs,
     ordered: 0,
     unordered: 0,
     backwards: 0,
@@ -110,7 +110,7 @@ function onAct(state: ClocksState, ctx: Context): void {
   if (isSend && peer !== undefined) {
     const { stamp, past } = state;
     const sizeBytes = clock.sizeBytes(stamp);
-    ctx.send<Tell>(peer, { kind: "Tell", stamp, past, text: clock.text(stamp), sizeBytes });
+    ctx.send<Tell>(peer, { kind: "Tell", stamp, past, text: clock.format(stamp), sizeBytes });
   }
   ctx.setTimer("act", ctx.sampleUs(options.interval));
 }
@@ -127,7 +127,7 @@ function onTell(state: ClocksState, from: NodeId, message: Tell, ctx: Context): 
   state.backwards++;
   ctx.annotate(
     "backwards",
-    `receives at ${clock.text(stamp)} a message that ${ctx.nameOf(from)} sent at ${clock.text(message.stamp)}`,
+    `receives at ${clock.format(stamp)} a message that ${ctx.nameOf(from)} sent at ${clock.format(message.stamp)}`,
   );
 }
 
@@ -144,9 +144,9 @@ function recordEvent(
   state.received = null;
   state.past = increment(before, ctx.index);
   state.physicalUs = physicalUs;
-  state.greatestUs = Math.max(state.greatestUs, physicalUs);
+  state.maxPhysicalUs = Math.max(state.maxPhysicalUs, physicalUs);
   if (ctx.traced) {
-    const text = CLOCKS[state.options.clock].text(stamp);
+    const text = CLOCKS[state.options.clock].format(stamp);
     ctx.annotate("stamp", `event ${state.events} is stamped ${text}`);
   }
 }
@@ -161,7 +161,7 @@ function compareWithLast(state: ClocksState, clock: Clock, from: NodeId, sent: T
   const isOrdered = order === "before" || order === "after";
   if (isOrdered) state.ordered++;
   else state.unordered++;
-  const pair = `event ${state.events} (${clock.text(state.stamp)}) and event ${entryOf(sent.past, ctx.replicas.indexOf(from))} of ${ctx.nameOf(from)} (${clock.text(sent.stamp)})`;
+  const pair = `event ${state.events} (${clock.format(state.stamp)}) and event ${entryOf(sent.past, ctx.replicas.indexOf(from))} of ${ctx.nameOf(from)} (${clock.format(sent.stamp)})`;
   if (isOrdered)
     ctx.annotate(
       "ordered",
@@ -174,15 +174,16 @@ function compareWithLast(state: ClocksState, clock: Clock, from: NodeId, sent: T
 function describe(state: ClocksState, names: NodeNames): NodeDescription {
   const clock = CLOCKS[state.options.clock];
   const { stamp, received, from, past, ordered, unordered, backwards } = state;
-  const what = received === null ? "local" : `received from ${names(from)}, sent at ${clock.text(received)}`;
+  const lastEvent =
+    received === null ? "local" : `received from ${names(from)}, sent at ${clock.format(received)}`;
   return {
     rows: [
       ["clock", state.options.clock],
-      ["stamp", clock.text(stamp)],
+      ["stamp", clock.format(stamp)],
       ["timestamp size in bytes", String(clock.sizeBytes(stamp))],
       ["physical clock", formatClockTime(state.physicalUs)],
       ["events", String(state.events)],
-      ["last event", state.events === 0 ? "none yet" : what],
+      ["last event", state.events === 0 ? "none yet" : lastEvent],
       [
         "causal past",
         past.map((count, index) => `${names(state.replicas[index]!)} ${count}`).join(", ") || "nothing",

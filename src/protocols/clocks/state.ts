@@ -29,7 +29,7 @@ export interface ClocksState {
   past: VectorClock;
   /** The physical clock's reading at the last event and its highest reading so far, in microseconds. */
   physicalUs: number;
-  greatestUs: number;
+  maxPhysicalUs: number;
   /**
    * Counts of the concurrent event pairs found when receiving a message. `ordered` counts pairs whose timestamps imply
    * an order anyway, and `unordered` counts the rest.

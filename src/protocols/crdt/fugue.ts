@@ -44,13 +44,13 @@ export type TextEffect =
 export function insertionAt(
   text: FugueText,
   position: number,
-  written: string,
+  inserted: string,
   insertion: string,
 ): TextEffect {
   const before = position === 0 ? undefined : visibleOf(text).at(position - 1);
   const last = position === 0 ? undefined : (before ?? visibleOf(text).at(-1));
   const parent = last?.id ?? ROOT;
-  const characters = Array.from(written);
+  const characters = Array.from(inserted);
   if (!hasChildren(text, parent, "right"))
     return { do: "insert", insertion, parent, side: "right", characters };
   const next = text[last === undefined ? 0 : text.indexOf(last) + 1]!;
@@ -127,17 +127,17 @@ function inOrder(nodes: FugueText): FugueText {
   const onLeft = childrenOn("left", nodes);
   const onRight = childrenOn("right", nodes);
   const ordered: FugueNode[] = [];
-  const left: { readonly node: FugueNode; readonly isOpen: boolean }[] = [];
+  const stack: { readonly node: FugueNode; readonly isOpen: boolean }[] = [];
   const add = (children: readonly FugueNode[] = []): void => {
     for (let index = children.length - 1; index >= 0; index--)
-      left.push({ node: children[index]!, isOpen: false });
+      stack.push({ node: children[index]!, isOpen: false });
   };
   add(onRight.get(ROOT));
-  for (let next = left.pop(); next !== undefined; next = left.pop()) {
+  for (let next = stack.pop(); next !== undefined; next = stack.pop()) {
     const { node, isOpen } = next;
     const before = isOpen ? undefined : onLeft.get(node.id);
     if (before !== undefined) {
-      left.push({ node, isOpen: true });
+      stack.push({ node, isOpen: true });
       add(before);
     } else {
       ordered.push(node);

@@ -11,7 +11,7 @@
 export interface LockTable {
   readonly locks: Map<string, Lock>;
   /** The keys that each owner holds or is waiting for. */
-  readonly touched: Map<number, Set<string>>;
+  readonly keysByOwner: Map<number, Set<string>>;
 }
 
 export type LockMode = "shared" | "exclusive";
@@ -34,7 +34,7 @@ export interface Grant {
 }
 
 export function createLockTable(): LockTable {
-  return { locks: new Map(), touched: new Map() };
+  return { locks: new Map(), keysByOwner: new Map() };
 }
 
 /**
@@ -49,14 +49,14 @@ export function acquire(
   const lock = lockOf(table, key);
   if (holds(table, key, owner, mode)) return { granted: true, wounded: [] };
   touch(table, owner, key);
-  const claim: LockRequest = { owner, mode };
-  const blockers = lock.holders.filter((holder) => conflicts(holder, claim));
-  const hasOlderWaiter = lock.queue.some((other) => other.owner < owner && conflicts(other, claim));
+  const request: LockRequest = { owner, mode };
+  const blockers = lock.holders.filter((holder) => conflicts(holder, request));
+  const hasOlderWaiter = lock.queue.some((other) => other.owner < owner && conflicts(other, request));
   if (blockers.length === 0 && !hasOlderWaiter) {
-    grant(lock, claim);
+    grant(lock, request);
     return { granted: true, wounded: [] };
   }
-  enqueue(lock.queue, claim);
+  enqueue(lock.queue, request);
   return {
     granted: false,
     wounded: blockers.map((holder) => holder.owner).filter((other) => other > owner),
@@ -66,14 +66,14 @@ export function acquire(
 /** Releases all of an owner's locks and cancels its waiting requests. Returns the locks granted as a result. */
 export function release(table: LockTable, owner: number): readonly Grant[] {
   const grants: Grant[] = [];
-  for (const key of table.touched.get(owner) ?? []) {
+  for (const key of table.keysByOwner.get(owner) ?? []) {
     const lock = table.locks.get(key)!;
     removeOwner(lock.holders, owner);
     removeOwner(lock.queue, owner);
     grantWaiting(lock, key, grants);
     if (lock.holders.length === 0 && lock.queue.length === 0) table.locks.delete(key);
   }
-  table.touched.delete(owner);
+  table.keysByOwner.delete(owner);
   return grants;
 }
 
@@ -96,9 +96,9 @@ function lockOf(table: LockTable, key: string): Lock {
   return lock;
 }
 
-function touch({ touched }: LockTable, owner: number, key: string): void {
-  const keys = touched.get(owner);
-  if (keys === undefined) touched.set(owner, new Set([key]));
+function touch({ keysByOwner }: LockTable, owner: number, key: string): void {
+  const keys = keysByOwner.get(owner);
+  if (keys === undefined) keysByOwner.set(owner, new Set([key]));
   else keys.add(key);
 }
 
@@ -106,20 +106,20 @@ function conflicts(one: LockRequest, other: LockRequest): boolean {
   return one.owner !== other.owner && (one.mode === "exclusive" || other.mode === "exclusive");
 }
 
-function grant(lock: Lock, claim: LockRequest): void {
-  const held = lock.holders.find((holder) => holder.owner === claim.owner);
-  if (held === undefined) lock.holders.push(claim);
-  else held.mode = claim.mode;
+function grant(lock: Lock, request: LockRequest): void {
+  const held = lock.holders.find((holder) => holder.owner === request.owner);
+  if (held === undefined) lock.holders.push(request);
+  else held.mode = request.mode;
 }
 
 /**
  * Queues a request, ordered by the age of its owner. An owner makes no other requests while it waits, so a second
  * request from the same owner is a duplicate and is ignored.
  */
-function enqueue(queue: LockRequest[], claim: LockRequest): void {
-  if (queue.some(({ owner }) => owner === claim.owner)) return;
-  const behind = queue.findIndex(({ owner }) => owner > claim.owner);
-  queue.splice(behind < 0 ? queue.length : behind, 0, claim);
+function enqueue(queue: LockRequest[], request: LockRequest): void {
+  if (queue.some(({ owner }) => owner === request.owner)) return;
+  const behind = queue.findIndex(({ owner }) => owner > request.owner);
+  queue.splice(behind < 0 ? queue.length : behind, 0, request);
 }
 
 function grantWaiting(lock: Lock, key: string, grants: Grant[]): void {
@@ -132,7 +132,7 @@ function grantWaiting(lock: Lock, key: string, grants: Grant[]): void {
   }
 }
 
-function removeOwner(claims: LockRequest[], owner: number): void {
-  const at = claims.findIndex((claim) => claim.owner === owner);
-  if (at >= 0) claims.splice(at, 1);
+function removeOwner(requests: LockRequest[], owner: number): void {
+  const at = requests.findIndex((request) => request.owner === owner);
+  if (at >= 0) requests.splice(at, 1);
 }

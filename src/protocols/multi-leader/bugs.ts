@@ -67,9 +67,9 @@ function removeByValue(set: OrSet, effect: SetEffect): OrSet {
 }
 
 /** Incorrect merge that breaks timestamp ties by arrival order, so replicas can diverge. */
-function lastArrived(held: LwwRegister, arrived: LwwRegister): LwwRegister {
-  if (held === null || arrived === null) return held ?? arrived;
-  return compareHybrid(arrived.stamp, held.stamp) < 0 ? held : arrived;
+function lastArrived(stored: LwwRegister, arrived: LwwRegister): LwwRegister {
+  if (stored === null || arrived === null) return stored ?? arrived;
+  return compareHybrid(arrived.stamp, stored.stamp) < 0 ? stored : arrived;
 }
 
 /** The members of a data type that a bug can override. */

@@ -22,12 +22,12 @@ const UNSUPPORTED = "unsupported";
 export function onRequest(state: MultiLeaderState, from: NodeId, request: ClientRequest, ctx: Context): void {
   const { session, id, f, key } = request;
   if (f === "read") {
-    answer(state, from, request, valueOf(state, key), ctx);
+    respond(state, from, request, valueOf(state, key), ctx);
     return;
   }
   const known = state.sessions.get(session);
   if (known === undefined || id > known.id) update(state, from, request, ctx);
-  else if (id === known.id) answer(state, from, request, known.value, ctx);
+  else if (id === known.id) respond(state, from, request, known.value, ctx);
 }
 
 function update(state: MultiLeaderState, from: NodeId, request: ClientRequest, ctx: Context): void {
@@ -54,13 +54,13 @@ function update(state: MultiLeaderState, from: NodeId, request: ClientRequest, c
     if (state.options.replication === "state") noteLoser(state, key, prepared.effect, ctx);
     ctx.annotate("conflict", `drops ${describeOperation(request)}, older than the stored value`);
   }
-  answer(state, from, request, prepared.answer ?? request.value, ctx);
+  respond(state, from, request, prepared.result ?? request.value, ctx);
 }
 
 function execute(
   state: MultiLeaderState,
   { session, id, key, value }: ClientRequest,
-  { effect, answer: result = value }: Prepared<unknown>,
+  { effect, result: result = value }: Prepared<unknown>,
   ctx: Context,
 ): void {
   const count = ++state.count;
@@ -79,7 +79,7 @@ function stampNow(state: MultiLeaderState, ctx: Context): Stamp {
   return { ...state.clock, node: state.self };
 }
 
-function answer(
+function respond(
   state: MultiLeaderState,
   to: NodeId,
   { session, id }: ClientRequest,

@@ -32,10 +32,10 @@ export function valuesOfKeys(state: MultiLeaderState): ReadonlyMap<string, Value
  */
 export function observeWriter(state: MultiLeaderState, key: string, incoming: unknown): void {
   const { stampOf } = typeOf(state);
-  const [held, other] = [stampOf?.(contentOf(state, key)), stampOf?.(incoming)];
-  if (held === undefined || other === undefined) return;
-  if (held.node !== other.node) state.observed.hasSeveralWriters = true;
-  if (compareHybrid(held, other) === 0) triggersBug(state, "tie-by-arrival");
+  const [stored, other] = [stampOf?.(contentOf(state, key)), stampOf?.(incoming)];
+  if (stored === undefined || other === undefined) return;
+  if (stored.node !== other.node) state.observed.hasSeveralWriters = true;
+  if (compareHybrid(stored, other) === 0) triggersBug(state, "tie-by-arrival");
 }
 
 /** Records an assignment that was discarded because of its timestamp. Does nothing for types without timestamps. */

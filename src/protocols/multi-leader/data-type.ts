@@ -33,7 +33,7 @@ export interface DataType<Content = unknown, Effect = unknown> {
 export interface Prepared<Effect> {
   readonly effect: Effect;
   /** The result returned to the client. Default: the request's value. */
-  readonly answer?: Value;
+  readonly result?: Value;
 }
 
 /** The source of an update: the replica's index in its group and the update's sequence number there, starting at 1. */

@@ -71,13 +71,13 @@ const text = createDataType({
   empty: EMPTY_TEXT,
   isCausal: true,
   prepare(content, { f, value }, { node, count }) {
-    const [position, what] = Array.isArray(value) ? (value as readonly Value[]) : [];
+    const [position, argument] = Array.isArray(value) ? (value as readonly Value[]) : [];
     if (!isPosition(position)) return undefined;
-    if (f === "insert" && typeof what === "string")
-      return { effect: insertionAt(content, position, what, `${node}.${count}`) };
-    if (f !== "delete" || !isPosition(what)) return undefined;
-    const effect = deletionAt(content, position, what);
-    return { effect, answer: charactersOf(content, effect.ids) };
+    if (f === "insert" && typeof argument === "string")
+      return { effect: insertionAt(content, position, argument, `${node}.${count}`) };
+    if (f !== "delete" || !isPosition(argument)) return undefined;
+    const effect = deletionAt(content, position, argument);
+    return { effect, result: charactersOf(content, effect.ids) };
   },
   effect: applyToText,
   merge: mergeTexts,

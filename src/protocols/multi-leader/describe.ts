@@ -18,18 +18,18 @@ const MAX_KEYS = 8;
 const MAX_BRIEF_LENGTH = 30;
 
 export function describe(state: MultiLeaderState, names: NodeNames): NodeDescription {
-  const { options, byState, byOperation } = state;
+  const { options, stateBased, operationBased } = state;
   const keys = Array.from(state.contents.keys()).slice(0, MAX_KEYS);
   const hasClock = options.crdt === "lww-register" && options.clock !== "physical";
   const progress: NodeDescription["rows"] =
     options.replication === "operation"
       ? [
           ["delivered", formatCounts(deliveredOf(state), names)],
-          ["waiting for earlier updates", String(byOperation.waiting.length)],
+          ["waiting for earlier updates", String(operationBased.waiting.length)],
         ]
       : [
-          ["version", String(byState.version)],
-          ["acknowledged", formatCounts(byState.acknowledged, names)],
+          ["version", String(stateBased.version)],
+          ["acknowledged", formatCounts(stateBased.acknowledged, names)],
         ];
   return {
     ...(options.crdt === "text" && keys.length > 0

@@ -64,18 +64,18 @@ export const multiLeader: Program<MultiLeaderState, AnyMessage, MultiLeaderOptio
       maxSkew: observed.hasRedirected !== true && "no write redirected",
     }),
     ineffectiveOptions: ({ crdt, bug, replication }, { replicas, hasWrites, hasDeletes }) => {
-      const isAlone = replicas === 1 && "the system has only one node";
+      const singleNodeReason = replicas === 1 && "the system has only one node";
       const noWrites = !hasWrites && "no client writes";
       const required = REQUIRED_REPLICATION[bug] ?? replication;
       return {
         clock: (crdt !== "lww-register" && "it applies only to `crdt: lww-register`") || noWrites,
-        replication: isAlone,
-        maxSkew: isAlone,
-        gossipInterval: isAlone,
+        replication: singleNodeReason,
+        maxSkew: singleNodeReason,
+        gossipInterval: singleNodeReason,
         bug:
           // `tie-by-arrival` can matter even with a single node, because two writes at one node can have the same
           // timestamp.
-          (bug !== "tie-by-arrival" && isAlone) ||
+          (bug !== "tie-by-arrival" && singleNodeReason) ||
           (required !== replication && `it applies only to \`replication: ${required}\``) ||
           noWrites ||
           (bug === "remove-by-value" && !hasDeletes && "no client removes an element"),
@@ -84,8 +84,8 @@ export const multiLeader: Program<MultiLeaderState, AnyMessage, MultiLeaderOptio
   },
   store: {
     contents: valuesOfKeys,
-    appliedLogs: ({ options, byOperation }) =>
-      options.replication === "operation" ? byOperation.logs : undefined,
+    appliedLogs: ({ options, operationBased }) =>
+      options.replication === "operation" ? operationBased.logs : undefined,
     tokens: () => "ignored",
     keepsLatestWrite: ({ crdt }) => crdt === "lww-register",
   },
@@ -157,8 +157,8 @@ function start(options: MultiLeaderOptions, ctx: Context): MultiLeaderState {
     ...(options.maxSkewUs === undefined ? {} : { leads: new Map<NodeId, Lead>() }),
     rounds: 0,
     storage: createStorage(),
-    byOperation: { logs: [], waiting: [] },
-    byState: { version: 0, changed: new PersistentMap(), acknowledged: [] },
+    operationBased: { logs: [], waiting: [] },
+    stateBased: { version: 0, changed: new PersistentMap(), acknowledged: [] },
   };
 }
 
@@ -169,7 +169,7 @@ function restart(durable: Durable, ctx: Context, options: MultiLeaderOptions): M
     recover(state, durable, ctx);
   } else {
     replay(state, durable, ctx);
-    state.count = state.byOperation.logs[ctx.self]?.length ?? 0;
+    state.count = state.operationBased.logs[ctx.self]?.length ?? 0;
   }
   return state;
 }

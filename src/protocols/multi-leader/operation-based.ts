@@ -34,7 +34,7 @@ export function publish(state: MultiLeaderState, update: Update, ctx: Context): 
 }
 
 export function onUpdates(state: MultiLeaderState, { updates }: Updates, ctx: Context): void {
-  const { waiting } = state.byOperation;
+  const { waiting } = state.operationBased;
   const fresh = updates.filter((update) => !isKnown(state, update));
   for (const update of fresh) waiting.push(update);
   while (deliverOne(state, ctx));
@@ -53,7 +53,7 @@ export function sendSummary(state: MultiLeaderState, peer: NodeId, ctx: Context)
 }
 
 export function onSummary(state: MultiLeaderState, from: NodeId, { delivered }: Summary, ctx: Context): void {
-  const updates = state.byOperation.logs.flatMap((log, origin) => {
+  const updates = state.operationBased.logs.flatMap((log, origin) => {
     const first = entryOf(delivered, origin);
     return valuesOf(log, first, first + MAX_UPDATES_PER_ORIGIN);
   });
@@ -61,8 +61,8 @@ export function onSummary(state: MultiLeaderState, from: NodeId, { delivered }: 
 }
 
 /** Returns the number of updates delivered here from each origin. */
-export function deliveredOf({ byOperation }: MultiLeaderState): VectorClock {
-  return byOperation.logs.map(({ length }) => length);
+export function deliveredOf({ operationBased }: MultiLeaderState): VectorClock {
+  return operationBased.logs.map(({ length }) => length);
 }
 
 /** Reapplies the updates delivered before a crash, in their original order. */
@@ -76,22 +76,22 @@ export function replay(state: MultiLeaderState, durable: Durable, ctx: Context):
 
 /** Delivers one buffered update. Returns false if none is ready. */
 function deliverOne(state: MultiLeaderState, ctx: Context): boolean {
-  const { byOperation } = state;
-  const index = byOperation.waiting.findIndex((update) => isDeliverable(state, update));
+  const { operationBased } = state;
+  const index = operationBased.waiting.findIndex((update) => isDeliverable(state, update));
   if (index < 0) return false;
-  const [update] = byOperation.waiting.splice(index, 1);
+  const [update] = operationBased.waiting.splice(index, 1);
   deliver(state, update!, ctx);
   observeKeyStamp(state, update!.key, ctx);
   return true;
 }
 
-function isKnown({ byOperation }: MultiLeaderState, { origin, count }: Update): boolean {
-  if (count <= (byOperation.logs[origin]?.length ?? 0)) return true;
-  return byOperation.waiting.some((one) => one.origin === origin && one.count === count);
+function isKnown({ operationBased }: MultiLeaderState, { origin, count }: Update): boolean {
+  if (count <= (operationBased.logs[origin]?.length ?? 0)) return true;
+  return operationBased.waiting.some((one) => one.origin === origin && one.count === count);
 }
 
 function isDeliverable(state: MultiLeaderState, { origin, count, after }: Update): boolean {
-  if (count !== (state.byOperation.logs[origin]?.length ?? 0) + 1) return false;
+  if (count !== (state.operationBased.logs[origin]?.length ?? 0) + 1) return false;
   return (
     includes(deliveredOf(state), after) || triggersBug(state, "no-causal-order") || !typeOf(state).isCausal
   );
@@ -110,15 +110,15 @@ function deliver(state: MultiLeaderState, update: Update, ctx: Context): void {
  * deduplicated here.
  */
 function applyUpdate(state: MultiLeaderState, update: Update): void {
-  const { byOperation, contents, sessions } = state;
+  const { operationBased, contents, sessions } = state;
   const { origin, key, effect, session, id, answer } = update;
-  while (byOperation.logs.length <= origin) byOperation.logs.push(createAppendList());
-  pushTo(byOperation.logs[origin]!, update);
-  const held = contentOf(state, key);
-  const content = typeOf(state).effect(held, effect);
+  while (operationBased.logs.length <= origin) operationBased.logs.push(createAppendList());
+  pushTo(operationBased.logs[origin]!, update);
+  const stored = contentOf(state, key);
+  const content = typeOf(state).effect(stored, effect);
   if (
     state.options.bug === "remove-by-value" &&
-    !isDeepEqual(content, DATA_TYPES["or-set"].effect(held, effect))
+    !isDeepEqual(content, DATA_TYPES["or-set"].effect(stored, effect))
   )
     triggersBug(state, "remove-by-value");
   contents.set(key, content);

@@ -36,7 +36,7 @@ export function applyLocalUpdate(
 
 /** Sends the contents that the peer has not acknowledged, if any. */
 export function sendContents(state: MultiLeaderState, peer: NodeId, ctx: Context): void {
-  const { version, changed, acknowledged } = state.byState;
+  const { version, changed, acknowledged } = state.stateBased;
   const since = acknowledged[peer] ?? 0;
   if (since === version) return;
   const keys = Array.from(changed).filter(([, at]) => at > since);
@@ -46,29 +46,29 @@ export function sendContents(state: MultiLeaderState, peer: NodeId, ctx: Context
 
 export function onContents(state: MultiLeaderState, from: NodeId, message: Contents, ctx: Context): void {
   for (const [key, other] of message.contents) {
-    const held = contentOf(state, key);
+    const stored = contentOf(state, key);
     observeWriter(state, key, other);
-    const merged = typeOf(state).merge(held, other);
+    const merged = typeOf(state).merge(stored, other);
     triggersBug(state, "merge-by-sum");
-    if (isDeepEqual(merged, held)) {
+    if (isDeepEqual(merged, stored)) {
       noteLoser(state, key, other, ctx);
       continue;
     }
     change(state, key, merged, ctx);
     // If a local write is superseded before any peer has seen it, only this replica can record that it was discarded.
-    if (typeOf(state).stampOf?.(held)?.node === state.self) noteLoser(state, key, held, ctx);
+    if (typeOf(state).stampOf?.(stored)?.node === state.self) noteLoser(state, key, stored, ctx);
     observeKeyStamp(state, key, ctx);
   }
   sendDurably(state, from, { kind: "ContentsReply", version: message.version }, ctx);
 }
 
 export function onContentsReply(
-  { byState }: MultiLeaderState,
+  { stateBased }: MultiLeaderState,
   from: NodeId,
   { version }: ContentsReply,
 ): void {
-  while (byState.acknowledged.length <= from) byState.acknowledged.push(0);
-  byState.acknowledged[from] = Math.max(byState.acknowledged[from]!, version);
+  while (stateBased.acknowledged.length <= from) stateBased.acknowledged.push(0);
+  stateBased.acknowledged[from] = Math.max(stateBased.acknowledged[from]!, version);
 }
 
 /** Restores the state from disk. Acknowledgments from peers are volatile and are collected again. */
@@ -83,15 +83,15 @@ export function recover(state: MultiLeaderState, { cells }: Durable, ctx: Contex
 
 function recoverContent(state: MultiLeaderState, { key, content, version }: Stored, ctx: Context): void {
   state.contents.set(key, content);
-  state.byState.changed.set(key, version);
-  state.byState.version = Math.max(state.byState.version, version);
+  state.stateBased.changed.set(key, version);
+  state.stateBased.version = Math.max(state.stateBased.version, version);
   observeKeyStamp(state, key, ctx);
 }
 
 function change(state: MultiLeaderState, key: string, content: unknown, ctx: Context): void {
-  const version = ++state.byState.version;
+  const version = ++state.stateBased.version;
   state.contents.set(key, content);
-  state.byState.changed.set(key, version);
+  state.stateBased.changed.set(key, version);
   ctx.disk.write(`content ${key}`, { key, content, version } satisfies Stored);
   state.storage.isDirty = true;
 }

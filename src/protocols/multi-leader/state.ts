@@ -24,8 +24,8 @@ export interface MultiLeaderState {
   /** The number of gossip rounds so far, used to pick peers in round-robin order. */
   rounds: number;
   readonly storage: Storage;
-  readonly byOperation: OperationBasedState;
-  readonly byState: StateBasedState;
+  readonly operationBased: OperationBasedState;
+  readonly stateBased: StateBasedState;
 }
 
 /**

@@ -33,16 +33,16 @@ const agreement: Invariant<PaxosState, Logs> = {
 };
 
 /** Tracks the highest promise that each node has sent, across crashes. A promise must be durable before it is sent. */
-const promiseDurability: Invariant<PaxosState, { readonly spoken: Ballot[] }> = {
+const promiseDurability: Invariant<PaxosState, { readonly sentPromises: Ballot[] }> = {
   name: "promise-durability",
   description: "An acceptor never forgets a promise that a proposer has received.",
   source: "Lamport, Paxos Made Simple, §2.2, P1a",
-  ghost: (nodes) => ({ spoken: new Array<Ballot>(nodes).fill(NO_BALLOT) }),
-  check({ spoken }, state, node, names) {
+  ghost: (nodes) => ({ sentPromises: new Array<Ballot>(nodes).fill(NO_BALLOT) }),
+  check({ sentPromises }, state, node, names) {
     // A promise counts as sent once the outbox is empty, which means that no message is still waiting for an fsync.
-    if (isLower(state.promised, spoken[node]!))
-      return `${names(node)} has promised ballot ${spoken[node]!.round}, but remembers only ballot ${state.promised.round}`;
-    if (state.outbox.length === 0) spoken[node] = state.promised;
+    if (isLower(state.promised, sentPromises[node]!))
+      return `${names(node)} has promised ballot ${sentPromises[node]!.round}, but remembers only ballot ${state.promised.round}`;
+    if (state.outbox.length === 0) sentPromises[node] = state.promised;
     return undefined;
   },
 };
@@ -72,8 +72,8 @@ const chosenValueStability: Invariant<PaxosState, Votes> = {
     for (const [slot, vote] of state.accepted) {
       if (seen.get(slot) === vote || waitsForDisk(state, slot, vote)) continue;
       seen.set(slot, vote);
-      const broken = countVote(ghost, slot, vote, node);
-      if (broken)
+      const isViolation = countVote(ghost, slot, vote, node);
+      if (isViolation)
         return `${names(node)} votes in slot ${slot} for a command other than the one already chosen`;
     }
     return undefined;

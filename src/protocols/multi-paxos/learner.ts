@@ -11,18 +11,18 @@ const MAX_COMMANDS = 64;
 export function onChosen(state: PaxosState, from: NodeId, { slot, commands }: Chosen, ctx: Context): void {
   learn(state, slot, commands, ctx);
   const isFullBatch = commands.length === MAX_COMMANDS;
-  const hasGap = state.ahead.size > 0 && slot > state.log.length + 1;
+  const hasGap = state.outOfOrder.size > 0 && slot > state.log.length + 1;
   if (isFullBatch || hasGap) ctx.send<Learn>(from, { kind: "Learn", slot: state.log.length + 1 });
 }
 
 /** Records chosen commands and executes each one as soon as all earlier slots have been executed (§3). */
 export function learn(state: PaxosState, slot: number, commands: readonly Command[], ctx: Context): void {
   commands.forEach((command, index) => {
-    if (slot + index > state.log.length) state.ahead.set(slot + index, command);
+    if (slot + index > state.log.length) state.outOfOrder.set(slot + index, command);
   });
-  for (let next = state.log.length + 1; state.ahead.has(next); next++) {
-    const command = state.ahead.get(next)!;
-    state.ahead.delete(next);
+  for (let next = state.log.length + 1; state.outOfOrder.has(next); next++) {
+    const command = state.outOfOrder.get(next)!;
+    state.outOfOrder.delete(next);
     state.accepted.delete(next);
     writeChosen(state, command, ctx);
     if (command !== null) execute(state, command, ctx);

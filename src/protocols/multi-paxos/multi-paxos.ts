@@ -70,17 +70,17 @@ export const multiPaxos: Program<PaxosState, AnyMessage, PaxosOptions> = {
       bug: untriggeredBug(observed),
     }),
     ineffectiveOptions: ({ proposers, bug }, { replicas, restarts }) => {
-      const isAlone = replicas === 1 && "the system has only one node";
+      const singleNodeReason = replicas === 1 && "the system has only one node";
       const hasNoLeader = proposers === "any" && "it applies only to `proposers: distinguished`";
       return {
         initialLeader: hasNoLeader,
-        retransmitInterval: isAlone,
+        retransmitInterval: singleNodeReason,
         bug:
           (bug === "forget-promise" && !restarts && "no node restarts") ||
-          ((bug === "accept-anything" || !restarts) && isAlone),
-        heartbeatInterval: hasNoLeader || isAlone,
+          ((bug === "accept-anything" || !restarts) && singleNodeReason),
+        heartbeatInterval: hasNoLeader || singleNodeReason,
         electionTimeout: hasNoLeader,
-        backoff: (proposers !== "any" && "it applies only to `proposers: any`") || isAlone,
+        backoff: (proposers !== "any" && "it applies only to `proposers: any`") || singleNodeReason,
       };
     },
   },
@@ -94,8 +94,8 @@ export const multiPaxos: Program<PaxosState, AnyMessage, PaxosOptions> = {
   },
   forwarding: {
     // A command may be chosen and acknowledged before this node learns of it.
-    pendingWrites: ({ accepted, ahead }) =>
-      [...Array.from(accepted.values(), ({ command }) => command), ...ahead.values()].filter(
+    pendingWrites: ({ accepted, outOfOrder }) =>
+      [...Array.from(accepted.values(), ({ command }) => command), ...outOfOrder.values()].filter(
         (command) => command !== null,
       ),
   },
@@ -193,11 +193,11 @@ function countOwn(state: PaxosState, message: PaxosMessage, ctx: Context): void 
 /** Handles a client request. Every operation, including a read, goes through the log. */
 function onRequest(state: PaxosState, from: NodeId, request: ClientRequest, ctx: Context): void {
   const { session, id } = request;
-  const refusal = requestErrorOf(request);
-  const done = state.machine.sessions.get(session);
-  if (refusal !== undefined) ctx.respond(from, { session, id, outcome: "fail", error: refusal });
-  else if (done !== undefined && done.id >= id) {
-    if (done.id === id) ctx.respond(from, toResponse(request, done));
+  const requestError = requestErrorOf(request);
+  const lastResult = state.machine.sessions.get(session);
+  if (requestError !== undefined) ctx.respond(from, { session, id, outcome: "fail", error: requestError });
+  else if (lastResult !== undefined && lastResult.id >= id) {
+    if (lastResult.id === id) ctx.respond(from, toResponse(request, lastResult));
   } else if (mayPropose(state)) acceptRequest(state, from, request, ctx);
   else {
     const { leader } = state;

@@ -20,7 +20,7 @@ export interface PaxosState {
   /** The gapless prefix of chosen commands, all of which have been executed. Slot i + 1 is at index i. */
   readonly log: AppendList<Command>;
   /** Commands chosen for slots after a gap. */
-  readonly ahead: Map<number, Command>;
+  readonly outOfOrder: Map<number, Command>;
   readonly machine: SessionStore;
 
   // Proposer state.

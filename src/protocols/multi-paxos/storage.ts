@@ -26,7 +26,7 @@ export function createState(options: PaxosOptions): PaxosState {
     promised: NO_BALLOT,
     accepted: new Map(),
     log: createAppendList(),
-    ahead: new Map(),
+    outOfOrder: new Map(),
     machine: createSessionStore(),
     phase: "idle",
     ballot: NO_BALLOT,

@@ -9,6 +9,6 @@ export const TIMERS: readonly string[] = [HEARTBEAT, TIMEOUT, RESEND, RETRY];
 
 /** Sets the election timer. It is randomized so that two nodes rarely start phase 1 at the same time. */
 export function armTimeout({ options }: PaxosState, ctx: Context): void {
-  const [shortestUs, longestUs] = options.electionTimeoutUs;
-  ctx.setTimer(TIMEOUT, shortestUs + (longestUs - shortestUs) * ctx.random());
+  const [minUs, maxUs] = options.electionTimeoutUs;
+  ctx.setTimer(TIMEOUT, minUs + (maxUs - minUs) * ctx.random());
 }

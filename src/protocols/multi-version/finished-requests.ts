@@ -16,9 +16,9 @@ export interface RequestOutcome {
   readonly value?: Value;
 }
 
-export function recordOutcome(ended: FinishedRequests, ending: RequestOutcome): void {
-  const known = ended.get(ending.session);
-  if (known === undefined || known.id < ending.id) ended.set(ending.session, ending);
+export function recordOutcome(finished: FinishedRequests, outcome: RequestOutcome): void {
+  const known = finished.get(outcome.session);
+  if (known === undefined || known.id < outcome.id) finished.set(outcome.session, outcome);
 }
 
 export function respond({ session, id, value }: RequestOutcome, client: NodeId, ctx: Context): void {
@@ -31,13 +31,13 @@ export function respond({ session, id, value }: RequestOutcome, client: NodeId, 
  * to a later request.
  */
 export function respondIfFinished(
-  ended: FinishedRequests,
+  finished: FinishedRequests,
   { session, id }: ClientRequest,
   client: NodeId,
   ctx: Context,
 ): boolean {
-  const ending = ended.get(session);
-  if (ending === undefined || ending.id < id) return false;
-  if (ending.id === id) respond(ending, client, ctx);
+  const outcome = finished.get(session);
+  if (outcome === undefined || outcome.id < id) return false;
+  if (outcome.id === id) respond(outcome, client, ctx);
   return true;
 }

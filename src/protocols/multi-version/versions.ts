@@ -25,9 +25,9 @@ export function newestTimestamp(versions: Versions, key: string): number {
 /** Adds a version and prunes those that no snapshot at or after `oldest` can see. */
 export function addVersion(versions: Versions, key: string, version: Version, oldest: number): void {
   const list = [...(versions.get(key) ?? []), version];
-  let seen = 0;
-  while (seen + 1 < list.length && list[seen + 1]!.timestamp <= oldest) seen++;
-  versions.set(key, seen === 0 ? list : list.slice(seen));
+  let firstVisible = 0;
+  while (firstVisible + 1 < list.length && list[firstVisible + 1]!.timestamp <= oldest) firstVisible++;
+  versions.set(key, firstVisible === 0 ? list : list.slice(firstVisible));
 }
 
 export function newestValues(versions: Versions): ReadonlyMap<string, Value> {

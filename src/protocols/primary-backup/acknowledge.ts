@@ -48,11 +48,11 @@ export function acksOf({ mode, acks }: PrimaryBackupOptions, replicas: number): 
 
 /** Returns the highest index that the required number of backups have stored. */
 function backedUpTo(state: PrimaryBackupState, ctx: Context): number {
-  const heard = ctx.peers.map((peer) => state.progress[peer]!).filter(({ isSkipped }) => !isSkipped);
-  const needed = Math.min(neededAcks(state), heard.length);
+  const activeBackups = ctx.peers.map((peer) => state.progress[peer]!).filter(({ isSkipped }) => !isSkipped);
+  const needed = Math.min(neededAcks(state), activeBackups.length);
   if (needed === 0) return lastIndex(state.log);
-  const backed = heard.map((progress) => backedUp(state, progress)).sort((a, b) => b - a);
-  return backed[needed - 1]!;
+  const storedIndexes = activeBackups.map((progress) => backedUp(state, progress)).sort((a, b) => b - a);
+  return storedIndexes[needed - 1]!;
 }
 
 function backedUp(state: PrimaryBackupState, { match, next }: Progress): number {

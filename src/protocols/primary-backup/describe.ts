@@ -56,8 +56,8 @@ export function describeMessage(message: AnyMessage, names: NodeNames): string {
 function describeAppend({ epoch, prevIndex, prevEpoch, entries, acknowledged }: Append): string {
   const first = prevIndex + 1;
   const last = prevIndex + entries.length;
-  const what = last < first ? "heartbeat" : first === last ? `entry ${first}` : `entries ${first}–${last}`;
-  return `epoch ${epoch}, ${what}, after ${prevIndex}/${prevEpoch}, acknowledged ${acknowledged}`;
+  const summary = last < first ? "heartbeat" : first === last ? `entry ${first}` : `entries ${first}–${last}`;
+  return `epoch ${epoch}, ${summary}, after ${prevIndex}/${prevEpoch}, acknowledged ${acknowledged}`;
 }
 
 export function describeCell(_cell: string, value: unknown): string {

@@ -183,7 +183,7 @@ function onAppendReply(state: PrimaryBackupState, from: NodeId, message: AppendR
   if (state.role !== "primary" || message.epoch < state.epoch) return;
   const progress = state.progress[from]!;
   progress.heardUs = ctx.intervalStart();
-  progress.obeyedRound = Math.max(progress.obeyedRound, message.round);
+  progress.acceptedRound = Math.max(progress.acceptedRound, message.round);
   if (message.success) advanceProgress(progress, message.index);
   else if (message.index > 0 && rewindProgress(progress, message.round, message.index, state.round + 1))
     shipTo(state, from, ctx);

@@ -58,6 +58,6 @@ function mustConfirm({ options, replicas }: PrimaryBackupState): boolean {
 
 /** Returns the latest round that a majority, including this node, has accepted. */
 function confirmedRound(state: PrimaryBackupState, ctx: Context): number {
-  const rounds = ctx.peers.map((peer) => state.progress[peer]!.obeyedRound).sort((a, b) => b - a);
+  const rounds = ctx.peers.map((peer) => state.progress[peer]!.acceptedRound).sort((a, b) => b - a);
   return rounds[majorityOf(state) - 2]!;
 }

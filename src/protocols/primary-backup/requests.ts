@@ -19,9 +19,9 @@ export function onRequest(
   const [epoch, index] = positionOf(request.token);
   if (state.options.fencing && epoch > state.epoch) learnEpoch(state, epoch, ctx);
   if (request.f === "read" && state.role !== "primary") state.observed.hasBackupRead = true;
-  const refusal = requestErrorOf(request);
-  if (refusal !== undefined) {
-    ctx.respond(from, { session, id, outcome: "fail", error: refusal });
+  const requestError = requestErrorOf(request);
+  if (requestError !== undefined) {
+    ctx.respond(from, { session, id, outcome: "fail", error: requestError });
   } else if (state.role === "primary") {
     if (request.f === "read") onReadAtPrimary(state, from, request, ctx);
     else write(state, from, request, ctx);

@@ -11,8 +11,8 @@ export const EPOCH_CELL = "epoch";
  * Returns the node's role and term. A candidate's term is the epoch that it is requesting, which it adopts only after a
  * majority has promised.
  */
-export function roleOf({ role, epoch, asking }: PrimaryBackupState): Role {
-  return { role, term: role === "candidate" ? asking : epoch };
+export function roleOf({ role, epoch, requestedEpoch }: PrimaryBackupState): Role {
+  return { role, term: role === "candidate" ? requestedEpoch : epoch };
 }
 
 export function noteRole(state: PrimaryBackupState, ctx: Context): void {
@@ -23,7 +23,7 @@ export function noteRole(state: PrimaryBackupState, ctx: Context): void {
 /** Moves to a new epoch and drops any messages from earlier epochs that are waiting for the disk. */
 export function adoptEpoch(state: PrimaryBackupState, epoch: number, ctx: Context): void {
   state.epoch = epoch;
-  state.log.held = [];
+  state.log.outbox = [];
   writeCell(state.log, EPOCH_CELL, epoch, ctx);
   state.epochSync = state.log.issued + 1;
   if (state.role === "backup") noteRole(state, ctx);
@@ -87,5 +87,5 @@ export function becomeBackup(state: PrimaryBackupState, primary: NodeId, ctx: Co
 }
 
 function createProgress(next: number, nowUs: number): Progress {
-  return { match: 0, next, backRound: 0, obeyedRound: 0, heardUs: nowUs, isSkipped: false };
+  return { match: 0, next, rewindRound: 0, acceptedRound: 0, heardUs: nowUs, isSkipped: false };
 }

@@ -58,7 +58,7 @@ function createState(
     log,
     acknowledged: 0,
     machine: createSessionStore(),
-    asking: 0,
+    requestedEpoch: 0,
     promises: [],
     progress: [],
     round: 0,

@@ -39,7 +39,7 @@ export interface PrimaryBackupState {
   machine: SessionStore;
 
   /** The epoch that this candidate is requesting. `promises` lists the nodes that have granted that epoch. */
-  asking: number;
+  requestedEpoch: number;
   /**
    * Set only if an operator promoted this candidate. The value says whether this is the first takeover attempt or a
    * retry. The candidate retries until it becomes primary or learns of a later epoch.
@@ -66,7 +66,7 @@ export interface PrimaryBackupState {
 /** The primary's view of one backup. */
 export interface Progress extends ReplicationProgress {
   /** The latest round that the backup accepted. */
-  obeyedRound: number;
+  acceptedRound: number;
   /** Time of the backup's last reply on this node's clock, in microseconds. */
   heardUs: number;
   isSkipped: boolean;

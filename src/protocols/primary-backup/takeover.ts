@@ -20,18 +20,18 @@ export function startTakeover(state: PrimaryBackupState, ctx: Context): void {
   state.observed.hasTakeover = true;
   state.role = "candidate";
   state.primary = NO_NODE;
-  state.asking = nextOwnEpoch(state);
+  state.requestedEpoch = nextOwnEpoch(state);
   state.promises = [];
   noteRole(state, ctx);
   armTakeover(state, ctx);
   if (!state.options.fencing || majorityOf(state) === 1) {
-    adoptEpoch(state, state.asking, ctx);
+    adoptEpoch(state, state.requestedEpoch, ctx);
     return;
   }
   const last = lastIndex(state.log);
   const lastEpoch = epochAt(state.log, last);
   for (const peer of ctx.peers)
-    ctx.send<Takeover>(peer, { kind: "Takeover", epoch: state.asking, lastIndex: last, lastEpoch });
+    ctx.send<Takeover>(peer, { kind: "Takeover", epoch: state.requestedEpoch, lastIndex: last, lastEpoch });
 }
 
 /**
@@ -41,7 +41,7 @@ export function startTakeover(state: PrimaryBackupState, ctx: Context): void {
 export function onTakeover(state: PrimaryBackupState, from: NodeId, message: Takeover, ctx: Context): void {
   // Ignore a competing request for an earlier epoch during this node's first attempt. Otherwise, two backups promoted
   // at the same time would each withdraw in favor of the other.
-  if (state.promotion === "first" && message.epoch < state.asking) return;
+  if (state.promotion === "first" && message.epoch < state.requestedEpoch) return;
   if (
     message.epoch < state.epoch ||
     (hasNewerLog(state, message) && !triggersBug(state, "shorter-log-takes-over"))
@@ -79,15 +79,16 @@ export function onTakeoverReply(
     becomeBackup(state, NO_NODE, ctx);
   }
   if (!isCollectingPromises(state)) return;
-  if (!granted) ctx.annotate("refused", `${ctx.nameOf(from)} has entries that this log lacks`, state.asking);
-  else if (epoch === state.asking && !state.promises.includes(from)) {
+  if (!granted)
+    ctx.annotate("refused", `${ctx.nameOf(from)} has entries that this log lacks`, state.requestedEpoch);
+  else if (epoch === state.requestedEpoch && !state.promises.includes(from)) {
     state.promises.push(from);
     if (state.promises.length === majorityOf(state) - 1) adoptEpoch(state, epoch, ctx);
   }
 }
 
-function isCollectingPromises({ role, epoch, asking }: PrimaryBackupState): boolean {
-  return role === "candidate" && epoch < asking;
+function isCollectingPromises({ role, epoch, requestedEpoch }: PrimaryBackupState): boolean {
+  return role === "candidate" && epoch < requestedEpoch;
 }
 
 /**
@@ -95,7 +96,7 @@ function isCollectingPromises({ role, epoch, asking }: PrimaryBackupState): bool
  * crash.
  */
 export function onEpochDurable(state: PrimaryBackupState, sync: number, ctx: Context): void {
-  if (state.role === "candidate" && state.epoch === state.asking && sync >= state.epochSync)
+  if (state.role === "candidate" && state.epoch === state.requestedEpoch && sync >= state.epochSync)
     becomePrimary(state, ctx);
 }
 

@@ -127,14 +127,14 @@ export function quorumProblems(
       accepted: [`1 to ${replicas.length}`],
     });
   }
-  for (const [option, quorum, act] of [
+  for (const [option, quorum, operation] of [
     ["r", r, "read"],
     ["w", w, "write"],
   ] as const) {
     if (quorum <= n) continue;
     problems.push({
       option,
-      problem: `\`${option}\` must not exceed \`n\`: a ${act} cannot wait for ${quorum} of ${n} replicas`,
+      problem: `\`${option}\` must not exceed \`n\`: a ${operation} cannot wait for ${quorum} of ${n} replicas`,
       found: String(quorum),
       accepted: [`1 to ${n}`],
     });

@@ -46,7 +46,7 @@ import { PersistentMap, pluralize } from "../../base/index.ts";
 import { describeRequest } from "../state-machines/key-value.ts";
 
 /** Each node's copy of each key at the previous check. */
-interface Held {
+interface PreviousCopies {
   readonly byNode: PersistentMap<string, Copy>[];
 }
 
@@ -54,7 +54,7 @@ interface Held {
  * Checks that a replica's copy of a key never moves back to an older version. The check resets on a restart, which
  * loses versions that were not yet durable.
  */
-const monotonicVersions: Invariant<QuorumState, Held> = {
+const monotonicVersions: Invariant<QuorumState, PreviousCopies> = {
   name: "monotonic-versions",
   description:
     "A replica never replaces its copy of a key with one that does not supersede it, except when it purges a tombstone.",

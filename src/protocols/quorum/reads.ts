@@ -27,11 +27,11 @@ export function startRead(state: QuorumState, from: NodeId, request: ClientReque
     key,
     token,
     homes: homesOf(state.placement, key),
-    standIns: [],
-    answered: 0,
-    answers: 0,
+    fallbacks: [],
+    repliedMask: 0,
+    replyCount: 0,
     isDone: false,
-    isLate: false,
+    isExtended: false,
     merged: undefined,
     replies: [],
   };
@@ -53,7 +53,7 @@ export function onReadReply(
   pending.merged = mergeWith(pending.merged, copy, state.options.conflicts === "siblings");
   pending.replies.push({ node: from, copy });
   if (!pending.isDone && hasReadQuorum(state, pending)) respond(pending, ctx);
-  if (pending.answers === pending.homes.length) finish(state, operation, pending, ctx);
+  if (pending.replyCount === pending.homes.length) finish(state, operation, pending, ctx);
 }
 
 /**
@@ -67,7 +67,7 @@ export function onReadTimeout(
   ctx: Context,
 ): void {
   suspectSilent(state, pending);
-  if (!pending.isDone && !pending.isLate && readFromFallbacks(state, operation, pending, ctx)) {
+  if (!pending.isDone && !pending.isExtended && readFromFallbacks(state, operation, pending, ctx)) {
     extendTimeout(state, operation, pending, ctx);
     return;
   }
@@ -75,8 +75,8 @@ export function onReadTimeout(
 }
 
 /** Returns whether there are r replies and their merge is at least as new as the session's context. */
-function hasReadQuorum({ options }: QuorumState, { answers, token, key, merged }: PendingRead): boolean {
-  return answers >= options.r && coversContext(merged, contextOf(token, key));
+function hasReadQuorum({ options }: QuorumState, { replyCount, token, key, merged }: PendingRead): boolean {
+  return replyCount >= options.r && coversContext(merged, contextOf(token, key));
 }
 
 function respond(pending: PendingRead, ctx: Context): void {
@@ -117,7 +117,7 @@ function readFromFallbacks(
 ): boolean {
   if (!state.options.sloppy) return false;
   const slots = chooseFallbacks(state, pending);
-  for (const slot of slots) sendRead(state, operation, pending.key, pending.standIns[slot]!, ctx);
+  for (const slot of slots) sendRead(state, operation, pending.key, pending.fallbacks[slot]!, ctx);
   return slots.length > 0;
 }
 

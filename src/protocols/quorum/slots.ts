@@ -12,9 +12,9 @@ import { OPERATION_TIMER } from "./timers.ts";
 
 /** Assigns the operation a number and starts its timer. */
 export function beginOperation(state: QuorumState, pending: Pending, ctx: Context): number {
-  const operation = operationNumber(state, ++state.begun);
+  const operation = operationNumber(state, ++state.started);
   state.pending.set(operation, pending);
-  ctx.setTimer(OPERATION_TIMER, state.options.timeoutUs, state.begun);
+  ctx.setTimer(OPERATION_TIMER, state.options.timeoutUs, state.started);
   return operation;
 }
 
@@ -26,7 +26,7 @@ export function endOperation(state: QuorumState, operation: number, ctx: Context
 /** Restarts the timer, giving the fallback replicas a full timeout. */
 export function extendTimeout(state: QuorumState, operation: number, pending: Pending, ctx: Context): void {
   if (!state.pending.has(operation)) return;
-  pending.isLate = true;
+  pending.isExtended = true;
   ctx.setTimer(OPERATION_TIMER, state.options.timeoutUs, countOf(operation));
 }
 
@@ -34,9 +34,9 @@ export function extendTimeout(state: QuorumState, operation: number, pending: Pe
  * Returns the index in `homes` of the replica that a node's reply counts for: the node itself, or the replica that it
  * is a fallback for. Returns −1 if there is none.
  */
-export function slotOf({ homes, standIns }: Pending, node: NodeId): number {
+export function slotOf({ homes, fallbacks }: Pending, node: NodeId): number {
   const slot = homes.indexOf(node);
-  return slot < 0 ? standIns.indexOf(node) : slot;
+  return slot < 0 ? fallbacks.indexOf(node) : slot;
 }
 
 /**
@@ -44,23 +44,23 @@ export function slotOf({ homes, standIns }: Pending, node: NodeId): number {
  * replied.
  */
 export function markReplied(pending: Pending, slot: number): boolean {
-  if ((pending.answered & (1 << slot)) !== 0) return false;
-  pending.answered |= 1 << slot;
-  pending.answers++;
+  if ((pending.repliedMask & (1 << slot)) !== 0) return false;
+  pending.repliedMask |= 1 << slot;
+  pending.replyCount++;
   return true;
 }
 
 /** Returns the indices in `homes` of the replicas for which no reply has arrived yet. */
-function openSlots({ homes, answered }: Pending): number[] {
+function openSlots({ homes, repliedMask }: Pending): number[] {
   const open: number[] = [];
-  for (let slot = 0; slot < homes.length; slot++) if ((answered & (1 << slot)) === 0) open.push(slot);
+  for (let slot = 0; slot < homes.length; slot++) if ((repliedMask & (1 << slot)) === 0) open.push(slot);
   return open;
 }
 
 /** Marks the nodes that did not reply as suspected. */
 export function suspectSilent(state: QuorumState, pending: Pending): void {
   for (const slot of openSlots(pending)) {
-    const contacted = [pending.homes[slot]!, pending.standIns[slot] ?? NO_NODE];
+    const contacted = [pending.homes[slot]!, pending.fallbacks[slot] ?? NO_NODE];
     for (const node of contacted) if (node !== NO_NODE && node !== state.self) state.suspects.add(node);
   }
 }
@@ -77,11 +77,11 @@ export function chooseFallbacks(state: QuorumState, pending: Pending): number[] 
     if (!suspects.has(pending.homes[slot]!)) continue;
     others ??= preferenceList(placement, pending.key, placement.nodes.length).slice(placement.n);
     const fallback = others.find(
-      (node) => (node === self || !suspects.has(node)) && !pending.standIns.includes(node),
+      (node) => (node === self || !suspects.has(node)) && !pending.fallbacks.includes(node),
     );
     if (fallback === undefined) break;
-    if (pending.standIns.length === 0) pending.standIns = pending.homes.map(() => NO_NODE);
-    pending.standIns[slot] = fallback;
+    if (pending.fallbacks.length === 0) pending.fallbacks = pending.homes.map(() => NO_NODE);
+    pending.fallbacks[slot] = fallback;
     chosen.push(slot);
   }
   return chosen;

@@ -49,7 +49,7 @@ function createState(
     ...(options.tombstoneTtlUs === undefined ? {} : { tombstones: { count: 0, byTimer: new DenseMap() } }),
     trees: new Map(),
     suspects: new Set(),
-    begun: 0,
+    started: 0,
     pending: new Map(),
     changedKey: "",
   };

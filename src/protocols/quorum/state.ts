@@ -31,7 +31,7 @@ export interface QuorumState {
   /** Nodes that missed a timeout and have sent nothing since. */
   readonly suspects: Set<NodeId>;
   /** The number of operations that this incarnation has started coordinating. */
-  begun: number;
+  started: number;
   /** Operations in flight, by number, oldest first. */
   readonly pending: Map<number, Pending>;
   /** The key whose copy changed last, initially "". Used by the invariants. */
@@ -60,17 +60,17 @@ interface Slots {
   /** The key's home replicas: the first n nodes of its preference list. An index into this array is called a slot. */
   readonly homes: readonly NodeId[];
   /** The fallback node for each entry of `homes`, or -1 for none. Empty until the first fallback is chosen. */
-  standIns: NodeId[];
+  fallbacks: NodeId[];
   /** `repliedMask` has one bit for each entry of `homes` that has a reply. `replyCount` is the number of bits set. */
-  answered: number;
-  answers: number;
+  repliedMask: number;
+  replyCount: number;
   /** Whether the client has been sent its response, or will never get one. */
   isDone: boolean;
   /**
    * Whether the first timeout has expired and the timer was restarted for the fallbacks. The second timeout ends the
    * operation.
    */
-  isLate: boolean;
+  isExtended: boolean;
 }
 
 export interface PendingWrite extends Slots {

@@ -47,11 +47,11 @@ export function startWrite(state: QuorumState, from: NodeId, request: ClientRequ
     key,
     token,
     homes,
-    standIns: [],
-    answered: 0,
-    answers: 0,
+    fallbacks: [],
+    repliedMask: 0,
+    replyCount: 0,
     isDone: false,
-    isLate: false,
+    isExtended: false,
     copy,
   };
   const operation = beginOperation(state, pending, ctx);
@@ -71,12 +71,12 @@ export function onWriteReply(
   if (slot < 0) return;
   if (pending.homes[slot] !== from && !state.options.sloppy) {
     // The fallback stores the hint, but only home replicas count toward a strict quorum.
-    pending.standIns[slot] = NO_NODE;
+    pending.fallbacks[slot] = NO_NODE;
     return;
   }
   if (!markReplied(pending, slot)) return;
-  if (!pending.isDone && pending.answers >= state.options.w) acknowledge(pending, ctx);
-  if (pending.answers === pending.homes.length) endOperation(state, operation, ctx);
+  if (!pending.isDone && pending.replyCount >= state.options.w) acknowledge(pending, ctx);
+  if (pending.replyCount === pending.homes.length) endOperation(state, operation, ctx);
 }
 
 /**
@@ -90,7 +90,7 @@ export function onWriteTimeout(
   ctx: Context,
 ): void {
   suspectSilent(state, pending);
-  if (pending.isLate || !writeToFallbacks(state, operation, pending, ctx))
+  if (pending.isExtended || !writeToFallbacks(state, operation, pending, ctx))
     endOperation(state, operation, ctx);
   else extendTimeout(state, operation, pending, ctx);
 }
@@ -112,7 +112,7 @@ function writeToFallbacks(
   if (!sloppy && !hintedHandoff) return false;
   const slots = chooseFallbacks(state, pending);
   for (const slot of slots) {
-    sendWrite(state, operation, pending, pending.standIns[slot]!, pending.homes[slot]!, ctx);
+    sendWrite(state, operation, pending, pending.fallbacks[slot]!, pending.homes[slot]!, ctx);
   }
   return slots.length > 0;
 }

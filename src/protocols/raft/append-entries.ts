@@ -55,9 +55,9 @@ function storeEntries(state: RaftState, { prevLogIndex, entries }: AppendEntries
   for (let offset = 0; offset < entries.length; offset++) {
     const entry = entries[offset]!;
     const index = prevLogIndex + 1 + offset;
-    const held = termAt(state.log, index);
-    if (held === entry.term) continue;
-    if (held >= 0) writeTruncation(state, index, ctx);
+    const existingTerm = termAt(state.log, index);
+    if (existingTerm === entry.term) continue;
+    if (existingTerm >= 0) writeTruncation(state, index, ctx);
     writeEntry(state, entry, ctx);
   }
   const next = prevLogIndex + entries.length + 1;

@@ -7,7 +7,7 @@ import type { RaftState } from "./state.ts";
  * options.
  */
 export function canonical(state: RaftState): void {
-  const { storage, options, progress, reading } = state;
+  const { storage, options, progress, readState } = state;
   state.votes.sort((a, b) => a - b);
   if (!storage.isDirty && storage.issued === storage.completed) {
     storage.issued = 0;
@@ -19,9 +19,9 @@ export function canonical(state: RaftState): void {
   // `heardTerm` is used only for annotations.
   state.heardTerm = 0;
   const needsRounds = options.reads === "read-index" || options.reads === "lease";
-  if (!needsRounds) reading.round = 0;
-  for (const one of progress) {
-    if (!needsRounds) one.ackedRound = 0;
-    if (!options.checkQuorum) one.isActive = false;
+  if (!needsRounds) readState.round = 0;
+  for (const peerProgress of progress) {
+    if (!needsRounds) peerProgress.ackedRound = 0;
+    if (!options.checkQuorum) peerProgress.isActive = false;
   }
 }

@@ -13,9 +13,9 @@ import { syncWrites, writeEntry } from "./storage.ts";
  */
 export function onRequest(state: RaftState, from: NodeId, request: ClientRequest, ctx: Context): void {
   const { session, id } = request;
-  const refusal = requestErrorOf(request);
-  if (refusal !== undefined) {
-    ctx.respond(from, { session, id, outcome: "fail", error: refusal });
+  const requestError = requestErrorOf(request);
+  if (requestError !== undefined) {
+    ctx.respond(from, { session, id, outcome: "fail", error: requestError });
   } else if (request.f === "read" && state.options.reads === "local") {
     serveRead(state, from, request, ctx);
   } else if (state.role !== "leader") {

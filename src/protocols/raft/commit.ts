@@ -49,8 +49,8 @@ function majorityMatch(state: RaftState, ctx: Context): number {
  */
 function mostFrequentMatch(state: RaftState, ctx: Context): number {
   const indexes = votersOf(ctx).map((voter) => state.progress[voter]!.matchIndex);
-  const timesOf = (index: number): number => indexes.filter((other) => other === index).length;
-  return indexes.toSorted((one, other) => timesOf(other) - timesOf(one) || other - one)[0]!;
+  const frequencyOf = (index: number): number => indexes.filter((other) => other === index).length;
+  return indexes.toSorted((one, other) => frequencyOf(other) - frequencyOf(one) || other - one)[0]!;
 }
 
 /** Commits and applies entries in order (Figure 2, rules for all servers). */

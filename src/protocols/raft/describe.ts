@@ -45,15 +45,15 @@ function commonRows(state: RaftState, names: NodeNames): Row[] {
 
 function leaderRows(state: RaftState, names: NodeNames): Row[] {
   if (state.role !== "leader") return [];
-  const { reading, transferTo, options } = state;
+  const { readState, transferTo, options } = state;
   const rows: Row[] = [];
   state.progress.forEach(({ nextIndex, matchIndex, isProbing }, node) => {
     if (node === state.self) return;
     rows.push([names(node), `next ${nextIndex}, match ${matchIndex}${isProbing ? ", probing" : ""}`]);
   });
-  if (reading.waiting.length > 0)
-    rows.push(["reads waiting", `${reading.waiting.length}, round ${reading.round}`]);
-  if (options.reads === "lease") rows.push(["lease until", `${reading.leaseEndUs / 1000} ms on its clock`]);
+  if (readState.waiting.length > 0)
+    rows.push(["reads waiting", `${readState.waiting.length}, round ${readState.round}`]);
+  if (options.reads === "lease") rows.push(["lease until", `${readState.leaseEndUs / 1000} ms on its clock`]);
   if (transferTo !== NO_NODE) rows.push(["transferring to", names(transferTo)]);
   return rows;
 }

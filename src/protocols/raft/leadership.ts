@@ -21,7 +21,7 @@ export function becomeLeader(state: RaftState, ctx: Context): void {
   const next = lastIndex(state.log) + 1;
   for (const node of votersOf(ctx)) state.progress[node] = createProgress(next);
   state.progress[ctx.self]!.matchIndex = state.storage.durableIndex;
-  state.reading = createReadState();
+  state.readState = createReadState();
   ctx.cancelTimer("election");
   if (state.options.checkQuorum) setTimer(state, "check-quorum", state.options.electionTimeoutUs[0], ctx);
   if (lastTerm(state.log) !== state.currentTerm) {

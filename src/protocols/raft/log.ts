@@ -30,12 +30,12 @@ export interface Log {
   readonly baseIndex: number;
   readonly baseTerm: number;
   /** The number of truncations since the node started, and the first index removed by the latest one. */
-  cuts: number;
-  cutFrom: number;
+  truncations: number;
+  truncatedFrom: number;
 }
 
 export function createLog(entries: AppendList<Entry> = createAppendList()): Log {
-  return { entries, baseIndex: 0, baseTerm: 0, cuts: 0, cutFrom: 0 };
+  return { entries, baseIndex: 0, baseTerm: 0, truncations: 0, truncatedFrom: 0 };
 }
 
 export function firstIndex(log: Log): number {
@@ -73,8 +73,8 @@ export function appendTo(log: Log, entry: Entry): void {
 /** Removes the entry at `index` and all that follow it. */
 export function truncateFrom(log: Log, index: number): void {
   truncate(log.entries, index - log.baseIndex - 1);
-  log.cuts++;
-  log.cutFrom = index;
+  log.truncations++;
+  log.truncatedFrom = index;
 }
 
 /** Returns the index of the first entry whose term is at least `term`, or the last index plus 1 if there is none. */

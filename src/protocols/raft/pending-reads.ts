@@ -3,7 +3,7 @@ import { readKey } from "../state-machines/key-value.ts";
 import { NO_NODE, type RaftState, type ReadState } from "./state.ts";
 
 export function createReadState(): ReadState {
-  return { waiting: [], round: 0, leaseRound: 0, leaseRoundStartUs: 0, leaseEndUs: 0, isLeaseBarred: false };
+  return { waiting: [], round: 0, leaseRound: 0, leaseRoundStartUs: 0, leaseEndUs: 0, isLeaseRevoked: false };
 }
 
 /** Serves a read from this node's state machine. */
@@ -21,8 +21,8 @@ export function redirect(leaderId: NodeId, client: NodeId, request: ClientReques
 
 /** Redirects all pending reads when the leader steps down. */
 export function redirectReads(state: RaftState, leaderId: NodeId, ctx: Context): void {
-  const { reading } = state;
-  for (const { client, request } of reading.waiting) redirect(leaderId, client, request, ctx);
-  reading.waiting = [];
-  reading.leaseEndUs = 0;
+  const { readState } = state;
+  for (const { client, request } of readState.waiting) redirect(leaderId, client, request, ctx);
+  readState.waiting = [];
+  readState.leaseEndUs = 0;
 }

@@ -60,7 +60,7 @@ export const raft: Program<RaftState, AnyMessage, RaftOptions> = {
     usesTimeOfDay: ({ tickUs }) => tickUs !== undefined,
   },
   admin: {
-    onCommand: (state, _request, about, ctx) => startTransfer(state, about, ctx),
+    onCommand: (state, _request, target, ctx) => startTransfer(state, target, ctx),
     commands: [TRANSFER_LEADERSHIP],
     commandTargets: "one",
   },
@@ -212,13 +212,13 @@ function describeAppendEntries({
   leaderCommit,
 }: AppendEntries): string {
   const first = prevLogIndex + 1;
-  const what =
+  const payload =
     entries.length === 0
       ? "heartbeat"
       : entries.length === 1
         ? `entry ${first}`
         : `entries ${first}–${prevLogIndex + entries.length}`;
-  return `term ${term}, ${what}, after ${prevLogIndex}/${prevLogTerm}, commit ${leaderCommit}`;
+  return `term ${term}, ${payload}, after ${prevLogIndex}/${prevLogTerm}, commit ${leaderCommit}`;
 }
 
 function describeAppendEntriesReply(message: AppendEntriesReply): string {

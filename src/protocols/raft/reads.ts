@@ -19,13 +19,13 @@ export function onLinearizableRead(
     serveRead(state, from, request, ctx);
     return;
   }
-  state.reading.waiting.push({ client: from, request, round: 0 });
+  state.readState.waiting.push({ client: from, request, round: 0 });
   beginReadRound(state, ctx);
 }
 
 /** Starts a heartbeat round for the pending reads. Reads that arrive during a round are batched into the next one. */
 export function beginReadRound(state: RaftState, ctx: Context): void {
-  const { waiting } = state.reading;
+  const { waiting } = state.readState;
   if (waiting.length === 0 || waiting[0]!.round > 0 || !hasCommittedInTerm(state)) return;
   sendRound(state, ctx);
   if (majorityOf(ctx) === 1) confirmRounds(state, ctx);
@@ -40,8 +40,8 @@ export function beginReadRound(state: RaftState, ctx: Context): void {
 function holdsLease(state: RaftState, ctx: Context): boolean {
   return (
     state.options.reads === "lease" &&
-    !state.reading.isLeaseBarred &&
-    ctx.localTime() < state.reading.leaseEndUs &&
+    !state.readState.isLeaseRevoked &&
+    ctx.localTime() < state.readState.leaseEndUs &&
     hasCommittedInTerm(state)
   );
 }

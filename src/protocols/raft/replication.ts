@@ -72,6 +72,6 @@ function createAppendEntries(state: RaftState, nextIndex: number, count: number)
     prevLogTerm: termAt(log, nextIndex - 1),
     entries: isEmpty ? NO_ENTRIES : entriesFrom(log, nextIndex, count),
     leaderCommit: state.commitIndex,
-    round: state.reading.round,
+    round: state.readState.round,
   };
 }

@@ -12,14 +12,14 @@ import type { RaftState } from "./state.ts";
  * elected before that start, so reads that arrived earlier can be served (thesis §6.4).
  */
 export function beginRound(state: RaftState, ctx: Context): void {
-  const { reading } = state;
-  reading.round++;
-  if (reading.leaseRound === 0 && state.options.reads === "lease") {
-    reading.leaseRound = reading.round;
-    reading.leaseRoundStartUs = ctx.intervalStart();
+  const { readState } = state;
+  readState.round++;
+  if (readState.leaseRound === 0 && state.options.reads === "lease") {
+    readState.leaseRound = readState.round;
+    readState.leaseRoundStartUs = ctx.intervalStart();
   }
-  if (reading.waiting.length === 0 || !hasCommittedInTerm(state)) return;
-  for (const read of reading.waiting) if (read.round === 0) read.round = reading.round;
+  if (readState.waiting.length === 0 || !hasCommittedInTerm(state)) return;
+  for (const read of readState.waiting) if (read.round === 0) read.round = readState.round;
 }
 
 /**
@@ -35,15 +35,15 @@ export function hasCommittedInTerm(state: RaftState): boolean {
 
 /** Serves the reads of every confirmed round and extends the lease. Called after a follower replies. */
 export function confirmRounds(state: RaftState, ctx: Context): void {
-  const { reading } = state;
-  if (reading.leaseRound > 0 && isConfirmed(state, reading.leaseRound, ctx)) extendLease(state);
+  const { readState } = state;
+  if (readState.leaseRound > 0 && isConfirmed(state, readState.leaseRound, ctx)) extendLease(state);
   let done = 0;
-  for (const { round, client, request } of reading.waiting) {
+  for (const { round, client, request } of readState.waiting) {
     if (round === 0 || !isConfirmed(state, round, ctx)) break;
     serveRead(state, client, request, ctx);
     done++;
   }
-  if (done > 0) dropFirst(reading.waiting, done);
+  if (done > 0) dropFirst(readState.waiting, done);
 }
 
 function isConfirmed(state: RaftState, round: number, ctx: Context): boolean {
@@ -57,8 +57,8 @@ function isConfirmed(state: RaftState, round: number, ctx: Context): boolean {
  * A follower that has replied withholds its vote for that timeout (thesis §6.4.1). With tick-based timers, the
  * follower's first tick may come immediately, so the lease is one tick shorter.
  */
-function extendLease({ reading, options }: RaftState): void {
+function extendLease({ readState, options }: RaftState): void {
   const { electionTimeoutUs, tickUs = 0, clockDriftBound } = options;
-  reading.leaseEndUs = reading.leaseRoundStartUs + (electionTimeoutUs[0] - tickUs) / clockDriftBound;
-  reading.leaseRound = 0;
+  readState.leaseEndUs = readState.leaseRoundStartUs + (electionTimeoutUs[0] - tickUs) / clockDriftBound;
+  readState.leaseRound = 0;
 }

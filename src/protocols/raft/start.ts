@@ -75,7 +75,7 @@ function createState(options: RaftOptions, durable: Durable, ctx: Context): Raft
     heardLeaderUs: NEVER_US,
     heardTerm: 0,
     progress: [],
-    reading: createReadState(),
+    readState: createReadState(),
     transferTo: NO_NODE,
   };
 }

@@ -52,7 +52,7 @@ export interface RaftState {
    * log is durable.
    */
   progress: Progress[];
-  reading: ReadState;
+  readState: ReadState;
   /** The target of the leadership transfer in progress. */
   transferTo: NodeId;
 }
@@ -97,7 +97,7 @@ export interface ReadState {
    * Whether a leadership transfer was started in this term. The transfer's target may be elected at any later time, so
    * no lease is valid.
    */
-  isLeaseBarred: boolean;
+  isLeaseRevoked: boolean;
 }
 
 export interface PendingRead {

@@ -17,7 +17,7 @@ export function startTransfer(state: RaftState, to: NodeId | undefined, ctx: Con
   if (target === ctx.self || !ctx.peers.includes(target))
     return "the target is not a follower of this leader";
   state.transferTo = target;
-  state.reading.isLeaseBarred = true;
+  state.readState.isLeaseRevoked = true;
   ctx.annotate("transfer", `transfers leadership to ${ctx.nameOf(target)}`, target);
   setTimer(state, "transfer", state.options.electionTimeoutUs[0], ctx);
   sendEntriesTo(state, target, ctx);

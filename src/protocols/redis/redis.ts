@@ -73,11 +73,11 @@ export const redis: Program<RedisState, RedisMessage, RedisOptions> = {
     roles: ["primary", "replica"],
   },
   recovery: {
-    countdowns({ copies, options: { minReplicas, maxLagUs } }, localUs) {
+    countdowns({ connectedReplicas, options: { minReplicas, maxLagUs } }, localUs) {
       // Writes are rejected once fewer than `minReplicas` replicas have reported within `maxLag`, so track the replica
       // with the `minReplicas`-th most recent report.
       const silentUs =
-        copies.map(({ heardUs }) => localUs - heardUs).sort((a, b) => a - b)[minReplicas - 1] ?? 0;
+        connectedReplicas.map(({ heardUs }) => localUs - heardUs).sort((a, b) => a - b)[minReplicas - 1] ?? 0;
       return [{ name: "`maxLag` limit", elapsedUs: silentUs <= maxLagUs ? silentUs : 0 }];
     },
   },
@@ -142,9 +142,9 @@ function onMessage(state: RedisState, from: NodeId, message: RedisMessage, ctx: 
 /** Handles a client request. A replica serves reads from its own data and redirects writes to its primary. */
 function onRequest(state: RedisState, from: NodeId, request: ClientRequest, ctx: Context): void {
   const { session, id, f, key } = request;
-  const refusal = requestErrorOf(request);
-  if (refusal !== undefined) {
-    ctx.respond(from, { session, id, outcome: "fail", error: refusal });
+  const requestError = requestErrorOf(request);
+  if (requestError !== undefined) {
+    ctx.respond(from, { session, id, outcome: "fail", error: requestError });
   } else if (f === "read") {
     ctx.respond(from, { session, id, outcome: "ok", value: readKey(state.data, key) });
   } else if (!isPrimary(state)) {
@@ -162,7 +162,7 @@ function onRequest(state: RedisState, from: NodeId, request: ClientRequest, ctx:
 }
 
 function describe(state: RedisState, names: NodeNames): NodeDescription {
-  const { primary, log, copies, data, epoch } = state;
+  const { primary, log, connectedReplicas, data, epoch } = state;
   const role = isPrimary(state) ? "primary" : "replica";
   return {
     role,
@@ -170,7 +170,7 @@ function describe(state: RedisState, names: NodeNames): NodeDescription {
     rows: [
       ["replica of", isPrimary(state) ? "none: it is the primary" : names(primary)],
       ["writes applied", String(log.length)],
-      ...copies.map(({ node, offset }): [string, string] => [names(node), `has ${offset}`]),
+      ...connectedReplicas.map(({ node, offset }): [string, string] => [names(node), `has ${offset}`]),
       ...keyRows(data),
     ],
   };

@@ -12,7 +12,7 @@ export function write(state: RedisState, request: ClientRequest, result: Outcome
   const { history } = state;
   const from = state.log.length;
   applyWrite(state, request, result);
-  for (const { node } of state.copies)
+  for (const { node } of state.connectedReplicas)
     ctx.send<Commands>(node, { kind: "Commands", history, follows: history, from, commands: [request] });
 }
 
@@ -35,10 +35,10 @@ export function sendSync({ primary, history, log }: RedisState, ctx: Context): v
 export function onSync(state: RedisState, from: NodeId, { history, offset }: Sync, ctx: Context): void {
   if (!isPrimary(state) && !state.isLinked) return;
   recordReplicaOffset(state, from, offset, ctx);
-  const { log, before } = state;
+  const { log, previous } = state;
   const isPartial =
     (history === state.history && offset <= log.length) ||
-    (history === before.history && offset <= before.offset);
+    (history === previous.history && offset <= previous.offset);
   const start = isPartial ? offset : 0;
   if (history === state.history && start === log.length) return;
   ctx.send<Commands>(from, {
@@ -50,10 +50,15 @@ export function onSync(state: RedisState, from: NodeId, { history, offset }: Syn
   });
 }
 
-function recordReplicaOffset({ copies }: RedisState, node: NodeId, offset: number, ctx: Context): void {
-  const known = copies.find((copy) => copy.node === node);
+function recordReplicaOffset(
+  { connectedReplicas }: RedisState,
+  node: NodeId,
+  offset: number,
+  ctx: Context,
+): void {
+  const known = connectedReplicas.find((copy) => copy.node === node);
   const heardUs = ctx.intervalStart();
-  if (known === undefined) copies.push({ node, offset, heardUs });
+  if (known === undefined) connectedReplicas.push({ node, offset, heardUs });
   else Object.assign(known, { offset, heardUs });
 }
 
@@ -62,7 +67,7 @@ function recordReplicaOffset({ copies }: RedisState, node: NodeId, offset: numbe
  * counts until `maxLag`.
  */
 export function onClose(state: RedisState, replica: NodeId): void {
-  state.copies = state.copies.filter(({ node }) => node !== replica);
+  state.connectedReplicas = state.connectedReplicas.filter(({ node }) => node !== replica);
 }
 
 export function onCommands(state: RedisState, from: NodeId, message: Commands, ctx: Context): void {
@@ -75,7 +80,7 @@ export function onCommands(state: RedisState, from: NodeId, message: Commands, c
     return;
   }
   const isNew = history !== state.history || start + commands.length > state.log.length;
-  if (isNew) for (const { node } of state.copies) ctx.send(node, message);
+  if (isNew) for (const { node } of state.connectedReplicas) ctx.send(node, message);
   state.history = history;
   state.isLinked = true;
   const result: Outcome = { outcome: "ok", value: null };
@@ -93,17 +98,19 @@ function discardData(state: RedisState, ctx: Context): void {
     );
   state.log = createAppendList();
   state.data = createKeyValue();
-  state.before = { history: 0, offset: 0 };
+  state.previous = { history: 0, offset: 0 };
 }
 
 /**
  * Returns whether fewer than `minReplicas` replicas have sent an acknowledgment within `maxLag`. Setting either option
  * to 0 disables the check.
  */
-export function hasTooFewReplicas({ copies, options }: RedisState, ctx: Context): boolean {
+export function hasTooFewReplicas({ connectedReplicas, options }: RedisState, ctx: Context): boolean {
   const { minReplicas, maxLagUs } = options;
   if (minReplicas === 0 || maxLagUs === 0) return false;
-  return copies.filter(({ heardUs }) => ctx.localTime() - heardUs <= maxLagUs).length < minReplicas;
+  return (
+    connectedReplicas.filter(({ heardUs }) => ctx.localTime() - heardUs <= maxLagUs).length < minReplicas
+  );
 }
 
 /** Handles a monitor's `ReplicaOf` command. A demoted primary retains its data until it receives the new primary's. */
@@ -113,10 +120,10 @@ export function onReplicaOf(state: RedisState, { primary, epoch }: ReplicaOf, ct
   if (primary === state.primary) return;
   if (!isPrimary(state)) ctx.send<Close>(state.primary, { kind: "Close" });
   state.primary = primary;
-  state.copies = [];
+  state.connectedReplicas = [];
   state.isLinked = false;
   if (isPrimary(state)) {
-    state.before = { history: state.history, offset: state.log.length };
+    state.previous = { history: state.history, offset: state.log.length };
     state.history = randomReplicationId(ctx);
     ctx.annotate("elected", `is promoted to primary, configuration ${epoch}`, epoch);
   } else {

@@ -19,14 +19,14 @@ export interface RedisState {
    * The previous replication ID and the offset at which this node was promoted. They let replicas that still have that
    * ID resynchronize partially.
    */
-  before: { readonly history: number; readonly offset: number };
+  previous: { readonly history: number; readonly offset: number };
   /** All executed writes, in order. The length is the replication offset. */
   log: AppendList<ClientRequest>;
   data: KeyValue;
   /** Whether this replica has received data from its current primary. Only then does it serve replicas of its own. */
   isLinked: boolean;
   /** This node's replicas, in the order in which they connected. */
-  copies: ConnectedReplica[];
+  connectedReplicas: ConnectedReplica[];
 }
 
 /** A primary's view of one replica. */
@@ -45,11 +45,11 @@ export function createRedisState(options: RedisOptions, ctx: Context): RedisStat
     primary,
     epoch: 0,
     history: 0,
-    before: { history: 0, offset: 0 },
+    previous: { history: 0, offset: 0 },
     log: createAppendList(),
     data: createKeyValue(),
     isLinked: false,
-    copies: [],
+    connectedReplicas: [],
   };
 }
 

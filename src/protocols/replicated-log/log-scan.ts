@@ -5,22 +5,27 @@
 export interface LogScan {
   /** For each node, the number of entries checked and the log's truncation count at that time. */
   readonly length: number[];
-  readonly cuts: number[];
+  readonly truncations: number[];
 }
 
 /** A log that records its number of truncations and the first index removed by the latest one. */
 export interface TruncatableLog {
-  readonly cuts: number;
-  readonly cutFrom: number;
+  readonly truncations: number;
+  readonly truncatedFrom: number;
 }
 
 export function createLogScan(nodes: number): LogScan {
-  return { length: new Array<number>(nodes).fill(0), cuts: new Array<number>(nodes).fill(0) };
+  return { length: new Array<number>(nodes).fill(0), truncations: new Array<number>(nodes).fill(0) };
 }
 
 /** Returns whether the log is unchanged since the last scan. `length` is its last index. */
-export function isScanned(scan: LogScan, { cuts }: TruncatableLog, length: number, node: number): boolean {
-  return scan.length[node] === length && scan.cuts[node] === cuts;
+export function isScanned(
+  scan: LogScan,
+  { truncations }: TruncatableLog,
+  length: number,
+  node: number,
+): boolean {
+  return scan.length[node] === length && scan.truncations[node] === truncations;
 }
 
 /**
@@ -29,14 +34,16 @@ export function isScanned(scan: LogScan, { cuts }: TruncatableLog, length: numbe
  */
 export function beginScan(scan: LogScan, log: TruncatableLog, length: number, node: number): number {
   const checked =
-    scan.cuts[node] === log.cuts ? scan.length[node]! : Math.min(scan.length[node]!, log.cutFrom - 1);
+    scan.truncations[node] === log.truncations
+      ? scan.length[node]!
+      : Math.min(scan.length[node]!, log.truncatedFrom - 1);
   scan.length[node] = length;
-  scan.cuts[node] = log.cuts;
+  scan.truncations[node] = log.truncations;
   return checked + 1;
 }
 
 /** Resets a node's scan after its log has been reloaded from disk. */
 export function resetScan(scan: LogScan, node: number): void {
   scan.length[node] = 0;
-  scan.cuts[node] = 0;
+  scan.truncations[node] = 0;
 }

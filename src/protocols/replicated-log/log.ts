@@ -41,10 +41,10 @@ export interface DurableLog extends SyncQueue {
   durable: number;
   /** The value of `durable` once the fsync in flight completes. */
   syncing: number;
-  held: DeferredMessage[];
+  outbox: DeferredMessage[];
   /** The number of truncations so far, and the first index removed by the latest one. */
-  cuts: number;
-  cutFrom: number;
+  truncations: number;
+  truncatedFrom: number;
 }
 
 interface DeferredMessage {
@@ -66,9 +66,9 @@ export function createLog(disk?: Durable): DurableLog {
     issued: 0,
     completed: 0,
     isDirty: false,
-    held: [],
-    cuts: 0,
-    cutFrom: 0,
+    outbox: [],
+    truncations: 0,
+    truncatedFrom: 0,
   };
 }
 
@@ -108,15 +108,15 @@ export function append(log: DurableLog, entry: Entry, ctx: Context): void {
 }
 
 /** Removes the entry at `index` and all that follow it. */
-export function cutFrom(log: DurableLog, index: number, ctx: Context): void {
+export function truncateFrom(log: DurableLog, index: number, ctx: Context): void {
   truncate(log.entries, index - 1);
   ctx.disk.truncate(FILE, index - 1);
   log.durable = Math.min(log.durable, index - 1);
   log.syncing = Math.min(log.syncing, index - 1);
   log.isDirty = true;
-  log.held = [];
-  log.cuts++;
-  log.cutFrom = index;
+  log.outbox = [];
+  log.truncations++;
+  log.truncatedFrom = index;
 }
 
 /** Writes a disk cell that the log's next fsync covers. */
@@ -131,7 +131,7 @@ export function writeCell(log: DurableLog, cell: string, value: unknown, ctx: Co
 export function sendDurably<M extends Message>(log: DurableLog, to: NodeId, message: M, ctx: Context): void {
   const sync = coveringSync(log);
   if (sync <= log.completed) ctx.send(to, message);
-  else log.held.push({ sync, to, message });
+  else log.outbox.push({ sync, to, message });
 }
 
 /** Starts an fsync if there are new writes. If one is already in flight, the next fsync covers them. */
@@ -143,9 +143,9 @@ export function flush(log: DurableLog, ctx: Context): void {
 export function onFlushed(log: DurableLog, sync: number, ctx: Context): void {
   log.completed = sync;
   log.durable = Math.max(log.durable, log.syncing);
-  if (log.held.length > 0) {
-    const ready = log.held.filter((held) => held.sync <= sync);
-    log.held = log.held.filter((held) => held.sync > sync);
+  if (log.outbox.length > 0) {
+    const ready = log.outbox.filter((deferred) => deferred.sync <= sync);
+    log.outbox = log.outbox.filter((deferred) => deferred.sync > sync);
     for (const { to, message } of ready) ctx.send(to, message);
   }
   flush(log, ctx);

@@ -3,7 +3,7 @@ import type { Context } from "../../runtime/index.ts";
 import { createSessionStore, executeOnce, type SessionStore } from "../state-machines/sessions.ts";
 import {
   append,
-  cutFrom,
+  truncateFrom,
   entriesFrom,
   entryAt,
   epochAt,
@@ -31,7 +31,7 @@ export interface ReplicationProgress {
   /** The next index to send. */
   next: number;
   /** The round in which the sender last moved `next` back after a rejection. Rejections of earlier rounds are stale. */
-  backRound: number;
+  rewindRound: number;
 }
 
 const MAX_BATCH_ENTRIES = 64;
@@ -61,10 +61,10 @@ export function rewindProgress(
   index: number,
   nextRound: number,
 ): boolean {
-  if (round < progress.backRound) return false;
+  if (round < progress.rewindRound) return false;
   progress.match = Math.min(progress.match, index - 1);
   progress.next = index;
-  progress.backRound = nextRound;
+  progress.rewindRound = nextRound;
   return true;
 }
 
@@ -88,17 +88,17 @@ export function resendIndexOf(log: DurableLog, { prevIndex }: Batch): number {
 export function store(
   log: DurableLog,
   { prevIndex, entries }: Batch,
-  onCut: (index: number) => void,
+  onTruncate: (index: number) => void,
   ctx: Context,
 ): void {
   for (let offset = 0; offset < entries.length; offset++) {
     const entry = entries[offset]!;
     const index = prevIndex + 1 + offset;
-    const held = epochAt(log, index);
-    if (held === entry.epoch) continue;
-    if (held >= 0) {
-      onCut(index);
-      cutFrom(log, index, ctx);
+    const existingEpoch = epochAt(log, index);
+    if (existingEpoch === entry.epoch) continue;
+    if (existingEpoch >= 0) {
+      onTruncate(index);
+      truncateFrom(log, index, ctx);
     }
     append(log, entry, ctx);
   }

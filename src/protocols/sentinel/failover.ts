@@ -29,13 +29,13 @@ export function manageFailover(state: SentinelState, ctx: Context): void {
   if (
     isDown &&
     state.failover === undefined &&
-    nowUs >= state.waitsUntilUs &&
+    nowUs >= state.nextFailoverUs &&
     isObjectivelyDown(state, nowUs)
   ) {
     state.epoch++;
     state.observed.hasFailover = true;
     state.failover = { step: "ask", epoch: state.epoch, startedUs: nowUs, replica: NO_NODE };
-    state.waitsUntilUs = nowUs + 2 * state.options.failoverTimeoutUs;
+    state.nextFailoverUs = nowUs + 2 * state.options.failoverTimeoutUs;
     const primary = ctx.nameOf(state.primary);
     ctx.annotate("odown", `${quorumOf(state)} sentinels agree that ${primary} is down`, state.epoch);
     querySentinels(state, true, ctx);
@@ -56,8 +56,8 @@ function isObjectivelyDown(state: SentinelState, nowUs: number): boolean {
 function querySentinels({ others, primary, epoch }: SentinelState, wantsVote: boolean, ctx: Context): void {
   const nowUs = ctx.localTime();
   for (const other of others) {
-    if (!wantsVote && nowUs - other.askedUs < QUERY_INTERVAL_US) continue;
-    other.askedUs = nowUs;
+    if (!wantsVote && nowUs - other.queriedUs < QUERY_INTERVAL_US) continue;
+    other.queriedUs = nowUs;
     ctx.send<AskDown>(other.node, { kind: "AskDown", primary, epoch, wantsVote });
   }
 }
@@ -83,7 +83,7 @@ function vote(state: SentinelState, candidate: NodeId, epoch: number, ctx: Conte
   ctx.annotate("voted", `votes for ${ctx.nameOf(candidate)}`, epoch);
   if (candidate === state.self) return;
   const desyncUs = Math.floor(ctx.random() * DESYNC_US);
-  state.waitsUntilUs = ctx.localTime() + desyncUs + 2 * state.options.failoverTimeoutUs;
+  state.nextFailoverUs = ctx.localTime() + desyncUs + 2 * state.options.failoverTimeoutUs;
 }
 
 export function onAskDownReply(
@@ -174,7 +174,7 @@ export function adopt(state: SentinelState, primary: NodeId, configuration: numb
   state.configuration = configuration;
   state.failover = undefined;
   // As in `sentinelResetMaster`: a failure of the new primary is handled without delay.
-  state.waitsUntilUs = 0;
+  state.nextFailoverUs = 0;
   for (const other of state.others) other.isDown = false;
   for (const one of state.watched) {
     one.primary = primary;

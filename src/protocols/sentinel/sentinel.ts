@@ -44,7 +44,7 @@ export const sentinel: Program<SentinelState, SentinelMessage, SentinelOptions> 
       const { pendingSinceUs = -1, isDown = false } = watchedNode(state, state.primary) ?? {};
       const elapsedUs = pendingSinceUs < 0 ? 0 : localUs - pendingSinceUs;
       if (!isDown) return [{ name: "`downAfter` timeout", elapsedUs }];
-      return localUs < state.waitsUntilUs ? [{ name: "next failover attempt", elapsedUs }] : [];
+      return localUs < state.nextFailoverUs ? [{ name: "next failover attempt", elapsedUs }] : [];
     },
   },
   display: {

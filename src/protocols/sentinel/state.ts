@@ -19,7 +19,7 @@ export interface SentinelState {
   vote: { node: NodeId; epoch: number };
   helloUs: number;
   /** The earliest time at which this sentinel may start a failover. */
-  waitsUntilUs: number;
+  nextFailoverUs: number;
   failover: Failover | undefined;
   /** Clients to notify when the primary changes, in subscription order. */
   readonly subscribers: NodeId[];
@@ -33,7 +33,7 @@ export interface MonitoredNode {
   pendingSinceUs: number;
   heardUs: number;
   isDown: boolean;
-  askedUs: number;
+  queriedUs: number;
   /** Arrival time of the last `InfoReply`, or −1 before the first. */
   reportedUs: number;
   /** The primary that the node last reported, which is the node itself if it is a primary. */
@@ -46,7 +46,7 @@ export interface MonitoredNode {
 /** The last reply from another sentinel. */
 export interface PeerSentinel {
   readonly node: NodeId;
-  askedUs: number;
+  queriedUs: number;
   answeredUs: number;
   isDown: boolean;
   vote: NodeId;
@@ -76,7 +76,7 @@ export function createSentinelState(options: SentinelOptions, ctx: Context): Sen
       pendingSinceUs: -1,
       heardUs: nowUs,
       isDown: false,
-      askedUs: -Infinity,
+      queriedUs: -Infinity,
       reportedUs: -1,
       primary: nodes[0]!,
       roleSinceUs: nowUs,
@@ -84,7 +84,7 @@ export function createSentinelState(options: SentinelOptions, ctx: Context): Sen
     })),
     others: ctx.peers.map((node) => ({
       node,
-      askedUs: -Infinity,
+      queriedUs: -Infinity,
       answeredUs: -Infinity,
       isDown: false,
       vote: NO_NODE,
@@ -95,7 +95,7 @@ export function createSentinelState(options: SentinelOptions, ctx: Context): Sen
     epoch: 0,
     vote: { node: NO_NODE, epoch: 0 },
     helloUs: nowUs,
-    waitsUntilUs: 0,
+    nextFailoverUs: 0,
     failover: undefined,
     subscribers: [],
   };

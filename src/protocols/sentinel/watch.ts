@@ -36,8 +36,8 @@ function queryRole(state: SentinelState, instance: MonitoredNode, nowUs: number,
   const isUrgent = instance.node !== state.primary && (state.failover !== undefined || isPrimaryDown(state));
   const periodUs = isUrgent ? FAILOVER_INFO_US : INFO_US;
   const isDue = instance.reportedUs < 0 || nowUs - instance.reportedUs > periodUs;
-  if (!isDue || nowUs - instance.askedUs <= PING_US / 2) return;
-  instance.askedUs = nowUs;
+  if (!isDue || nowUs - instance.queriedUs <= PING_US / 2) return;
+  instance.queriedUs = nowUs;
   ctx.send<Info>(instance.node, { kind: "Info" });
 }
 

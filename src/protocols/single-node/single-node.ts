@@ -229,11 +229,15 @@ function start(log: DurableLog, options: SingleNodeOptions, ctx: Context, disk?:
 /** Plans the log replay after a restart. It takes `replayTime` for each command since the latest snapshot. */
 function planReplay(
   log: DurableLog,
-  { replayTime: eachUs = 0, snapshotEvery = Infinity }: SingleNodeOptions,
+  { replayTime: perCommandUs = 0, snapshotEvery = Infinity }: SingleNodeOptions,
   ctx: Context,
 ): NonNullable<SingleNodeState["replaying"]> {
-  const left = snapshotEvery === Infinity ? log.durable : log.durable % snapshotEvery;
-  return { untilUs: ctx.workTime() + left * eachUs, durationUs: left * eachUs, ignoredUntilUs: 0 };
+  const commandCount = snapshotEvery === Infinity ? log.durable : log.durable % snapshotEvery;
+  return {
+    untilUs: ctx.workTime() + commandCount * perCommandUs,
+    durationUs: commandCount * perCommandUs,
+    ignoredUntilUs: 0,
+  };
 }
 
 function isReplaying({ replaying }: SingleNodeState, ctx: Context): boolean {
@@ -251,9 +255,9 @@ function onPublishResult(
 
 function onRequest(state: SingleNodeState, from: NodeId, request: ClientRequest, ctx: Context): void {
   const { session, id, key } = request;
-  const refusal = requestErrorOf(request);
-  if (refusal !== undefined) {
-    ctx.respond(from, { session, id, outcome: "fail", error: refusal });
+  const requestError = requestErrorOf(request);
+  if (requestError !== undefined) {
+    ctx.respond(from, { session, id, outcome: "fail", error: requestError });
   } else if (state.self !== state.server) {
     ctx.respond(from, { session, id, outcome: "redirect", leader: state.server });
   } else if (request.f === "read") {
@@ -308,10 +312,10 @@ function applyDurable(state: SingleNodeState, ctx: Context): void {
   const { publisher } = state;
   if (publisher !== undefined && publisher.pollIntervalUs === undefined)
     publishNext(publisher, log, state.applied, ctx);
-  const folded = log.entries.fold?.count ?? 0;
+  const compacted = log.entries.fold?.count ?? 0;
   // A publisher still needs the unpublished entries.
-  const isFoldable = !ctx.recordsHistory && publisher === undefined;
-  if (isFoldable && state.applied >= folded + COMPACT_EVERY)
+  const canCompact = !ctx.recordsHistory && publisher === undefined;
+  if (canCompact && state.applied >= compacted + COMPACT_EVERY)
     compactLog(log, state.applied, clone(machine), ctx);
 }
 

@@ -52,12 +52,12 @@ function begin(
 ): void {
   const transaction: CoordinatedTransaction = {
     id: nextId(state, ctx.localTime()),
-    number: ++state.numbers,
+    number: ++state.lastNumber,
     client,
     request,
     steps,
     results: [],
-    seen: new Map(),
+    readValues: new Map(),
     writes: new Map(),
     touched: [],
     phase: "executing",
@@ -88,11 +88,11 @@ function execute(state: SpannerState, transaction: CoordinatedTransaction, ctx: 
  * the list and writes a longer one.
  */
 function resultOf(
-  { seen, writes }: CoordinatedTransaction,
+  { readValues, writes }: CoordinatedTransaction,
   [f, name, value]: MicroOperation,
 ): MicroOperation | undefined {
   const key = toKeyString(name);
-  const known = writes.get(key) ?? seen.get(key);
+  const known = writes.get(key) ?? readValues.get(key);
   if (f === "w") writes.set(key, value);
   else if (known === undefined) return undefined;
   else if (f === "r") return ["r", name, known];
@@ -128,7 +128,7 @@ export function onLockReply(
   if (transaction === undefined) {
     sendMessage(state, from, { kind: "Abort", id }, ctx);
   } else if (transaction.phase === "executing" && transaction.results.length === step) {
-    transaction.seen.set(key, value);
+    transaction.readValues.set(key, value);
     execute(state, transaction, ctx);
   }
 }

@@ -32,7 +32,7 @@ export function describe(state: SpannerState, names: NodeNames): NodeDescription
       ["promised to readers", String(shard.promised)],
       ["coordinated", `${state.commits} committed, ${state.aborts} aborted`],
       ...coordinatedRows(state, names),
-      ...partRows(state, names),
+      ...participationRows(state, names),
       ...lockRows(state, names),
       ...take(shard.versions, MAX_ROWS).map(([key, list]): Row => [`key ${key}`, describeVersions(list)]),
     ],
@@ -46,8 +46,8 @@ function coordinatedRows(state: SpannerState, names: NodeNames): Row[] {
   });
 }
 
-function partRows(state: SpannerState, names: NodeNames): Row[] {
-  return take(state.shard.parts.values(), MAX_ROWS).map(({ id, phase, writes, timestamp }): Row => {
+function participationRows(state: SpannerState, names: NodeNames): Row[] {
+  return take(state.shard.participations.values(), MAX_ROWS).map(({ id, phase, writes, timestamp }): Row => {
     const at = timestamp === 0 ? "" : ` at ${timestamp}`;
     return [`${formatId(state, id, names)} here`, [`${phase}${at}`, ...writes.map(formatWrite)].join(", ")];
   });

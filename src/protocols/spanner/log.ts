@@ -19,7 +19,7 @@ export type LogState = SyncedSteps<DeferredStep>;
 
 /** A step to run once a record is durable. */
 export interface DeferredStep {
-  readonly what: "prepared" | "applied" | "decided" | "aborted";
+  readonly kind: "prepared" | "applied" | "decided" | "aborted";
   readonly id: number;
 }
 
@@ -62,10 +62,10 @@ export function append(log: LogState, record: LogRecord, due: DeferredStep | und
 /** Returns whether the given step is still waiting for its record to become durable. */
 export function isStepPending(
   { unsynced, syncing }: LogState,
-  what: DeferredStep["what"],
+  what: DeferredStep["kind"],
   id: number,
 ): boolean {
-  const matches = (due: DeferredStep): boolean => due.id === id && due.what === what;
+  const matches = (due: DeferredStep): boolean => due.id === id && due.kind === what;
   return unsynced.some(matches) || syncing.some(matches);
 }
 

@@ -18,8 +18,8 @@ export function coordinatorOf({ replicas }: SpannerState, id: number): NodeId {
  * while the node runs.
  */
 export function nextId(state: SpannerState, localUs: number): number {
-  state.lastBase = Math.max(state.lastBase + 1, localUs);
-  return state.lastBase * state.replicas.length + state.index;
+  state.lastIdTime = Math.max(state.lastIdTime + 1, localUs);
+  return state.lastIdTime * state.replicas.length + state.index;
 }
 
 /** Groups keys by shard, with shards in order of first appearance. */

@@ -20,7 +20,7 @@ export function beginReadOnly(
   steps: readonly MicroOperation[],
   ctx: Context,
 ): void {
-  const number = ++state.numbers;
+  const number = ++state.lastNumber;
   const shards = groupByShard(
     state,
     steps.map(([, key]) => toKeyString(key)),

@@ -12,7 +12,7 @@ import { sendMessage } from "./send.ts";
 export function onLock(state: SpannerState, { id, key, mode, step }: Lock, ctx: Context): void {
   const part = getOrCreateParticipation(state, id, ctx);
   if (part.phase !== "locking") return;
-  part.wanted = { key, mode, step };
+  part.pendingLock = { key, mode, step };
   const { granted, wounded } = acquire(state.shard.locks, key, id, mode);
   if (granted) onGranted(state, part, ctx);
   else wound(state, wounded, ctx);
@@ -22,17 +22,17 @@ export function onLock(state: SpannerState, { id, key, mode, step }: Lock, ctx: 
  * Returns the shard's record of a transaction, creating it if needed. A new transaction must prepare within `timeout`.
  */
 export function getOrCreateParticipation(state: SpannerState, id: number, ctx: Context): Participation {
-  const known = state.shard.parts.get(id);
+  const known = state.shard.participations.get(id);
   if (known !== undefined) return known;
   const part = createParticipation(state, id);
-  state.shard.parts.set(id, part);
+  state.shard.participations.set(id, part);
   ctx.setTimer("lease", state.options.timeoutUs, part.number);
   return part;
 }
 
 export function createParticipation(state: SpannerState, id: number): Participation {
-  const number = ++state.numbers;
-  return { id, number, phase: "locking", wanted: undefined, reads: [], writes: [], timestamp: 0 };
+  const number = ++state.lastNumber;
+  return { id, number, phase: "locking", pendingLock: undefined, reads: [], writes: [], timestamp: 0 };
 }
 
 /**
@@ -43,7 +43,7 @@ export function createParticipation(state: SpannerState, id: number): Participat
  */
 function wound(state: SpannerState, ids: readonly number[], ctx: Context): void {
   for (const id of ids) {
-    const part = state.shard.parts.get(id);
+    const part = state.shard.participations.get(id);
     if (part !== undefined) requestAbort(state, part, "an older transaction is in its way", ctx);
   }
 }
@@ -58,7 +58,7 @@ export function requestAbort(state: SpannerState, part: Participation, why: stri
 /** Removes a transaction from the shard and resumes those that were waiting for its locks or its outcome. */
 export function drop(state: SpannerState, { id, number }: Participation, ctx: Context): void {
   const { shard } = state;
-  shard.parts.delete(id);
+  shard.participations.delete(id);
   ctx.cancelTimer("lease", number);
   ctx.cancelTimer("inquiry", number);
   resume(state, release(shard.locks, id), ctx);
@@ -67,20 +67,20 @@ export function drop(state: SpannerState, { id, number }: Participation, ctx: Co
 
 function resume(state: SpannerState, grants: readonly Grant[], ctx: Context): void {
   for (const { owner } of grants) {
-    const part = state.shard.parts.get(owner);
+    const part = state.shard.participations.get(owner);
     if (part !== undefined) onGranted(state, part, ctx);
   }
 }
 
 function onGranted(state: SpannerState, part: Participation, ctx: Context): void {
-  const { id, wanted, phase } = part;
+  const { id, pendingLock, phase } = part;
   if (phase === "preparing") {
     continuePrepare(state, part, ctx);
     return;
   }
-  if (wanted === undefined) return;
-  part.wanted = undefined;
-  const { key, step } = wanted;
+  if (pendingLock === undefined) return;
+  part.pendingLock = undefined;
+  const { key, step } = pendingLock;
   const value = committedValue(state.shard.versions, key);
   sendMessage(state, coordinatorOf(state, id), { kind: "LockReply", id, step, key, value }, ctx);
 }
@@ -101,11 +101,11 @@ export function continuePrepare(state: SpannerState, part: Participation, ctx: C
   part.timestamp = Math.max(shard.lastTimestamp, shard.promised) + 1;
   shard.lastTimestamp = part.timestamp;
   ctx.cancelTimer("lease", number);
-  append(log, { do: "prepare", id, reads, writes, timestamp: part.timestamp }, { what: "prepared", id }, ctx);
+  append(log, { do: "prepare", id, reads, writes, timestamp: part.timestamp }, { kind: "prepared", id }, ctx);
 }
 
 /** Returns the transaction whose timers have this key. */
 export function findParticipation({ shard }: SpannerState, number: number): Participation | undefined {
-  for (const part of shard.parts.values()) if (part.number === number) return part;
+  for (const part of shard.participations.values()) if (part.number === number) return part;
   return undefined;
 }

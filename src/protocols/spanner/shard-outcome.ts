@@ -18,7 +18,7 @@ const RETENTION_US = 10_000_000;
  */
 export function onCommit(state: SpannerState, from: NodeId, { id, timestamp }: Commit, ctx: Context): void {
   const { shard, log } = state;
-  const part = shard.parts.get(id);
+  const part = shard.participations.get(id);
   if (part?.phase !== "prepared") {
     if (part !== undefined) drop(state, part, ctx);
     if (isStepPending(log, "applied", id)) return;
@@ -26,7 +26,7 @@ export function onCommit(state: SpannerState, from: NodeId, { id, timestamp }: C
     return;
   }
   shard.newest = { id, timestamp, keys: apply(shard, part.writes, timestamp) };
-  append(log, { do: "apply", id, timestamp }, { what: "applied", id }, ctx);
+  append(log, { do: "apply", id, timestamp }, { kind: "applied", id }, ctx);
   drop(state, part, ctx);
 }
 
@@ -42,7 +42,7 @@ export function apply(shard: Shard, writes: readonly Write[], timestamp: number)
 }
 
 export function onAbort(state: SpannerState, { id }: Abort, ctx: Context): void {
-  const part = state.shard.parts.get(id);
+  const part = state.shard.participations.get(id);
   if (part === undefined) return;
   if (part.timestamp > 0) append(state.log, { do: "drop", id }, undefined, ctx);
   drop(state, part, ctx);

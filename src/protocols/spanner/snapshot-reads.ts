@@ -40,7 +40,7 @@ export function serveReads(state: SpannerState, ctx: Context): void {
  * (§4.2.4).
  */
 function isBlocked(state: SpannerState, { timestamp, keys }: BlockedRead): boolean {
-  for (const part of state.shard.parts.values()) {
+  for (const part of state.shard.participations.values()) {
     const isPrepared = part.timestamp > 0 && part.timestamp <= timestamp;
     if (isPrepared && part.writes.some(([key]) => keys.includes(key)))
       return !triggersBug(state, "read-past-prepared");

@@ -230,11 +230,11 @@ function onMessage(state: SpannerState, from: NodeId, message: AnyMessage, ctx: 
 }
 
 /** Continues a transaction after one of its log records has become durable. */
-function onDurable(state: SpannerState, { what, id }: DeferredStep, ctx: Context): void {
-  const part = state.shard.parts.get(id);
+function onDurable(state: SpannerState, { kind, id }: DeferredStep, ctx: Context): void {
+  const part = state.shard.participations.get(id);
   const transaction = state.coordinated.get(id);
-  if (what === "prepared" && part?.phase === "logging") onPrepareDurable(state, part, ctx);
-  else if (what === "applied") sendMessage(state, coordinatorOf(state, id), { kind: "Committed", id }, ctx);
-  else if (what === "decided" && transaction !== undefined) awaitCommitTimestamp(state, transaction, ctx);
-  else if (what === "aborted" && transaction !== undefined) onAbortDurable(state, transaction, ctx);
+  if (kind === "prepared" && part?.phase === "logging") onPrepareDurable(state, part, ctx);
+  else if (kind === "applied") sendMessage(state, coordinatorOf(state, id), { kind: "Committed", id }, ctx);
+  else if (kind === "decided" && transaction !== undefined) awaitCommitTimestamp(state, transaction, ctx);
+  else if (kind === "aborted" && transaction !== undefined) onAbortDurable(state, transaction, ctx);
 }

@@ -23,7 +23,7 @@ export function start(options: SpannerOptions, ctx: Context): SpannerState {
     shard: {
       versions: new PersistentMap(),
       locks: createLockTable(),
-      parts: new Map(),
+      participations: new Map(),
       lastTimestamp: 0,
       promised: 0,
       blocked: [],
@@ -32,8 +32,8 @@ export function start(options: SpannerOptions, ctx: Context): SpannerState {
     coordinated: new Map(),
     readers: new Map(),
     ended: new PersistentMap(),
-    lastBase: Number.MIN_SAFE_INTEGER,
-    numbers: 0,
+    lastIdTime: Number.MIN_SAFE_INTEGER,
+    lastNumber: 0,
     log: { unsynced: [], syncing: [] },
     inbox: [],
     commits: 0,
@@ -50,7 +50,7 @@ export function restart(durable: Durable, ctx: Context, options: SpannerOptions)
   const log = durable.files[LOG_FILE];
   for (const record of log === undefined ? [] : (valuesOf(log) as LogRecord[])) replay(state, record);
   restoreReadPromise(state, ctx);
-  for (const part of state.shard.parts.values()) {
+  for (const part of state.shard.participations.values()) {
     for (const key of part.reads) acquire(state.shard.locks, key, part.id, "shared");
     for (const [key] of part.writes) acquire(state.shard.locks, key, part.id, "exclusive");
     sendPrepared(state, part, ctx);
@@ -76,17 +76,20 @@ function replay(state: SpannerState, record: LogRecord): void {
       if (triggersBug(state, "forget-prepared")) return;
       const { reads, writes, timestamp } = record;
       const part = createParticipation(state, record.id);
-      shard.parts.set(record.id, Object.assign(part, { phase: "prepared", reads, writes, timestamp }));
+      shard.participations.set(
+        record.id,
+        Object.assign(part, { phase: "prepared", reads, writes, timestamp }),
+      );
       recordId(state, record.id);
       shard.lastTimestamp = Math.max(shard.lastTimestamp, timestamp);
       return;
     }
     case "apply":
-      apply(shard, shard.parts.get(record.id)?.writes ?? [], record.timestamp);
-      shard.parts.delete(record.id);
+      apply(shard, shard.participations.get(record.id)?.writes ?? [], record.timestamp);
+      shard.participations.delete(record.id);
       return;
     case "drop":
-      shard.parts.delete(record.id);
+      shard.participations.delete(record.id);
       return;
     case "decide":
       state.coordinated.set(record.id, decidedOf(state, record));
@@ -107,12 +110,12 @@ function decidedOf(
   const { id, timestamp, shards, client, request, results } = record;
   return {
     id,
-    number: ++state.numbers,
+    number: ++state.lastNumber,
     client,
     request,
     steps: stepsOf(request) ?? [],
     results: [...results],
-    seen: new Map(),
+    readValues: new Map(),
     writes: new Map(),
     touched: [...shards],
     phase: "waiting",
@@ -128,5 +131,5 @@ function replayFinish(state: SpannerState, id: number): void {
 
 /** Records a recovered transaction ID, so that new IDs keep increasing even if the clock was stepped back. */
 function recordId(state: SpannerState, id: number): void {
-  state.lastBase = Math.max(state.lastBase, Math.floor(id / state.replicas.length));
+  state.lastIdTime = Math.max(state.lastIdTime, Math.floor(id / state.replicas.length));
 }

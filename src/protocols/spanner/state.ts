@@ -25,8 +25,8 @@ export interface SpannerState {
    * `lastIdTime` is the clock component of the last transaction ID. `lastNumber` is the counter that numbers
    * transactions on this node, for use as timer keys.
    */
-  lastBase: number;
-  numbers: number;
+  lastIdTime: number;
+  lastNumber: number;
   readonly log: LogState;
   /** Messages from this node to itself. Empty between events. */
   inbox: SpannerMessage[];
@@ -39,7 +39,7 @@ export interface Shard {
   readonly versions: Versions;
   readonly locks: LockTable;
   /** Transactions that hold or are waiting for locks on this shard, by ID. */
-  readonly parts: Map<number, Participation>;
+  readonly participations: Map<number, Participation>;
   /** The highest timestamp that this shard has assigned or seen. The next one must be higher (§4.2.1). */
   lastTimestamp: number;
   /** The highest read timestamp. No new transaction may prepare at or below it (§4.1.3, §4.2.4). */
@@ -55,7 +55,7 @@ export interface Participation {
   readonly number: number;
   phase: "locking" | "preparing" | "logging" | "prepared";
   /** The lock that the transaction is waiting for in the `locking` phase. */
-  wanted: { readonly key: string; readonly mode: LockMode; readonly step: number } | undefined;
+  pendingLock: { readonly key: string; readonly mode: LockMode; readonly step: number } | undefined;
   reads: readonly string[];
   writes: readonly Write[];
   /** The prepare timestamp, set from the `logging` phase on. */
@@ -87,7 +87,7 @@ export interface CoordinatedTransaction {
   readonly steps: readonly MicroOperation[];
   readonly results: MicroOperation[];
   /** Values read under locks, and writes buffered until commit, by key. */
-  readonly seen: Map<string, Value>;
+  readonly readValues: Map<string, Value>;
   readonly writes: Map<string, Value>;
   /** Shards that the transaction has contacted. */
   readonly touched: NodeId[];

@@ -17,15 +17,15 @@ export function timeAt({ options }: SpannerState, ctx: Context): TrueTime {
  * are still held.
  */
 export function prepare(state: SpannerState, transaction: CoordinatedTransaction, ctx: Context): void {
-  const { id, seen, writes, touched } = transaction;
-  const shards = groupByShard(state, [...seen.keys(), ...writes.keys()]);
+  const { id, readValues, writes, touched } = transaction;
+  const shards = groupByShard(state, [...readValues.keys(), ...writes.keys()]);
   transaction.phase = "preparing";
   transaction.missing = Array.from(shards.keys());
   // The timestamp must exceed `TT.now().latest` at the start of the commit (§4.2.1).
   transaction.timestamp = timeAt(state, ctx).latest + 1;
   for (const [shard, keys] of shards) {
     if (!touched.includes(shard)) touched.push(shard);
-    const reads = keys.filter((key) => seen.has(key));
+    const reads = keys.filter((key) => readValues.has(key));
     const written = keys.filter((key) => writes.has(key)).map((key) => [key, writes.get(key)!] as const);
     sendMessage(state, shard, { kind: "Prepare", id, reads, writes: written }, ctx);
   }
@@ -58,7 +58,7 @@ function decide(state: SpannerState, transaction: CoordinatedTransaction, ctx: C
   append(
     state.log,
     { do: "decide", id, timestamp, shards: touched, client, request, results: results.slice() },
-    { what: "decided", id },
+    { kind: "decided", id },
     ctx,
   );
 }
@@ -90,9 +90,9 @@ export function awaitCommitTimestamp(
  */
 function finish(state: SpannerState, transaction: CoordinatedTransaction, ctx: Context): void {
   const { timestamp, client, touched } = transaction;
-  const ending = committedOutcomeOf(transaction);
-  recordOutcome(state.ended, ending);
-  respond(ending, client, ctx);
+  const outcome = committedOutcomeOf(transaction);
+  recordOutcome(state.ended, outcome);
+  respond(outcome, client, ctx);
   state.commits++;
   if (ctx.traced) ctx.annotate("commit", `commits at ${timestamp}`, timestamp);
   transaction.phase = "finishing";
@@ -139,7 +139,7 @@ export function abort(
   ctx.annotate("abort", `aborts: ${why}`);
   for (const shard of touched) sendMessage(state, shard, { kind: "Abort", id }, ctx);
   const { session } = request;
-  append(state.log, { do: "abort", session, request: request.id }, { what: "aborted", id }, ctx);
+  append(state.log, { do: "abort", session, request: request.id }, { kind: "aborted", id }, ctx);
 }
 
 export function onAbortDurable(
@@ -147,9 +147,9 @@ export function onAbortDurable(
   { id, request, client }: CoordinatedTransaction,
   ctx: Context,
 ): void {
-  const ending = { session: request.session, id: request.id };
-  recordOutcome(state.ended, ending);
-  respond(ending, client, ctx);
+  const outcome = { session: request.session, id: request.id };
+  recordOutcome(state.ended, outcome);
+  respond(outcome, client, ctx);
   state.coordinated.delete(id);
 }
 

@@ -108,10 +108,10 @@ function respondToClient(
   ctx: Context,
 ): void {
   const { session, id } = request;
-  const ending: RequestOutcome =
+  const outcome: RequestOutcome =
     status === "aborting" ? { session, id } : { session, id, value: toClientResult(request, results) };
-  recordOutcome(state.ended, ending);
-  respond(ending, client, ctx);
+  recordOutcome(state.ended, outcome);
+  respond(outcome, client, ctx);
 }
 
 function removeTransaction(state: TransactionalState, { number }: Transaction): readonly Grant[] {

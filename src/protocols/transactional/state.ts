@@ -20,7 +20,7 @@ export interface TransactionalState extends SyncedSteps<number> {
    * The number of transactions begun since the node started, which is also the number of the latest one. Smaller
    * numbers are older.
    */
-  begun: number;
+  started: number;
   /** Unfinished transactions, by number, oldest first. */
   readonly active: Map<number, Transaction>;
   /** The outcome of each session's latest finished request. */

@@ -59,8 +59,8 @@ function describe(state: TransactionalState): NodeDescription {
 
 function transactionRow({ number, results, steps, snapshot, status }: Transaction): Row {
   const done = results.length === 0 ? "begins" : formatTransactionSteps(results, true);
-  const where = status === "running" ? `${results.length} of ${steps.length}` : status;
-  return [`T${number}`, `${done}; ${where}, from snapshot ${snapshot}`];
+  const progress = status === "running" ? `${results.length} of ${steps.length}` : status;
+  return [`T${number}`, `${done}; ${progress}, from snapshot ${snapshot}`];
 }
 
 type AnyMessage = ClientRequest | ClientReply | Forward;
@@ -160,7 +160,7 @@ function start(
     isPrimary,
     versions: new PersistentMap(),
     clock: 0,
-    begun: 0,
+    started: 0,
     active: new Map(),
     ended: new PersistentMap(),
     locks: createLockTable(),
@@ -202,7 +202,7 @@ function begin(
   steps: readonly MicroOperation[],
   ctx: Context,
 ): void {
-  const number = ++state.begun;
+  const number = ++state.started;
   const transaction: Transaction = {
     number,
     client,

@@ -72,7 +72,7 @@ export interface Breaker {
    * The generation, which starts at 1 and increases on every state change. A permit records the generation in which its
    * call started.
    */
-  era: number;
+  generation: number;
   /** The number of openings since the last success. */
   openings: number;
   /** Transitions from closed to open since the process started. */
@@ -80,16 +80,16 @@ export interface Breaker {
   openedUs: number;
   failedUs: number;
   /** Counts of trial calls in the half-open state: admitted, finished and failed. */
-  tried: number;
-  ended: number;
-  triesBad: number;
+  trialsAdmitted: number;
+  trialsFinished: number;
+  trialsFailed: number;
   /** The number of consecutive failures. */
-  row: number;
+  consecutiveFailures: number;
   /** A ring buffer of recent results (true for a failure), its next write position, and its failure count. */
-  readonly last: boolean[];
-  lastAt: number;
-  lastBad: number;
-  readonly slots: RollingCounts;
+  readonly recentResults: boolean[];
+  recentIndex: number;
+  recentFailures: number;
+  readonly timeWindow: RollingCounts;
   /**
    * Whether the failure threshold was ever reached while the window held fewer calls than `minCalls` or
    * `inherited.minCalls`. If not, setting `minCalls` had no effect.
@@ -100,19 +100,19 @@ export interface Breaker {
 export function createBreaker(policy: BreakerPolicy, nowUs: number): Breaker {
   return {
     state: "closed",
-    era: 1,
+    generation: 1,
     openings: 0,
     trips: 0,
     openedUs: 0,
     failedUs: 0,
-    tried: 0,
-    ended: 0,
-    triesBad: 0,
-    row: 0,
-    last: [],
-    lastAt: 0,
-    lastBad: 0,
-    slots: createRollingCounts(policy, nowUs),
+    trialsAdmitted: 0,
+    trialsFinished: 0,
+    trialsFailed: 0,
+    consecutiveFailures: 0,
+    recentResults: [],
+    recentIndex: 0,
+    recentFailures: 0,
+    timeWindow: createRollingCounts(policy, nowUs),
     hadFewCalls: false,
   };
 }
@@ -121,18 +121,18 @@ export function createBreaker(policy: BreakerPolicy, nowUs: number): Breaker {
 export function tryAcquire(breaker: Breaker, policy: BreakerPolicy, nowUs: number): number {
   if (breaker.state === "open") halfOpenIfDue(breaker, policy, nowUs);
   if (policy.countShortCircuited && policy.windowKind === "time") {
-    advanceWindow(breaker.slots, policy, nowUs);
-    addCounts(breaker.slots, 1, 0);
+    advanceWindow(breaker.timeWindow, policy, nowUs);
+    addCounts(breaker.timeWindow, 1, 0);
   }
-  if (breaker.state === "closed") return breaker.era;
-  if (breaker.state === "open" || breaker.tried >= policy.halfOpenCalls) return 0;
-  breaker.tried++;
-  return breaker.era;
+  if (breaker.state === "closed") return breaker.generation;
+  if (breaker.state === "open" || breaker.trialsAdmitted >= policy.halfOpenCalls) return 0;
+  breaker.trialsAdmitted++;
+  return breaker.generation;
 }
 
 /** Releases the permit of a call that was never sent or that the caller abandoned for a local reason. */
 export function releasePermit(breaker: Breaker, permit: number): void {
-  if (breaker.state === "half-open" && permit === breaker.era) breaker.tried--;
+  if (breaker.state === "half-open" && permit === breaker.generation) breaker.trialsAdmitted--;
 }
 
 /** Records the result of a call that held a permit. */
@@ -144,7 +144,7 @@ export function recordResult(
   nowUs: number,
 ): void {
   if (breaker.state === "open" && !policy.lazyHalfOpen) halfOpenIfDue(breaker, policy, nowUs);
-  const isLate = permit !== breaker.era;
+  const isLate = permit !== breaker.generation;
   if (isLate && policy.lateResults === "good-counts" && !succeeded) return;
   if (!succeeded) breaker.failedUs = nowUs;
   else if (breaker.state === "closed") breaker.openings = 0;
@@ -166,9 +166,14 @@ export function describeBreaker(breaker: Breaker, policy: BreakerPolicy, nowUs: 
 }
 
 /** Whether a closed breaker has enough failures to open and lacks only the minimum number of calls. */
-export function awaitsMinimumCalls({ state, last, lastBad, slots }: Breaker, policy: BreakerPolicy): boolean {
+export function awaitsMinimumCalls(
+  { state, recentResults, recentFailures, timeWindow }: Breaker,
+  policy: BreakerPolicy,
+): boolean {
   const [failures, calls] =
-    policy.windowKind === "calls" ? [lastBad, last.length] : [slots.sumMarked, slots.sumAll];
+    policy.windowKind === "calls"
+      ? [recentFailures, recentResults.length]
+      : [timeWindow.sumMarked, timeWindow.sumAll];
   return (
     state === "closed" &&
     failures > 0 &&
@@ -178,8 +183,13 @@ export function awaitsMinimumCalls({ state, last, lastBad, slots }: Breaker, pol
 }
 
 /** Returns the failure rate in the window, or NaN if the window is empty. */
-export function breakerFailureRate({ last, lastBad, slots }: Breaker, policy: BreakerPolicy): number {
-  return policy.windowKind === "calls" ? lastBad / last.length : slots.sumMarked / slots.sumAll;
+export function breakerFailureRate(
+  { recentResults, recentFailures, timeWindow }: Breaker,
+  policy: BreakerPolicy,
+): number {
+  return policy.windowKind === "calls"
+    ? recentFailures / recentResults.length
+    : timeWindow.sumMarked / timeWindow.sumAll;
 }
 
 /**
@@ -195,13 +205,16 @@ const MIN_FAILURE_RUN = 10;
  * - 0 if it is not closed, or is not approaching either threshold.
  */
 export function remainingUntilOpen(
-  { state, row, last, lastBad, slots }: Breaker,
+  { state, consecutiveFailures, recentResults, recentFailures, timeWindow }: Breaker,
   policy: BreakerPolicy,
 ): number {
   if (state !== "closed") return 0;
-  if (policy.windowKind === "row") return policy.threshold - (row < MIN_FAILURE_RUN ? 0 : row);
+  if (policy.windowKind === "row")
+    return policy.threshold - (consecutiveFailures < MIN_FAILURE_RUN ? 0 : consecutiveFailures);
   const [failures, calls] =
-    policy.windowKind === "calls" ? [lastBad, last.length] : [slots.sumMarked, slots.sumAll];
+    policy.windowKind === "calls"
+      ? [recentFailures, recentResults.length]
+      : [timeWindow.sumMarked, timeWindow.sumAll];
   if (policy.windowKind === "calls" && calls === policy.size) return 0;
   if (policy.isRate) return failures >= policy.threshold * calls ? Math.max(0, policy.minCalls - calls) : 0;
   return Math.max(0, failures < policy.threshold ? policy.threshold - failures : policy.minCalls - calls);
@@ -213,10 +226,10 @@ function recordTrial(breaker: Breaker, policy: BreakerPolicy, succeeded: boolean
     else changeState(breaker, "open", nowUs);
     return;
   }
-  breaker.ended++;
-  if (!succeeded) breaker.triesBad++;
-  if (breaker.ended < policy.halfOpenCalls) return;
-  const reopens = breaker.triesBad / policy.halfOpenCalls >= policy.halfOpenFailureThreshold;
+  breaker.trialsFinished++;
+  if (!succeeded) breaker.trialsFailed++;
+  if (breaker.trialsFinished < policy.halfOpenCalls) return;
+  const reopens = breaker.trialsFailed / policy.halfOpenCalls >= policy.halfOpenFailureThreshold;
   changeState(breaker, reopens ? "open" : "closed", nowUs);
   if (!reopens) breaker.openings = 0;
   resetWindow(breaker);
@@ -231,10 +244,10 @@ function close(breaker: Breaker, policy: BreakerPolicy, succeeded: boolean, nowU
 
 function changeState(breaker: Breaker, state: Breaker["state"], nowUs: number): void {
   breaker.state = state;
-  breaker.era++;
-  breaker.tried = 0;
-  breaker.ended = 0;
-  breaker.triesBad = 0;
+  breaker.generation++;
+  breaker.trialsAdmitted = 0;
+  breaker.trialsFinished = 0;
+  breaker.trialsFailed = 0;
   if (state === "open") {
     breaker.openedUs = nowUs;
     if (breaker.openings === 0) breaker.trips++;
@@ -262,17 +275,17 @@ export function hasOpenDurationElapsed(
 /** Adds a result to the window and returns whether the breaker should open. */
 function addToWindow(breaker: Breaker, policy: BreakerPolicy, succeeded: boolean, nowUs: number): boolean {
   if (policy.windowKind === "row") {
-    breaker.row = succeeded ? 0 : breaker.row + 1;
-    return breaker.row >= policy.threshold;
+    breaker.consecutiveFailures = succeeded ? 0 : breaker.consecutiveFailures + 1;
+    return breaker.consecutiveFailures >= policy.threshold;
   }
   if (policy.windowKind === "calls") {
     addToRingBuffer(breaker, policy.size, !succeeded);
-    return shouldOpen(breaker, policy, breaker.lastBad, breaker.last.length);
+    return shouldOpen(breaker, policy, breaker.recentFailures, breaker.recentResults.length);
   }
-  const { slots } = breaker;
-  advanceWindow(slots, policy, nowUs);
-  addCounts(slots, policy.countShortCircuited ? 0 : 1, succeeded ? 0 : 1);
-  return shouldOpen(breaker, policy, slots.sumMarked, slots.sumAll);
+  const { timeWindow } = breaker;
+  advanceWindow(timeWindow, policy, nowUs);
+  addCounts(timeWindow, policy.countShortCircuited ? 0 : 1, succeeded ? 0 : 1);
+  return shouldOpen(breaker, policy, timeWindow.sumMarked, timeWindow.sumAll);
 }
 
 function shouldOpen(breaker: Breaker, policy: BreakerPolicy, failures: number, calls: number): boolean {
@@ -282,11 +295,11 @@ function shouldOpen(breaker: Breaker, policy: BreakerPolicy, failures: number, c
 }
 
 function addToRingBuffer(breaker: Breaker, size: number, isBad: boolean): void {
-  const { last, lastAt } = breaker;
-  if (last[lastAt] === true) breaker.lastBad--;
-  if (isBad) breaker.lastBad++;
-  last[lastAt] = isBad;
-  breaker.lastAt = lastAt + 1 === size ? 0 : lastAt + 1;
+  const { recentResults, recentIndex } = breaker;
+  if (recentResults[recentIndex] === true) breaker.recentFailures--;
+  if (isBad) breaker.recentFailures++;
+  recentResults[recentIndex] = isBad;
+  breaker.recentIndex = recentIndex + 1 === size ? 0 : recentIndex + 1;
 }
 
 function reachesThreshold(
@@ -299,9 +312,9 @@ function reachesThreshold(
 }
 
 function resetWindow(breaker: Breaker): void {
-  breaker.row = 0;
-  breaker.last.length = 0;
-  breaker.lastAt = 0;
-  breaker.lastBad = 0;
-  resetCounts(breaker.slots);
+  breaker.consecutiveFailures = 0;
+  breaker.recentResults.length = 0;
+  breaker.recentIndex = 0;
+  breaker.recentFailures = 0;
+  resetCounts(breaker.timeWindow);
 }

@@ -24,8 +24,8 @@ export function recordFailure(budget: Budget, { failureCost }: BudgetPolicy): vo
 }
 
 /** Credits a success. `lastRetryCost` is the cost of the call's last retry, or 0 if it had none. */
-export function recordSuccess(budget: Budget, policy: BudgetPolicy, lastPrice: number): void {
-  const credit = policy.refund && lastPrice > 0 ? lastPrice : policy.successCredit;
+export function recordSuccess(budget: Budget, policy: BudgetPolicy, lastRetryCost: number): void {
+  const credit = policy.refund && lastRetryCost > 0 ? lastRetryCost : policy.successCredit;
   budget.tokens = Math.min(policy.maxTokens, budget.tokens + credit);
 }
 

@@ -26,11 +26,11 @@ export interface CallPolicy {
   readonly rateLimit: RateLimitPolicy | undefined;
   readonly bulkhead: BulkheadPolicy | undefined;
   /** The layers outside the retry loop, outermost first. A call passes through them once. */
-  readonly outside: readonly Gate[];
+  readonly outerGates: readonly Gate[];
   /** The layers inside the retry loop. Every attempt passes through them. */
-  readonly inside: readonly Gate[];
+  readonly innerGates: readonly Gate[];
   /** Whether an attempt's timeout includes the time queued for the bulkhead. */
-  readonly timesQueue: boolean;
+  readonly timeoutIncludesQueue: boolean;
 }
 
 /** Request hedging: sends additional copies of a slow request and uses the first response. */

@@ -8,7 +8,7 @@ export function describeLayers(
   nowUs: number,
 ): [string, string][] {
   if (policy === undefined || layers === undefined) return [];
-  const { counts, breaker, budget, inside, waiting } = layers;
+  const { counts, breaker, budget, inFlight, waiting } = layers;
   const rejectingLayers = (
     ["circuitBreaker", "rateLimit", "bulkhead", "adaptiveThrottling", "retryBudget"] as const
   ).filter((layer) => policy[layer] !== undefined);
@@ -22,7 +22,8 @@ export function describeLayers(
     rows.push(["circuit breaker", describeBreaker(breaker, policy.circuitBreaker!, nowUs)]);
   if (policy.retryBudget !== undefined)
     rows.push(["retry budget", `${budget.tokens} of ${policy.retryBudget.maxTokens}`]);
-  if (policy.bulkhead !== undefined) rows.push(["in the bulkhead", `${inside} in flight, ${waiting} queued`]);
+  if (policy.bulkhead !== undefined)
+    rows.push(["in the bulkhead", `${inFlight} in flight, ${waiting} queued`]);
   if (rejectingLayers.length > 0)
     rows.push(["rejected by", rejectingLayers.map((layer) => `${layer} ${counts[layer]}`).join(", ")]);
   return rows;

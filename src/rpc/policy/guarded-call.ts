@@ -10,7 +10,7 @@ export interface GuardedCall extends Call {
   /** A linked list of unfinished attempts, newest first. */
   open: Attempt | undefined;
   /** The permit for the layers outside the retry loop, or undefined if there are none. */
-  pass: Permit | undefined;
+  permit: Permit | undefined;
   /**
    * The time at which the call stops waiting for a bulkhead outside the retry loop, or Infinity if it is not queued.
    */
@@ -21,10 +21,10 @@ export interface GuardedCall extends Call {
   copies: number;
   hedgeUs: number;
   /** The nodes that received a copy in this round. Undefined before the first hedge. */
-  hedgedAt: NodeId[] | undefined;
+  hedgedNodes: NodeId[] | undefined;
   /** The backoff before the last retry, in microseconds, and that retry's cost in budget tokens. */
-  waitedUs: number;
-  price: number;
+  lastBackoffUs: number;
+  lastRetryCost: number;
   /** Whether some attempt may have executed without a definite response. */
   isUncertain: boolean;
   /** The time at which the `timeout` timer fires, or Infinity if it is not set. */
@@ -35,7 +35,7 @@ export interface GuardedCall extends Call {
    * The error with which the call will end when its timer fires. Ending is deferred to the timer when the result cannot
    * be returned immediately: a handler returns at most one result, and `beginCall` returns none.
    */
-  ending: string | undefined;
+  deferredError: string | undefined;
 }
 
 /** One request, in flight or queued for the bulkhead. */
@@ -46,7 +46,7 @@ export interface Attempt extends Permit {
   /** The deadline on the monotonic clock, in microseconds, or Infinity. */
   dueUs: number;
   /** The times at which the attempt entered the policy's layers and was sent, in microseconds. */
-  readonly begunUs: number;
+  readonly startedUs: number;
   sentUs: number;
   next: Attempt | undefined;
 }

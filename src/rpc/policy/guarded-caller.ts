@@ -36,7 +36,7 @@ export function beginGuarded(
   const policy = caller.options.policy!;
   const nowUs = route.ctx.monotonicTime();
   const call: GuardedCall = {
-    id: ++caller.begun,
+    id: ++caller.started,
     f,
     key,
     value,
@@ -48,29 +48,29 @@ export function beginGuarded(
     node: firstNode(caller, route, isReadOnly, node),
     attempts: 0,
     hops: 0,
-    waits: 0,
+    backoffs: 0,
     sentUs: nowUs,
     pausedUs: 0,
     pausedSinceUs: 0,
-    pooledUs: 0,
-    earlier: undefined,
+    poolWaitUs: 0,
+    earlierAttempts: undefined,
     timing: undefined,
     isStateless: false,
     origin,
     untilUs: Math.min(nowUs + policy.deadlineUs, (policy.propagateDeadline && origin?.untilUs) || Infinity),
     open: undefined,
-    pass: undefined,
+    permit: undefined,
     queueDeadlineUs: Infinity,
     rounds: 0,
     copies: 0,
     hedgeUs: Infinity,
-    hedgedAt: undefined,
-    waitedUs: 0,
-    price: 0,
+    hedgedNodes: undefined,
+    lastBackoffUs: 0,
+    lastRetryCost: 0,
     isUncertain: false,
     armedUs: Infinity,
     isBackingOff: false,
-    ending: undefined,
+    deferredError: undefined,
   };
   caller.calls.set(slot, call);
   start(caller, slot, call, route, nowUs);
@@ -79,18 +79,18 @@ export function beginGuarded(
 /** Passes an unsent call through the layers outside the retry loop and starts its first attempt. */
 function start(caller: RpcClient, slot: number, call: GuardedCall, route: Route, nowUs: number): void {
   const policy = caller.options.policy!;
-  if (policy.outside.length === 0) {
+  if (policy.outerGates.length === 0) {
     deferFailure(slot, call, beginRound(caller, slot, call, route), route);
     return;
   }
-  call.pass = { ticket: 0, standing: "outside" };
+  call.permit = { breakerPermit: 0, bulkheadState: "outside" };
   const random = callRandom(call.jitter, caller.options.ordinal, call.id, 0);
   const entered = enterLayers(
     caller.layers!,
     policy,
-    policy.outside,
+    policy.outerGates,
     0,
-    call.pass,
+    call.permit,
     slot,
     call.id,
     random,
@@ -119,18 +119,20 @@ export function changePolicy(caller: RpcClient, policy: CallPolicy, route: Route
     ([, a], [, b]) => a.id - b.id,
   );
   for (const [, call] of calls) {
-    const holdsBulkhead = policy.outside.includes("bulkhead") && call.attempts > 0;
-    call.pass = holdsBulkhead ? { ticket: 0, standing: "inside" } : undefined;
+    const holdsBulkhead = policy.outerGates.includes("bulkhead") && call.attempts > 0;
+    call.permit = holdsBulkhead ? { breakerPermit: 0, bulkheadState: "inside" } : undefined;
     call.queueDeadlineUs = Infinity;
-    if (holdsBulkhead) layers.inside++;
+    if (holdsBulkhead) layers.inFlight++;
     if (call.copies >= (policy.hedging?.maxAttempts ?? 0)) call.hedgeUs = Infinity;
     for (const attempt of openAttempts(call)) {
-      attempt.ticket = 0;
-      attempt.standing = policy.inside.includes("bulkhead") && attempt.number > 0 ? "inside" : "outside";
-      if (attempt.standing === "inside") layers.inside++;
+      attempt.breakerPermit = 0;
+      attempt.bulkheadState =
+        policy.innerGates.includes("bulkhead") && attempt.number > 0 ? "inside" : "outside";
+      if (attempt.bulkheadState === "inside") layers.inFlight++;
     }
   }
-  for (const [slot, call] of calls) if (call.ending === undefined) reenter(caller, slot, call, route, nowUs);
+  for (const [slot, call] of calls)
+    if (call.deferredError === undefined) reenter(caller, slot, call, route, nowUs);
 }
 
 /** Passes the unsent parts of a call through the layers of a new policy. */
@@ -144,7 +146,9 @@ function reenter(caller: RpcClient, slot: number, call: GuardedCall, route: Rout
   const policy = caller.options.policy!;
   armTimer(slot, call, route, nowUs);
   for (const attempt of openAttempts(call).filter(({ number }) => number === 0)) {
-    attempt.dueUs = policy.timesQueue ? attempt.begunUs + attemptTimeoutUs(policy, call) : Infinity;
+    attempt.dueUs = policy.timeoutIncludesQueue
+      ? attempt.startedUs + attemptTimeoutUs(policy, call)
+      : Infinity;
     deferFailure(slot, call, advanceAttempt(caller, slot, call, attempt, 0, route), route);
   }
 }
@@ -152,11 +156,11 @@ function reenter(caller: RpcClient, slot: number, call: GuardedCall, route: Rout
 /** Reports a call's final failure to the layers outside the retry loop and returns the error that ends the call. */
 function failCall(
   { layers, options }: RpcClient,
-  { pass }: GuardedCall,
+  { permit }: GuardedCall,
   failure: Failure,
   nowUs: number,
 ): string {
-  if (pass !== undefined) leaveLayers(layers!, options.policy!, pass, failure, nowUs);
+  if (permit !== undefined) leaveLayers(layers!, options.policy!, permit, failure, nowUs);
   return failure;
 }
 
@@ -169,12 +173,12 @@ function beginRound(caller: RpcClient, slot: number, call: GuardedCall, route: R
   const { hedging } = policy;
   const nowUs = route.ctx.monotonicTime();
   // Before the first attempt, the only possible wait is in the bulkhead queue.
-  if (call.rounds === 0) call.pooledUs = nowUs - call.sinceUs;
+  if (call.rounds === 0) call.poolWaitUs = nowUs - call.sinceUs;
   else call.pausedUs += nowUs - call.pausedSinceUs;
   call.rounds++;
   if (attemptTimeoutUs(policy, call) !== policy.timeoutUs) caller.layers!.triggered.timeoutMultipliers = true;
   call.copies = 1;
-  call.hedgedAt = undefined;
+  call.hedgedNodes = undefined;
   if (hedging !== undefined) call.hedgeUs = nowUs + hedging.delayUs;
   return beginAttempt(caller, slot, call, route);
 }
@@ -183,12 +187,12 @@ function beginAttempt(caller: RpcClient, slot: number, call: GuardedCall, route:
   const policy = caller.options.policy!;
   const nowUs = route.ctx.monotonicTime();
   const attempt: Attempt = {
-    ticket: 0,
-    standing: "outside",
+    breakerPermit: 0,
+    bulkheadState: "outside",
     number: 0,
     node: call.node,
-    dueUs: policy.timesQueue ? nowUs + attemptTimeoutUs(policy, call) : Infinity,
-    begunUs: nowUs,
+    dueUs: policy.timeoutIncludesQueue ? nowUs + attemptTimeoutUs(policy, call) : Infinity,
+    startedUs: nowUs,
     sentUs: nowUs,
     next: call.open,
   };
@@ -208,12 +212,22 @@ function advanceAttempt(
   const policy = caller.options.policy!;
   const layers = caller.layers!;
   const nowUs = route.ctx.monotonicTime();
-  if (from < policy.inside.length) {
+  if (from < policy.innerGates.length) {
     const random =
       policy.adaptiveThrottling === undefined
         ? 0
         : callRandom(call.jitter, caller.options.ordinal, call.id, 3 * (call.rounds + call.copies));
-    const entered = enterLayers(layers, policy, policy.inside, from, attempt, slot, call.id, random, nowUs);
+    const entered = enterLayers(
+      layers,
+      policy,
+      policy.innerGates,
+      from,
+      attempt,
+      slot,
+      call.id,
+      random,
+      nowUs,
+    );
     if (entered === "waits") {
       attempt.dueUs = Math.min(attempt.dueUs, nowUs + policy.bulkhead!.queueTimeoutUs);
       armTimer(slot, call, route, nowUs);
@@ -244,7 +258,7 @@ function failAttempt(
   unlink(call, attempt);
   leaveLayers(layers, policy, attempt, failure, nowUs);
   if (wasSent) {
-    (call.earlier ??= []).push({ sentUs: attempt.sentUs, pausedUs: call.pausedUs });
+    (call.earlierAttempts ??= []).push({ sentUs: attempt.sentUs, pausedUs: call.pausedUs });
     if (response === undefined || response.outcome !== "fail") call.isUncertain = true;
     if (retryBudget !== undefined) {
       recordFailure(layers.budget, retryBudget);
@@ -289,8 +303,8 @@ function sendHedge(caller: RpcClient, slot: number, call: GuardedCall, route: Ro
   // another hedge.
   layers.triggered["hedging.maxAttempts"] ||= call.copies > 2 || call.copies === maxAttempts;
   call.hedgeUs = call.copies < maxAttempts ? route.ctx.monotonicTime() + delayUs : Infinity;
-  (call.hedgedAt ??= []).push(call.node);
-  call.node = otherNode(caller, call, route, call.hedgedAt);
+  (call.hedgedNodes ??= []).push(call.node);
+  call.node = otherNode(caller, call, route, call.hedgedNodes);
   return beginAttempt(caller, slot, call, route);
 }
 
@@ -394,11 +408,12 @@ function succeed(
   const { outcome, value, error, spent, isStateless, executesRetries } = response;
   const policy = caller.options.policy!;
   const layers = caller.layers!;
-  if (policy.inside.length > 0) leaveLayers(layers, policy, attempt, "ok", route.ctx.monotonicTime());
+  if (policy.innerGates.length > 0) leaveLayers(layers, policy, attempt, "ok", route.ctx.monotonicTime());
   if (policy.retryBudget !== undefined) {
     layers.triggered["retryBudget.successCredit"] ||=
-      layers.budget.tokens < policy.retryBudget.maxTokens && !(policy.retryBudget.refund && call.price > 0);
-    recordSuccess(layers.budget, policy.retryBudget, call.price);
+      layers.budget.tokens < policy.retryBudget.maxTokens &&
+      !(policy.retryBudget.refund && call.lastRetryCost > 0);
+    recordSuccess(layers.budget, policy.retryBudget, call.lastRetryCost);
     layers.triggered["retryBudget.refund"] ||= call.rounds > 1;
   }
   unlink(call, attempt);
@@ -437,12 +452,12 @@ function attributeResponse(call: GuardedCall, matched: Attempt, arrivedUs: numbe
       ? matched
       : openAttempts(call).findLast(({ number, sentUs }) => number > 0 && sentUs <= arrivedUs);
   if (attempt === undefined) {
-    const failed = call.earlier!.findLast(({ sentUs }) => sentUs <= arrivedUs);
+    const failed = call.earlierAttempts!.findLast(({ sentUs }) => sentUs <= arrivedUs);
     Object.assign(call, failed);
     return;
   }
   call.sentUs = attempt.sentUs;
-  call.pooledUs += attempt.sentUs - attempt.begunUs;
+  call.poolWaitUs += attempt.sentUs - attempt.startedUs;
 }
 
 /** Ends the call with `error`. Does nothing if `error` is undefined. */
@@ -475,15 +490,15 @@ function finish(
     leaveLayers(layers, policy, attempt, "unused", route.ctx.monotonicTime());
   }
   call.open = undefined;
-  if (call.pass !== undefined) leaveLayers(layers, policy, call.pass, result, route.ctx.monotonicTime());
-  if (call.isBackingOff || call.ending !== undefined) route.ctx.cancelTimer("backoff", slot);
+  if (call.permit !== undefined) leaveLayers(layers, policy, call.permit, result, route.ctx.monotonicTime());
+  if (call.isBackingOff || call.deferredError !== undefined) route.ctx.cancelTimer("backoff", slot);
   return endCall(caller, slot, call, type, value, error, route);
 }
 
 /** Ends a failed call through a zero-delay timer, for cases where the current handler cannot return its result. */
 function deferFailure(slot: number, call: GuardedCall, error: string | undefined, route: Route): void {
   if (error === undefined) return;
-  call.ending = error;
+  call.deferredError = error;
   route.ctx.cancelTimer("timeout", slot);
   route.ctx.setTimer("backoff", 0, slot);
 }
@@ -499,7 +514,7 @@ export function onGuardedTimer(
   let error: string | undefined;
   if (name === "backoff") {
     call.isBackingOff = false;
-    error = call.ending ?? beginRound(caller, slot, call, route);
+    error = call.deferredError ?? beginRound(caller, slot, call, route);
   } else {
     call.armedUs = Infinity;
     error = onDue(caller, slot, call, route);
@@ -543,7 +558,8 @@ function onDue(caller: RpcClient, slot: number, call: GuardedCall, route: Route)
   let error: string | undefined;
   for (let due = findDue(call, nowUs); due !== undefined; due = findDue(call, nowUs)) {
     const isQueueTimeout =
-      due.number === 0 && (!policy.timesQueue || due.dueUs < due.begunUs + attemptTimeoutUs(policy, call));
+      due.number === 0 &&
+      (!policy.timeoutIncludesQueue || due.dueUs < due.startedUs + attemptTimeoutUs(policy, call));
     if (isQueueTimeout) layers.counts.bulkhead++;
     else layers.counts.timeouts++;
     layers.triggered[isQueueTimeout ? "bulkhead.queueTimeout" : "timeout"] = true;
@@ -584,20 +600,20 @@ function armTimer(slot: number, call: GuardedCall, { ctx }: Route, nowUs: number
 function admit(caller: RpcClient, route: Route): void {
   const policy = caller.options.policy!;
   const layers = caller.layers!;
-  while (layers.waiting > 0 && layers.inside < policy.bulkhead!.maxConcurrent) {
-    const { place, id, queuedUs } = dequeue(layers.queue)!;
-    const call = caller.calls.get(place) as GuardedCall | undefined;
+  while (layers.waiting > 0 && layers.inFlight < policy.bulkhead!.maxConcurrent) {
+    const { slot, id, queuedUs } = dequeue(layers.queue)!;
+    const call = caller.calls.get(slot) as GuardedCall | undefined;
     if (call?.id !== id) continue;
-    const isCallQueued = call.pass?.standing === "waits";
-    const pass = isCallQueued ? call.pass : findWaiting(call, queuedUs);
-    if (pass === undefined) continue;
+    const isCallQueued = call.permit?.bulkheadState === "waits";
+    const permit = isCallQueued ? call.permit : findWaiting(call, queuedUs);
+    if (permit === undefined) continue;
     layers.waiting--;
-    layers.inside++;
-    pass.standing = "inside";
+    layers.inFlight++;
+    permit.bulkheadState = "inside";
     deferFailure(
-      place,
+      slot,
       call,
-      resumeAdmitted(caller, place, call, isCallQueued ? undefined : (pass as Attempt), route),
+      resumeAdmitted(caller, slot, call, isCallQueued ? undefined : (permit as Attempt), route),
       route,
     );
   }
@@ -613,16 +629,16 @@ function resumeAdmitted(
   const policy = caller.options.policy!;
   const layers = caller.layers!;
   if (attempt !== undefined)
-    return advanceAttempt(caller, slot, call, attempt, policy.inside.indexOf("bulkhead") + 1, route);
+    return advanceAttempt(caller, slot, call, attempt, policy.innerGates.indexOf("bulkhead") + 1, route);
   call.queueDeadlineUs = Infinity;
-  const from = policy.outside.indexOf("bulkhead") + 1;
+  const from = policy.outerGates.indexOf("bulkhead") + 1;
   const nowUs = route.ctx.monotonicTime();
   const entered = enterLayers(
     layers,
     policy,
-    policy.outside,
+    policy.outerGates,
     from,
-    call.pass!,
+    call.permit!,
     slot,
     call.id,
     call.jitter,
@@ -639,7 +655,7 @@ function resumeAdmitted(
  */
 function findWaiting({ open }: GuardedCall, queuedUs: number): Attempt | undefined {
   for (let attempt = open; attempt !== undefined; attempt = attempt.next)
-    if (attempt.standing === "waits" && attempt.begunUs <= queuedUs) return attempt;
+    if (attempt.bulkheadState === "waits" && attempt.startedUs <= queuedUs) return attempt;
   return undefined;
 }
 

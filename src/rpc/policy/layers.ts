@@ -27,11 +27,11 @@ export interface PolicyState {
   readonly budget: Budget;
   readonly breaker: Breaker | undefined;
   /** A shadow breaker without `countShortCircuited`, used to detect whether that setting changes any decision. */
-  readonly control: { readonly breaker: Breaker; readonly policy: BreakerPolicy } | undefined;
+  readonly shadow: { readonly breaker: Breaker; readonly policy: BreakerPolicy } | undefined;
   readonly limit: RateLimitState | undefined;
   readonly throttle: RollingCounts | undefined;
   /** The number of calls admitted by the bulkhead, and the number queued for it. */
-  inside: number;
+  inFlight: number;
   waiting: number;
   /** The bulkhead's saturation counters. Its rejections are in `counts`. */
   readonly saturation: Saturation;
@@ -57,7 +57,7 @@ export interface LayerCounts {
 
 /** A call queued for the bulkhead, identified by its session slot and call id. */
 interface Waiter {
-  readonly place: number;
+  readonly slot: number;
   readonly id: number;
   readonly queuedUs: number;
 }
@@ -68,8 +68,8 @@ interface Waiter {
  */
 export interface Permit {
   /** The circuit breaker's permit, or 0 if none is held. */
-  ticket: number;
-  standing: "outside" | "waits" | "inside";
+  breakerPermit: number;
+  bulkheadState: "outside" | "waits" | "inside";
 }
 
 /** The error with which each layer rejects a call. */
@@ -99,7 +99,7 @@ export function createPolicyState(policy: CallPolicy, nowUs: number): PolicyStat
     triggered: {},
     budget: { tokens: retryBudget?.maxTokens ?? 0 },
     breaker: circuitBreaker && createBreaker(circuitBreaker, nowUs),
-    control: circuitBreaker?.countShortCircuited
+    shadow: circuitBreaker?.countShortCircuited
       ? {
           breaker: createBreaker(circuitBreaker, nowUs),
           policy: { ...circuitBreaker, countShortCircuited: false },
@@ -107,7 +107,7 @@ export function createPolicyState(policy: CallPolicy, nowUs: number): PolicyStat
       : undefined,
     limit: rateLimit && createRateLimitState(rateLimit, nowUs),
     throttle: adaptiveThrottling && createRollingCounts(adaptiveThrottling, nowUs),
-    inside: 0,
+    inFlight: 0,
     waiting: 0,
     saturation: { requests: 0, heldBack: 0 },
     queue: createFifo(),
@@ -125,7 +125,7 @@ export function enterLayers(
   gates: readonly Gate[],
   from: number,
   permit: Permit,
-  place: number,
+  slot: number,
   id: number,
   random: number,
   nowUs: number,
@@ -134,27 +134,27 @@ export function enterLayers(
     const gate = gates[at]!;
     if (gate === "bulkhead") {
       recordArrival(layers.saturation, layers.waiting < policy.bulkhead!.queueSize ? layers.waiting : 0);
-      if (layers.inside < policy.bulkhead!.maxConcurrent) {
-        layers.inside++;
-        permit.standing = "inside";
+      if (layers.inFlight < policy.bulkhead!.maxConcurrent) {
+        layers.inFlight++;
+        permit.bulkheadState = "inside";
         continue;
       }
       if (layers.waiting < policy.bulkhead!.queueSize) {
         layers.waiting++;
         layers.triggered.bulkhead = true;
-        permit.standing = "waits";
-        enqueue(layers.queue, { place, id, queuedUs: nowUs });
+        permit.bulkheadState = "waits";
+        enqueue(layers.queue, { slot, id, queuedUs: nowUs });
         return "waits";
       }
     } else if (gate === "circuitBreaker") {
       observeOpenDuration(layers, policy.circuitBreaker!, nowUs);
-      permit.ticket = tryAcquire(layers.breaker!, policy.circuitBreaker!, nowUs);
+      permit.breakerPermit = tryAcquire(layers.breaker!, policy.circuitBreaker!, nowUs);
       observeTrials(layers, policy.circuitBreaker!);
-      const { control, triggered } = layers;
-      if (control !== undefined)
+      const { shadow, triggered } = layers;
+      if (shadow !== undefined)
         triggered["circuitBreaker.compat.countShortCircuited"] ||=
-          tryAcquire(control.breaker, control.policy, nowUs) !== permit.ticket;
-      if (permit.ticket !== 0) continue;
+          tryAcquire(shadow.breaker, shadow.policy, nowUs) !== permit.breakerPermit;
+      if (permit.breakerPermit !== 0) continue;
     } else if (gate === "rateLimit") {
       if (rateLimitAllows(layers.limit!, policy.rateLimit!, nowUs)) continue;
     } else if (throttleAllows(layers.throttle!, policy.adaptiveThrottling!, random, nowUs)) continue;
@@ -175,42 +175,42 @@ export function leaveLayers(
   result: "ok" | "unused" | Failure,
   nowUs: number,
 ): void {
-  if (permit.ticket !== 0) {
+  if (permit.breakerPermit !== 0) {
     const isLocalRejection = LOCAL_REJECTIONS.has(result);
     if (isLocalRejection) layers.triggered["circuitBreaker.compat.countLocalRejections"] = true;
     if (result === "unused" || (isLocalRejection && !policy.circuitBreaker!.countLocalRejections)) {
-      releasePermit(layers.breaker!, permit.ticket);
-      if (layers.control !== undefined) releasePermit(layers.control.breaker, permit.ticket);
-    } else reportResult(layers, policy.circuitBreaker!, permit.ticket, result === "ok", nowUs);
-    permit.ticket = 0;
+      releasePermit(layers.breaker!, permit.breakerPermit);
+      if (layers.shadow !== undefined) releasePermit(layers.shadow.breaker, permit.breakerPermit);
+    } else reportResult(layers, policy.circuitBreaker!, permit.breakerPermit, result === "ok", nowUs);
+    permit.breakerPermit = 0;
   }
-  if (permit.standing === "inside") layers.inside--;
-  else if (permit.standing === "waits") layers.waiting--;
-  permit.standing = "outside";
+  if (permit.bulkheadState === "inside") layers.inFlight--;
+  else if (permit.bulkheadState === "waits") layers.waiting--;
+  permit.bulkheadState = "outside";
 }
 
 /** Reports a call's result to the circuit breaker and records which breaker settings took effect. */
 function reportResult(
   layers: PolicyState,
   policy: BreakerPolicy,
-  ticket: number,
+  breakerPermit: number,
   succeeded: boolean,
   nowUs: number,
 ): void {
-  const { triggered, control } = layers;
+  const { triggered, shadow } = layers;
   const breaker = layers.breaker!;
-  const { state, era } = breaker;
+  const { state, generation } = breaker;
   const mayLeaveOpen = state === "open" && hasOpenDurationElapsed(breaker, policy, nowUs);
   if (mayLeaveOpen) triggered["circuitBreaker.compat.lazyHalfOpen"] = true;
   const keepsFailure = !succeeded && (policy.openTimerStart === "failure" || policy.retainOnClose === "all");
-  if (ticket !== era && (state !== "open" || mayLeaveOpen || keepsFailure))
+  if (breakerPermit !== generation && (state !== "open" || mayLeaveOpen || keepsFailure))
     triggered["circuitBreaker.compat.lateResults"] = true;
   // The window settings have an effect only once results start to leave the window. For a time window, that happens
   // only after its full length has elapsed, regardless of the number of buckets.
   const slides =
     policy.windowKind === "calls"
-      ? breaker.last.length === policy.size
-      : nowUs - breaker.slots.bornUs >= Math.floor(policy.buckets * policy.bucketUs);
+      ? breaker.recentResults.length === policy.size
+      : nowUs - breaker.timeWindow.createdUs >= Math.floor(policy.buckets * policy.bucketUs);
   if (slides) triggered["circuitBreaker.buckets"] = triggered["circuitBreaker.compat.windowAdvance"] = true;
   // `window` also determines whether a failure count must be consecutive, and whether `countShortCircuited` applies.
   if (slides || !policy.isRate || policy.countShortCircuited) triggered["circuitBreaker.window"] = true;
@@ -219,10 +219,10 @@ function reportResult(
   // matters only after a success.
   triggered["circuitBreaker.failureRateThreshold"] ||=
     succeeded || !policy.isRate || policy.countShortCircuited;
-  recordResult(breaker, policy, ticket, succeeded, nowUs);
-  if (control !== undefined) recordResult(control.breaker, control.policy, ticket, succeeded, nowUs);
+  recordResult(breaker, policy, breakerPermit, succeeded, nowUs);
+  if (shadow !== undefined) recordResult(shadow.breaker, shadow.policy, breakerPermit, succeeded, nowUs);
   triggered["circuitBreaker.minCalls"] ||= breaker.hadFewCalls;
-  if (breaker.era === era) return;
+  if (breaker.generation === generation) return;
   observeTrials(layers, policy);
   if (breaker.state === "open") {
     triggered["circuitBreaker.compat.evaluateOnSuccess"] ||= succeeded;
@@ -253,10 +253,13 @@ function observeTrials(
 ): void {
   // The half-open settings have no effect until the breaker first leaves the open state. That starts generation 3: the
   // breaker is closed in generation 1 and open in generation 2.
-  if (breaker!.era <= 2) return;
+  if (breaker!.generation <= 2) return;
   triggered["circuitBreaker.halfOpenFailureThreshold"] = true;
   // Without `halfOpenFailureThreshold`, the first result decides, so further trial calls matter only if they overlap
   // with the first.
   triggered["circuitBreaker.halfOpenCalls"] ||=
-    halfOpenCalls <= 1 || inherited.halfOpenCalls === 0 || halfOpenFailureThreshold > 0 || breaker!.tried > 1;
+    halfOpenCalls <= 1 ||
+    inherited.halfOpenCalls === 0 ||
+    halfOpenFailureThreshold > 0 ||
+    breaker!.trialsAdmitted > 1;
 }

@@ -32,12 +32,12 @@ export interface RateLimitState {
    * The bucket's tokens multiplied by `perUs`, as of `refilledUs`. The scaling allows integer arithmetic, so each token
    * becomes available at the exact microsecond that it is due.
    */
-  parts: number;
-  filledUs: number;
+  scaledTokens: number;
+  refilledUs: number;
   /** The start of the current window, its request count and, for a sliding window, the previous window's count. */
   sinceUs: number;
-  seen: number;
-  before: number;
+  currentCount: number;
+  previousCount: number;
   /** The times of admitted requests. */
   readonly log: Fifo<number>;
   blockedUntilUs: number;
@@ -48,11 +48,11 @@ export interface RateLimitState {
 export function createRateLimitState({ burst, perUs }: RateLimitPolicy, nowUs: number): RateLimitState {
   const log = createFifo<number>();
   return {
-    parts: burst * perUs,
-    filledUs: nowUs,
+    scaledTokens: burst * perUs,
+    refilledUs: nowUs,
     sinceUs: -Infinity,
-    seen: 0,
-    before: 0,
+    currentCount: 0,
+    previousCount: 0,
     log,
     blockedUntilUs: -Infinity,
     blocks: 0,
@@ -83,16 +83,16 @@ function algorithmAllows(
   if (algorithm === "fixed-window") {
     if (nowUs - limit.sinceUs >= perUs) {
       limit.sinceUs = nowUs;
-      limit.seen = 0;
+      limit.currentCount = 0;
     }
-    return ++limit.seen <= calls;
+    return ++limit.currentCount <= calls;
   }
   if (algorithm === "sliding-window") {
     slideTo(limit, perUs, nowUs);
     // Admit the request if any capacity is left, even less than one request. Requiring a whole request would sustain
     // only `calls - 1` per window, because the previous window's weight reaches 0 only at the end.
     if (scaledWindowCount(limit, perUs, nowUs) >= calls * perUs) return false;
-    limit.seen++;
+    limit.currentCount++;
     return true;
   }
   if (algorithm === "sliding-log") {
@@ -102,10 +102,10 @@ function algorithmAllows(
     enqueue(log, nowUs);
     return true;
   }
-  limit.parts = Math.min(burst * perUs, limit.parts + (nowUs - limit.filledUs) * calls);
-  limit.filledUs = nowUs;
-  if (limit.parts < perUs) return false;
-  limit.parts -= perUs;
+  limit.scaledTokens = Math.min(burst * perUs, limit.scaledTokens + (nowUs - limit.refilledUs) * calls);
+  limit.refilledUs = nowUs;
+  if (limit.scaledTokens < perUs) return false;
+  limit.scaledTokens -= perUs;
   return true;
 }
 
@@ -119,12 +119,12 @@ export function borrowedRequests(
   nowUs: number,
 ): number {
   if (algorithm === "token-bucket")
-    return Math.max(0, burst - (limit.parts + (nowUs - limit.filledUs) * calls) / perUs);
+    return Math.max(0, burst - (limit.scaledTokens + (nowUs - limit.refilledUs) * calls) / perUs);
   const { log } = limit;
   const [count, sinceUs] =
     algorithm === "sliding-log"
       ? [fifoLength(log), log.items[log.head] ?? nowUs]
-      : [limit.seen, limit.sinceUs];
+      : [limit.currentCount, limit.sinceUs];
   return Math.max(0, count - ((nowUs - sinceUs) * calls) / perUs);
 }
 
@@ -133,11 +133,11 @@ export function borrowedRequests(
  * has no window.
  */
 export function isWindowFull(
-  { log, seen, before }: RateLimitState,
+  { log, currentCount, previousCount }: RateLimitState,
   { algorithm, calls }: RateLimitPolicy,
 ): boolean {
   return (
-    (algorithm === "sliding-log" ? fifoLength(log) + 1 : seen + before) >= calls &&
+    (algorithm === "sliding-log" ? fifoLength(log) + 1 : currentCount + previousCount) >= calls &&
     algorithm !== "token-bucket"
   );
 }
@@ -157,21 +157,25 @@ function nextAdmissionUs(
 ): number {
   if (algorithm === "fixed-window") return blockDurationUs > 0 ? limit.blockedUntilUs : limit.sinceUs + perUs;
   if (algorithm === "sliding-log") return limit.log.items[limit.log.head]! + perUs;
-  if (algorithm === "token-bucket") return limit.filledUs + Math.ceil((perUs - limit.parts) / calls);
-  const left = calls - limit.seen;
-  return limit.sinceUs + perUs + 1 - (left === 0 ? 0 : Math.ceil((left * perUs) / limit.before));
+  if (algorithm === "token-bucket") return limit.refilledUs + Math.ceil((perUs - limit.scaledTokens) / calls);
+  const left = calls - limit.currentCount;
+  return limit.sinceUs + perUs + 1 - (left === 0 ? 0 : Math.ceil((left * perUs) / limit.previousCount));
 }
 
 /** Advances the sliding window. Windows are aligned to multiples of their length. */
 function slideTo(limit: RateLimitState, perUs: number, nowUs: number): void {
   const sinceUs = Math.floor(nowUs / perUs) * perUs;
   if (sinceUs === limit.sinceUs) return;
-  limit.before = sinceUs - limit.sinceUs === perUs ? limit.seen : 0;
+  limit.previousCount = sinceUs - limit.sinceUs === perUs ? limit.currentCount : 0;
   limit.sinceUs = sinceUs;
-  limit.seen = 0;
+  limit.currentCount = 0;
 }
 
 /** Returns the estimated number of requests in the last `perUs`, scaled by `perUs`. */
-function scaledWindowCount({ before, seen, sinceUs }: RateLimitState, perUs: number, nowUs: number): number {
-  return before * (perUs - (nowUs - sinceUs)) + seen * perUs;
+function scaledWindowCount(
+  { previousCount, currentCount, sinceUs }: RateLimitState,
+  perUs: number,
+  nowUs: number,
+): number {
+  return previousCount * (perUs - (nowUs - sinceUs)) + currentCount * perUs;
 }

@@ -24,9 +24,16 @@ export function planRetry(
     return -1;
   }
   const wasThrottled = failure === "throttled";
-  const spread = callRandom(call.jitter, options.ordinal, call.id, 3 * call.rounds + 1);
-  const extra = callRandom(call.jitter, options.ordinal, call.id, 3 * call.rounds + 2);
-  const backoffUs = retryBackoffUs(retry, call.rounds, wasThrottled, call.waitedUs, spread, extra);
+  const jitterRandom = callRandom(call.jitter, options.ordinal, call.id, 3 * call.rounds + 1);
+  const additiveRandom = callRandom(call.jitter, options.ordinal, call.id, 3 * call.rounds + 2);
+  const backoffUs = retryBackoffUs(
+    retry,
+    call.rounds,
+    wasThrottled,
+    call.lastBackoffUs,
+    jitterRandom,
+    additiveRandom,
+  );
   if (wasThrottled) triggered["retry.throttledBackoff"] = triggered["retryBudget.throttledRetryCost"] = true;
   if (retryAfterUs !== undefined) observeRetryAfter(layers, retry, backoffUs, retryAfterUs);
   const waitUs =
@@ -39,19 +46,25 @@ export function planRetry(
       triggered["retryBudget.threshold"] ||= layers.budget.tokens >= retryCostOf(retryBudget, wasThrottled);
       return -1;
     }
-    call.price = retryCostOf(retryBudget, wasThrottled);
+    call.lastRetryCost = retryCostOf(retryBudget, wasThrottled);
   }
   const differs = (other: Partial<RetryPolicy>): boolean =>
-    retryBackoffUs({ ...retry, ...other }, call.rounds, wasThrottled, call.waitedUs, spread, extra) !==
-    backoffUs;
+    retryBackoffUs(
+      { ...retry, ...other },
+      call.rounds,
+      wasThrottled,
+      call.lastBackoffUs,
+      jitterRandom,
+      additiveRandom,
+    ) !== backoffUs;
   triggered["retry.maxBackoff"] ||= differs({ maxBackoffUs: Infinity });
   triggered["retry.capAfterJitter"] ||= retry.capAfterJitter && differs({ capAfterJitter: false });
   triggered["retry.compoundJitter"] ||= retry.compoundJitter && differs({ compoundJitter: false });
   triggered["retry.multiplier"] ||= call.rounds > 1 || retry.jitter === "decorrelated";
   if (waitUs < 0) return -1;
   layers.counts.retries++;
-  call.waitedUs = backoffUs;
-  call.waits++;
+  call.lastBackoffUs = backoffUs;
+  call.backoffs++;
   call.hops = 0;
   return waitUs;
 }

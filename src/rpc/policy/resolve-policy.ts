@@ -58,9 +58,9 @@ export function resolvePolicy(config: PolicyConfig, preset: PolicyConfig = {}): 
     circuitBreaker: circuitBreaker && resolveBreaker(circuitBreaker, preset.circuitBreaker),
     rateLimit: rateLimit && resolveRateLimit(rateLimit),
     bulkhead: bulkhead && resolveBulkhead(bulkhead),
-    outside: gates.filter(isOutside),
-    inside: gates.filter((gate) => !isOutside(gate)),
-    timesQueue: order.indexOf("timeout") < order.indexOf("bulkhead"),
+    outerGates: gates.filter(isOutside),
+    innerGates: gates.filter((gate) => !isOutside(gate)),
+    timeoutIncludesQueue: order.indexOf("timeout") < order.indexOf("bulkhead"),
   };
 }
 
@@ -122,10 +122,13 @@ const resolveHedging = ({ delay, maxAttempts, onFailure }: LayerConfig<"hedging"
 });
 
 /** Uses 12 buckets, so the default 2-minute window expires 10 seconds at a time. */
-const resolveThrottle = ({ multiplier, window: of }: LayerConfig<"adaptiveThrottling">): ThrottlePolicy => ({
+const resolveThrottle = ({
+  multiplier,
+  window: windowSize,
+}: LayerConfig<"adaptiveThrottling">): ThrottlePolicy => ({
   multiplier: multiplier ?? 2,
   buckets: 12,
-  bucketUs: (of ?? 120_000_000) / 12,
+  bucketUs: (windowSize ?? 120_000_000) / 12,
   windowAdvance: "clock",
 });
 
@@ -135,11 +138,11 @@ function resolveBreaker(
 ): BreakerPolicy {
   const inherited = { minCalls: preset?.minCalls ?? 10, halfOpenCalls: preset?.halfOpenCalls ?? 1 };
   const { threshold = 0.5, isRate = true } = config;
-  const { window: of, buckets = 10, openDuration = 30_000_000 } = config;
-  const size = of !== undefined && "calls" in of ? of.calls : 0;
-  const timeUs = of !== undefined && "us" in of ? of.us : 10_000_000;
+  const { window: windowSize, buckets = 10, openDuration = 30_000_000 } = config;
+  const size = windowSize !== undefined && "calls" in windowSize ? windowSize.calls : 0;
+  const timeUs = windowSize !== undefined && "us" in windowSize ? windowSize.us : 10_000_000;
   return {
-    windowKind: size > 0 ? "calls" : of === undefined && !isRate ? "row" : "time",
+    windowKind: size > 0 ? "calls" : windowSize === undefined && !isRate ? "row" : "time",
     size,
     buckets,
     bucketUs: timeUs / buckets,

@@ -74,27 +74,27 @@ export function retryBackoffUs(
   retry: number,
   wasThrottled: boolean,
   previousUs: number,
-  spread: number,
-  extra: number,
+  jitterRandom: number,
+  additiveRandom: number,
 ): number {
   const { multiplier, maxBackoffUs, jitter, additiveJitterUs, capAfterJitter, compoundJitter } = policy;
   const firstUs = wasThrottled ? policy.throttledBackoffUs : policy.initialBackoffUs;
   if (jitter === "decorrelated") {
     const upperBoundUs = multiplier * (retry === 1 ? firstUs : previousUs);
     return (
-      Math.min(firstUs + spread * Math.max(0, upperBoundUs - firstUs), maxBackoffUs) +
-      extra * additiveJitterUs
+      Math.min(firstUs + jitterRandom * Math.max(0, upperBoundUs - firstUs), maxBackoffUs) +
+      additiveRandom * additiveJitterUs
     );
   }
   const jitterFactor =
-    jitter === "exponential" ? -ln(1 - spread) : jitter[0] + spread * (jitter[1] - jitter[0]);
+    jitter === "exponential" ? -ln(1 - jitterRandom) : jitter[0] + jitterRandom * (jitter[1] - jitter[0]);
   if (compoundJitter)
     return Math.min((retry === 1 ? firstUs : previousUs * multiplier) * jitterFactor, maxBackoffUs);
   const grownUs = multiplier === 0 ? firstUs * retry : grow(firstUs, multiplier, retry - 1, maxBackoffUs);
   const waitUs = capAfterJitter
     ? Math.min(grownUs * jitterFactor, maxBackoffUs)
     : Math.min(grownUs, maxBackoffUs) * jitterFactor;
-  return waitUs + extra * additiveJitterUs;
+  return waitUs + additiveRandom * additiveJitterUs;
 }
 
 /** Returns `us * factor ** times`, stopping early once the result is far above the cap. */

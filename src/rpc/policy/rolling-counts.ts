@@ -10,7 +10,7 @@ export interface RollingCounts {
   readonly all: number[];
   readonly marked: number[];
   /** The index of the current bucket. */
-  at: number;
+  current: number;
   /** Sums over all buckets. */
   sumAll: number;
   sumMarked: number;
@@ -18,8 +18,8 @@ export interface RollingCounts {
    * When the window last advanced, relative to `createdUs`. With `windowAdvance: clock`, this is a number of buckets.
    * With `calls`, it is the start of the current bucket in microseconds.
    */
-  turnedAt: number;
-  readonly bornUs: number;
+  advancedAt: number;
+  readonly createdUs: number;
 }
 
 /** A sliding window of `buckets` buckets, each `bucketUs` long. */
@@ -35,7 +35,7 @@ export interface RollingWindow {
 
 export function createRollingCounts({ buckets }: RollingWindow, nowUs: number): RollingCounts {
   const all = Array.from({ length: buckets }, () => 0);
-  return { all, marked: all.slice(), at: 0, sumAll: 0, sumMarked: 0, turnedAt: -1, bornUs: nowUs };
+  return { all, marked: all.slice(), current: 0, sumAll: 0, sumMarked: 0, advancedAt: -1, createdUs: nowUs };
 }
 
 /** Advances the window to `nowUs` and clears expired buckets. */
@@ -44,22 +44,22 @@ export function advanceWindow(
   { buckets, bucketUs, windowAdvance }: RollingWindow,
   nowUs: number,
 ): void {
-  const ageUs = nowUs - counts.bornUs;
+  const ageUs = nowUs - counts.createdUs;
   if (windowAdvance === "calls") {
-    if (counts.turnedAt >= 0 && ageUs - counts.turnedAt < bucketUs) return;
-    counts.turnedAt = ageUs;
+    if (counts.advancedAt >= 0 && ageUs - counts.advancedAt < bucketUs) return;
+    counts.advancedAt = ageUs;
     rotateBucket(counts, buckets);
     return;
   }
   const tick = Math.floor(ageUs / bucketUs);
-  for (let left = Math.min(tick - Math.max(0, counts.turnedAt), buckets); left > 0; left--)
+  for (let left = Math.min(tick - Math.max(0, counts.advancedAt), buckets); left > 0; left--)
     rotateBucket(counts, buckets);
-  counts.turnedAt = tick;
+  counts.advancedAt = tick;
 }
 
 export function addCounts(counts: RollingCounts, all: number, marked: number): void {
-  counts.all[counts.at]! += all;
-  counts.marked[counts.at]! += marked;
+  counts.all[counts.current]! += all;
+  counts.marked[counts.current]! += marked;
   counts.sumAll += all;
   counts.sumMarked += marked;
 }
@@ -69,15 +69,15 @@ export function resetCounts(counts: RollingCounts): void {
   counts.marked.fill(0);
   counts.sumAll = 0;
   counts.sumMarked = 0;
-  counts.at = 0;
-  counts.turnedAt = -1;
+  counts.current = 0;
+  counts.advancedAt = -1;
 }
 
-function rotateBucket(counts: RollingCounts, slots: number): void {
-  const next = counts.at + 1 === slots ? 0 : counts.at + 1;
+function rotateBucket(counts: RollingCounts, bucketCount: number): void {
+  const next = counts.current + 1 === bucketCount ? 0 : counts.current + 1;
   counts.sumAll -= counts.all[next]!;
   counts.sumMarked -= counts.marked[next]!;
   counts.all[next] = 0;
   counts.marked[next] = 0;
-  counts.at = next;
+  counts.current = next;
 }

@@ -26,7 +26,8 @@ export function sendAttempt(
   call.node = attempt.node;
   if (nowUs !== undefined) {
     attempt.sentUs = nowUs;
-    attempt.dueUs = (policy.timesQueue ? attempt.begunUs : nowUs) + attemptTimeoutUs(policy, call);
+    attempt.dueUs =
+      (policy.timeoutIncludesQueue ? attempt.startedUs : nowUs) + attemptTimeoutUs(policy, call);
   }
   const request = createRequest(session, call.id, attempt.number, call);
   if (caller.options.hasToken === true) request.token = caller.tokens.get(slot) ?? null;

@@ -69,22 +69,23 @@ export type Trigger = keyof typeof EVIDENCE | "retry" | "bulkhead";
  */
 export function untriggeredLayers(path: string, all: readonly PolicyState[]): Ineffective {
   const never = (key: keyof PolicyState["counts"]): boolean => all.every(({ counts }) => counts[key] === 0);
-  const idle = (key: string): boolean => all.every(({ triggered }) => triggered[key as Trigger] !== true);
+  const isUntriggered = (key: string): boolean =>
+    all.every(({ triggered }) => triggered[key as Trigger] !== true);
   const evidence = {
     ...Object.fromEntries(
       Object.entries(EVIDENCE).map(([key, text]) => [
         key,
         // A retry after a conflict uses the retry policy without recording which of its settings took effect.
-        idle(key) && (idle("retry") || !key.startsWith("retry.")) && text,
+        isUntriggered(key) && (isUntriggered("retry") || !key.startsWith("retry.")) && text,
       ]),
     ),
-    retry: never("retries") && never("retryBudget") && idle("retry") && "no retry",
+    retry: never("retries") && never("retryBudget") && isUntriggered("retry") && "no retry",
     retryBudget: never("retryBudget") && "no retry denied",
-    hedging: never("hedges") && idle("hedging.delay") && "no hedge sent",
+    hedging: never("hedges") && isUntriggered("hedging.delay") && "no hedge sent",
     circuitBreaker: never("circuitBreaker") && "rejected no call",
     rateLimit: never("rateLimit") && "rejected no call",
     adaptiveThrottling: never("adaptiveThrottling") && "rejected no call",
-    bulkhead: never("bulkhead") && idle("bulkhead") && "rejected or queued no call",
+    bulkhead: never("bulkhead") && isUntriggered("bulkhead") && "rejected or queued no call",
   };
   return Object.fromEntries(Object.entries(evidence).map(([key, text]) => [`${path}.${key}`, text]));
 }

@@ -37,23 +37,23 @@ export function applyFault(cluster: Cluster, payload: FaultPayload): void {
   const id = ++cluster.conditionCount;
   const reason = UNUSED_REASONS[fault.do];
   if (reason !== undefined) cluster.recorder.unusedFaults.set(id, reason);
-  const { undoing = [], words, ...details } = startFault(cluster, fault, id);
-  const found = details.missed ?? words;
+  const { undoEffects = [], affectedLabel, ...details } = startFault(cluster, fault, id);
+  const found = details.missed ?? affectedLabel;
   const text = found === undefined ? payload.text : `${payload.text} [${found}]`;
   cluster.recorder.noteFault({ fault, ...details }, text, id);
-  if ("forUs" in fault && fault.forUs !== undefined && undoing.length > 0) {
-    scheduleFaultEnd(cluster, fault.forUs, { text: `end of ${payload.text}`, effects: undoing, id });
+  if ("forUs" in fault && fault.forUs !== undefined && undoEffects.length > 0) {
+    scheduleFaultEnd(cluster, fault.forUs, { text: `end of ${payload.text}`, effects: undoEffects, id });
   }
 }
 
 /** The effect of a fault at the time it starts. */
 interface Impact extends Omit<FaultNote, "fault"> {
-  readonly undoing?: readonly Effect[];
+  readonly undoEffects?: readonly Effect[];
   /**
    * Names of the affected nodes or messages, for the timeline label. Undefined if the fault already names them
    * explicitly.
    */
-  readonly words?: string | undefined;
+  readonly affectedLabel?: string | undefined;
 }
 
 function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
@@ -134,7 +134,7 @@ function startFault(cluster: Cluster, fault: Fault, id: number): Impact {
       const kinds = affectMessages(cluster, fault);
       const nodes = idsOf([...resolveNodes(cluster, fault.from), ...resolveNodes(cluster, fault.to)]);
       if (kinds.length === 0) return { nodes, missed: "no such message is in flight" };
-      return { nodes, words: kinds.join(" ") === fault.type ? undefined : kinds.join(" ") };
+      return { nodes, affectedLabel: kinds.join(" ") === fault.type ? undefined : kinds.join(" ") };
     }
     case "deliver": {
       const nodes = idsOf(resolveNodes(cluster, [...fault.from, ...fault.to]));
@@ -188,19 +188,24 @@ type LinkFault = Extract<
 function startLinkFault(cluster: Cluster, fault: LinkFault, id: number): Impact {
   const condition = toCondition(cluster, fault, id);
   cluster.network.addCondition(condition);
-  const undoing: readonly Effect[] = [{ do: "lift", condition: id }];
+  const undoEffects: readonly Effect[] = [{ do: "lift", condition: id }];
   const { groups, links } = condition;
-  if (isEmpty(links)) return { undoing, nodes: [], missed: explainNoLink(cluster, fault) };
+  if (isEmpty(links)) return { undoEffects, nodes: [], missed: explainNoLink(cluster, fault) };
   const nodes = endsOf(links);
   if ("from" in fault) {
     // All senders have the same receivers.
     const senders = nodes.filter((node) => links[node] !== undefined);
-    return { undoing, nodes, senders, receivers: nodes.filter((node) => hasLink(links, senders[0]!, node)) };
+    return {
+      undoEffects,
+      nodes,
+      senders,
+      receivers: nodes.filter((node) => hasLink(links, senders[0]!, node)),
+    };
   }
-  if (groups === undefined) return { undoing, nodes };
+  if (groups === undefined) return { undoEffects, nodes };
   const words = groups.map((group) => group.map((node) => cluster.nameOf(node)).join(" ")).join(" | ");
   const isNamed = fault.do === "partition" && formatGroups(fault.groups) === words;
-  return { undoing, nodes, groups, words: isNamed ? undefined : words };
+  return { undoEffects, nodes, groups, affectedLabel: isNamed ? undefined : words };
 }
 
 function explainNoLink(cluster: Cluster, fault: LinkFault): string {
@@ -335,8 +340,8 @@ function startOutage(cluster: Cluster, selector: readonly string[], outage: Outa
   // A crash of nodes that are already down is provisionally marked as having no effect. It does take effect if it
   // outlasts the earlier crash.
   if (isRedundant) cluster.recorder.unusedFaults.set(outage.id, "the node was already down");
-  const undoing = impact.nodes.map((node): Effect => ({ do: "release", node, outage: outage.id }));
-  return { ...impact, undoing };
+  const undoEffects = impact.nodes.map((node): Effect => ({ do: "release", node, outage: outage.id }));
+  return { ...impact, undoEffects };
 }
 
 /** Ends all outages of one kind on the selected nodes. */
@@ -404,5 +409,5 @@ function affectNodes(
   const nodes = idsOf(found);
   if (reasons.length === found.length) return { nodes, missed: [...new Set(reasons)].join(", ") };
   const names = found.map(({ name }) => name).join(" ");
-  return { nodes, words: names === selector.join(" ") ? undefined : names };
+  return { nodes, affectedLabel: names === selector.join(" ") ? undefined : names };
 }

@@ -34,7 +34,7 @@ export function replanFaults(cluster: Cluster, nowUs: number): void {
     queue.kind[slot] === EventKind.fault &&
     queue.time[slot]! > nowUs &&
     (queue.payload[slot] as FaultPayload).planned !== undefined;
-  for (const slot of queue.waiting(isReplaced)) queue.cancel(slot);
+  for (const slot of queue.pendingSlots(isReplaced)) queue.cancel(slot);
   planFaults(cluster, nowUs);
 }
 

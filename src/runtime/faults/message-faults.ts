@@ -40,11 +40,11 @@ function findInFlight(cluster: Cluster, { from, to, sentUs, type, nth }: Message
   const senders = new Set(resolveNodes(cluster, from).map((node) => node.id));
   const receivers = new Set(resolveNodes(cluster, to).map((node) => node.id));
   const found = queue
-    .waiting(
+    .pendingSlots(
       (slot) =>
         queue.kind[slot] === EventKind.deliver &&
         queue.extra[slot] !== DropReason.crash &&
-        queue.since[slot] === sentUs &&
+        queue.scheduledAtUs[slot] === sentUs &&
         senders.has(queue.peer[slot]!) &&
         receivers.has(queue.node[slot]!) &&
         (type === undefined || cluster.tagNames[queue.tag[slot]!] === type),

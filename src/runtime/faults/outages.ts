@@ -76,24 +76,24 @@ function hasNormalSpeed(node: Node, kind: Outage["kind"]): boolean {
 }
 
 /** Removes the outages that match `shouldEnd`, and updates the node to reflect the remaining ones. */
-export function endOutages(cluster: Cluster, node: Node, isOver: (outage: Outage) => boolean): void {
-  const kinds = new Set(node.outages.filter(isOver).map((outage) => outage.kind));
+export function endOutages(cluster: Cluster, node: Node, shouldEnd: (outage: Outage) => boolean): void {
+  const kinds = new Set(node.outages.filter(shouldEnd).map((outage) => outage.kind));
   // While another `disk-lose-writes` fault remains active, the writes that the ending fault left unpersisted can still
   // be lost. So do not report the ending fault as unused.
   if (
     kinds.has("lie") &&
     node.status !== "down" &&
-    node.outages.some((outage) => outage.kind === "lie" && !isOver(outage))
+    node.outages.some((outage) => outage.kind === "lie" && !shouldEnd(outage))
   ) {
     for (const outage of node.outages)
-      if (outage.kind === "lie" && isOver(outage)) cluster.recorder.unusedFaults.delete(outage.id);
+      if (outage.kind === "lie" && shouldEnd(outage)) cluster.recorder.unusedFaults.delete(outage.id);
   }
   // An outage that took over from an earlier one at this same instant never had an effect of its own, so mark it as
   // unused again.
   for (const outage of node.outages)
-    if ("takeover" in outage && outage.takeover.timeUs === cluster.nowUs && isOver(outage))
+    if ("takeover" in outage && outage.takeover.timeUs === cluster.nowUs && shouldEnd(outage))
       cluster.recorder.unusedFaults.set(outage.id, outage.takeover.reason);
-  node.outages = node.outages.filter((outage) => !isOver(outage));
+  node.outages = node.outages.filter((outage) => !shouldEnd(outage));
   for (const kind of kinds) apply(cluster, node, kind);
 }
 

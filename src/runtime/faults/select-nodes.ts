@@ -10,7 +10,7 @@ export function resolveNodes(cluster: Cluster, selector: Selector): Node[] {
 
 /** Resolves the groups of a partition to node IDs. `rest` is every replica that is in no other group. */
 export function resolveGroups(cluster: Cluster, groups: readonly Selector[]): number[][] {
-  const named = groups.map((group) => group.filter((word) => word !== "rest"));
+  const named = groups.map((group) => group.filter((token) => token !== "rest"));
   const resolved = resolveTogether(cluster, named).map((group) => group.map((node) => node.id));
   const taken = new Set(resolved.flat());
   groups.forEach((group, index) => {
@@ -41,10 +41,10 @@ export function resolveEnds(cluster: Cluster, from: Selector, to: Selector): num
  * selected.
  */
 function resolveTogether(cluster: Cluster, selectors: readonly Selector[]): Node[][] {
-  const matches = selectors.map((selector) => selector.map((word) => resolveTerm(cluster, word)));
+  const matches = selectors.map((selector) => selector.map((token) => resolveTerm(cluster, token)));
   const taken = new Set(
     selectors.flatMap((selector, i) =>
-      selector.flatMap((word, j) => (isRandom(word) ? [] : matches[i]![j]!)),
+      selector.flatMap((token, j) => (isRandom(token) ? [] : matches[i]![j]!)),
     ),
   );
   const draw = (candidates: readonly Node[]): readonly Node[] => {
@@ -55,33 +55,33 @@ function resolveTogether(cluster: Cluster, selectors: readonly Selector[]): Node
     return listOf(node);
   };
   return selectors.map((selector, i) => [
-    ...new Set(selector.flatMap((word, j) => (isRandom(word) ? draw(matches[i]![j]!) : matches[i]![j]!))),
+    ...new Set(selector.flatMap((token, j) => (isRandom(token) ? draw(matches[i]![j]!) : matches[i]![j]!))),
   ]);
 }
 
 /** Returns true if resolving a selector term consumes a random number. */
-export function isRandom(word: string): boolean {
-  return word === "random" || word.endsWith(".random");
+export function isRandom(token: string): boolean {
+  return token === "random" || token.endsWith(".random");
 }
 
 /**
  * Resolves one selector term, such as `n1`, `leader`, `store` or `store.leader`. For `random`, returns the candidates.
  */
-function resolveTerm(cluster: Cluster, word: string): readonly Node[] {
-  if (SELECTOR_KEYWORDS.includes(word)) {
+function resolveTerm(cluster: Cluster, token: string): readonly Node[] {
+  if (SELECTOR_KEYWORDS.includes(token)) {
     const replicas = cluster.nodes.filter((node) => node.isReplica);
-    return resolveRole(replicas, word);
+    return resolveRole(replicas, token);
   }
-  const node = cluster.nodeNamed(word);
+  const node = cluster.nodeNamed(token);
   if (node !== undefined) return [node];
-  const dot = word.indexOf(".");
-  const group = dot < 0 ? word : word.slice(0, dot);
+  const dot = token.indexOf(".");
+  const group = dot < 0 ? token : token.slice(0, dot);
   const members = cluster.nodes.filter(({ spec }) => spec.group === group);
-  return dot < 0 ? members : resolveRole(members, word.slice(dot + 1));
+  return dot < 0 ? members : resolveRole(members, token.slice(dot + 1));
 }
 
-function resolveRole(members: readonly Node[], word: string): readonly Node[] {
-  switch (word) {
+function resolveRole(members: readonly Node[], token: string): readonly Node[] {
+  switch (token) {
     case "leader":
       return listOf(leaderOf(members));
     case "follower":

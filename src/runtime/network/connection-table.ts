@@ -16,12 +16,12 @@ export interface ConnectionEnd {
   /** Whether this end is open: its process has neither closed the connection nor crashed. */
   isOpen: boolean;
   /** Whether the peer's operating system has sent this end a notification that the connection is closed. */
-  isTold: boolean;
+  isCloseNotified: boolean;
   /**
    * `unacknowledged` is the number of sent messages that the peer process has not yet received. While it is nonzero,
    * `silentSinceUs` is the start of the current period in which the peer has received nothing.
    */
-  unanswered: number;
+  unacknowledged: number;
   silentSinceUs: number;
   /**
    * `silentCause` is the event that sent a message that has been unacknowledged since `silentSinceUs`. `lastCause` is
@@ -30,7 +30,7 @@ export interface ConnectionEnd {
   silentCause: number;
   lastCause: number;
   /** Whether a timeout check is in the event queue. */
-  isWatched: boolean;
+  isTimeoutCheckQueued: boolean;
   /** The arrival time of this end's latest packet, in microseconds. No later packet arrives before it. */
   lastArrivalUs: number;
   /**
@@ -118,7 +118,7 @@ export class ConnectionTable {
   /** Opens a connection. Two nodes that dial each other concurrently share one connection. */
   dial(from: NodeId, to: NodeId): Connection {
     const theirs = this.at(to, from);
-    if (theirs !== undefined && !theirs.isAccepted && !endOf(theirs, to).isTold) {
+    if (theirs !== undefined && !theirs.isAccepted && !endOf(theirs, to).isCloseNotified) {
       this.accept(theirs, from);
       return theirs;
     }
@@ -190,12 +190,12 @@ function createEnd(node: NodeId): ConnectionEnd {
   return {
     node,
     isOpen: false,
-    isTold: false,
-    unanswered: 0,
+    isCloseNotified: false,
+    unacknowledged: 0,
     silentSinceUs: 0,
     silentCause: NO_CAUSE,
     lastCause: NO_CAUSE,
-    isWatched: false,
+    isTimeoutCheckQueued: false,
     lastArrivalUs: 0,
     resendUs: 0,
     resends: 0,

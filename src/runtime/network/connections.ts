@@ -26,7 +26,7 @@ import type { Message, NodeId } from "../program/program.ts";
  * its delay depend on the state of the link at the time of the retransmission.
  */
 
-export { closeAll, hearOfDisconnect } from "./disconnects.ts";
+export { closeAll, deliverDisconnect } from "./disconnects.ts";
 
 /**
  * The maximum number of times that the retransmission timeout doubles, which takes it from 200 ms to 102 s. Linux caps
@@ -63,14 +63,14 @@ export function sendConnected(
   const arrivalUs = arriveInOrder(end, queue.nowUs + network.delayUs);
   queue.schedule(arrivalUs, EventKind.deliver, to, from, tag, extra, current, message);
   end.lastCause = current;
-  if (end.unanswered++ > 0) return;
+  if (end.unacknowledged++ > 0) return;
   end.silentSinceUs = queue.nowUs;
   end.silentCause = current;
-  if (!end.isWatched) scheduleTimeoutCheck(cluster, connection, end, queue.nowUs + timeoutUs);
+  if (!end.isTimeoutCheckQueued) scheduleTimeoutCheck(cluster, connection, end, queue.nowUs + timeoutUs);
 }
 
 /** Acknowledges a message that the receiving process has consumed, which resets the sender's timeout. */
-export function answer(
+export function acknowledge(
   cluster: Cluster,
   table: ConnectionTable,
   from: NodeId,
@@ -80,7 +80,7 @@ export function answer(
   const connection = table.at(from, to);
   if (connection?.id !== connectionIdOf(extra)) return;
   const end = endOf(connection, from);
-  end.unanswered--;
+  end.unacknowledged--;
   end.silentSinceUs = cluster.nowUs;
   end.silentCause = end.lastCause;
 }
@@ -159,7 +159,7 @@ function deferPacket(cluster: Cluster, connection: Connection, packet: Connectio
   const { node: to, peer: from, extra } = packet;
   const { nowUs, network } = cluster;
   const end = endOf(connection, from);
-  const sinceUs = cluster.kernel.queue.since[packet.slot]!;
+  const sinceUs = cluster.kernel.queue.scheduledAtUs[packet.slot]!;
   // A retransmission carries all packets sent before it, so a dropped packet needs no retransmission of its own if a
   // successful one included it. On a slow link, that retransmission may have left before this packet was sent, and then
   // does not count.
@@ -203,10 +203,10 @@ function requeuePacket(
   reason: number = DropReason.none,
 ): void {
   const { queue } = cluster.kernel;
-  const sinceUs = queue.since[packet.slot]!;
+  const sinceUs = queue.scheduledAtUs[packet.slot]!;
   const extra = packet.extra - dropReasonOf(packet.extra) + reason;
   const slot = queue.scheduleRanked(timeUs, queue.sequence[packet.slot]!, { ...packet, extra });
-  queue.since[slot] = sinceUs;
+  queue.scheduledAtUs[slot] = sinceUs;
 }
 
 /**

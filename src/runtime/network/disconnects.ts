@@ -42,8 +42,8 @@ export function notifyPeerOfClose(
   cause: number,
 ): void {
   const end = peerEnd(connection, from);
-  if (!end.isOpen || end.isTold) return;
-  end.isTold = true;
+  if (!end.isOpen || end.isCloseNotified) return;
+  end.isCloseNotified = true;
   const { network } = cluster;
   const { queue } = cluster.kernel;
   network.routePacket(from, end.node, queue.nowUs, "", 0);
@@ -63,7 +63,7 @@ export function scheduleTimeoutCheck(
   end: ConnectionEnd,
   dueUs: number,
 ): void {
-  end.isWatched = true;
+  end.isTimeoutCheckQueued = true;
   const { node: peer } = peerEnd(connection, end.node);
   const tag = cluster.tags.ofReason("silent");
   const { queue } = cluster.kernel;
@@ -82,8 +82,8 @@ export function isPeerResponsive(cluster: Cluster, connection: Connection, check
     return true;
   }
   const end = endOf(connection, check.node);
-  end.isWatched = false;
-  if (end.unanswered === 0) return true;
+  end.isTimeoutCheckQueued = false;
+  if (end.unacknowledged === 0) return true;
   const dueUs = end.silentSinceUs + cluster.network.connectionOf(check.node, check.peer)!.timeoutUs;
   if (dueUs > cluster.nowUs) scheduleTimeoutCheck(cluster, connection, end, dueUs);
   return dueUs > cluster.nowUs;
@@ -93,7 +93,7 @@ export function isPeerResponsive(cluster: Cluster, connection: Connection, check
  * Notifies a process that a connection has closed. If the process itself timed out, its operating system also notifies
  * the peer.
  */
-export function hearOfDisconnect(
+export function deliverDisconnect(
   cluster: Cluster,
   node: Node,
   peer: NodeId,

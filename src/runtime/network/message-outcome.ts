@@ -79,7 +79,7 @@ export function pendingMessages({ kernel: { queue }, nodes }: Cluster): PendingM
       tag: queue.tag[slot]!,
       cause: queue.cause[slot]!,
       dueUs: queue.time[slot]!,
-      arrivalUs: (isQueued ? queue.since : queue.time)[slot]!,
+      arrivalUs: (isQueued ? queue.scheduledAtUs : queue.time)[slot]!,
       isQueued,
       payload: queue.payload[slot],
     });

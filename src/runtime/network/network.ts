@@ -90,7 +90,7 @@ interface Link {
    * The random stream for loss, duplication and reordering. It is separate so that adding loss does not change the
    * delays.
    */
-  chance: RandomStream | undefined;
+  lossStream: RandomStream | undefined;
   readonly name: string;
   blocked: boolean;
   loss: number;
@@ -276,8 +276,8 @@ export class Network {
     this.#version++;
   }
 
-  removeConditions(isOver: (condition: Condition) => boolean): void {
-    this.conditions = this.conditions.filter((condition) => !isOver(condition));
+  removeConditions(shouldRemove: (condition: Condition) => boolean): void {
+    this.conditions = this.conditions.filter((condition) => !shouldRemove(condition));
     this.#version++;
   }
 
@@ -316,26 +316,26 @@ export class Network {
   #routeSlowPath(link: Link, pair: number, nowUs: number, kind: string, sizeBytes: number): void {
     const { spec } = link;
     const latency = spec.latencyByMessage?.[kind] ?? spec.latency;
-    const chance = this.#lossStreamOf(link);
+    const random = this.#lossStreamOf(link);
     this.dropReason = this.#sampleDrop(link);
     const wireUs = this.#serialize(spec, pair, nowUs, sizeBytes);
     this.delayUs = this.#inOrder(
       spec,
       pair,
       nowUs,
-      wireUs + this.#samplePropagationUs(link, latency, chance),
+      wireUs + this.#samplePropagationUs(link, latency, random),
     );
-    if (link.duplicate === 0 || chance() >= link.duplicate) return;
+    if (link.duplicate === 0 || random() >= link.duplicate) return;
     this.copyDelayUs = this.#inOrder(
       spec,
       pair,
       nowUs,
-      wireUs + this.#samplePropagationUs(link, latency, chance),
+      wireUs + this.#samplePropagationUs(link, latency, random),
     );
   }
 
   #lossStreamOf(link: Link): RandomStream {
-    return (link.chance ??= this.#streams.get(`chance:${link.name}`));
+    return (link.lossStream ??= this.#streams.get(`chance:${link.name}`));
   }
 
   /** Returns a `DropReason`. A blocked link also consumes a random number, so that later samples do not shift. */
@@ -353,11 +353,11 @@ export class Network {
     return arrivalUs - nowUs;
   }
 
-  #samplePropagationUs(link: Link, latency: Distribution, chance: RandomStream): number {
+  #samplePropagationUs(link: Link, latency: Distribution, random: RandomStream): number {
     const { spec } = link;
     let us = sampleUs(latency, link.delays);
     if (link.factor !== 1 || link.addUs > 0) us = Math.round(us * link.factor) + link.addUs;
-    if (link.reorder > 0 && chance() < link.reorder) us += sampleUs(spec.reorderDelay, chance);
+    if (link.reorder > 0 && random() < link.reorder) us += sampleUs(spec.reorderDelay, random);
     return us;
   }
 
@@ -452,7 +452,7 @@ function newLink(spec: LinkSpec, name: string, delays: RandomStream, isShared: b
     delays,
     isShared,
     spec,
-    chance: undefined,
+    lossStream: undefined,
     name,
     blocked: false,
     loss: spec.loss,

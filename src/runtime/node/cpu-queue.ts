@@ -22,11 +22,11 @@ export function suspendCpu(cluster: Cluster, node: Node): WaitingEvent[] {
   node.busyUntilUs = nowUs;
   const cpuUs = eventCpuUs(node);
   return queue
-    .waiting((slot) => queue.node[slot] === node.id && (queue.kind[slot]! & PROCESSED) !== 0)
+    .pendingSlots((slot) => queue.node[slot] === node.id && (queue.kind[slot]! & PROCESSED) !== 0)
     .map((slot) => {
       const kind = queue.kind[slot]!;
-      const leftUs = queue.time[slot]! - nowUs;
-      const ownUs = Math.min(leftUs, cpuUs);
+      const remainingUs = queue.time[slot]! - nowUs;
+      const ownUs = Math.min(remainingUs, cpuUs);
       const payload = queue.payload[slot];
       const event: WaitingEvent = {
         kind,
@@ -36,10 +36,10 @@ export function suspendCpu(cluster: Cluster, node: Node): WaitingEvent[] {
         extra: queue.extra[slot]!,
         cause: queue.cause[slot]!,
         // The message was charged its queueing and CPU time in advance. Subtract the part that has not elapsed yet.
-        payload: isMessage(kind) ? addReceiverTime(payload as Message, ownUs - leftUs, -ownUs) : payload,
+        payload: isMessage(kind) ? addReceiverTime(payload as Message, ownUs - remainingUs, -ownUs) : payload,
         dueUs: nowUs,
-        arrivalUs: queue.since[slot]!,
-        cpuTurns: leftUs === 0 ? 0 : leftUs / cpuUs,
+        arrivalUs: queue.scheduledAtUs[slot]!,
+        remainingCpuUnits: remainingUs === 0 ? 0 : remainingUs / cpuUs,
       };
       unregister(cluster, node, slot, kind, event.tag, event.extra);
       queue.cancel(slot);
@@ -57,26 +57,26 @@ export function requeue(cluster: Cluster, node: Node, events: readonly WaitingEv
   const { nowUs } = queue;
   const cpuUs = eventCpuUs(node);
   // An event that reaches the node at the current time must not overtake those that have waited.
-  const [tied] = queue.waiting((slot) => queue.node[slot] === node.id && queue.time[slot] === nowUs);
+  const [tied] = queue.pendingSlots((slot) => queue.node[slot] === node.id && queue.time[slot] === nowUs);
   const tiedRank = tied === undefined ? undefined : queue.sequence[tied]!;
   events.forEach((event, index) => {
-    const { kind, peer, tag, extra, cause, dueUs, cpuTurns = 0 } = event;
-    const leftUs = Math.round(cpuTurns * cpuUs);
-    const ownUs = Math.min(leftUs, cpuUs);
+    const { kind, peer, tag, extra, cause, dueUs, remainingCpuUnits = 0 } = event;
+    const remainingUs = Math.round(remainingCpuUnits * cpuUs);
+    const ownUs = Math.min(remainingUs, cpuUs);
     const payload = isMessage(kind)
-      ? addWait(event.payload as Message, kind, nowUs - dueUs + leftUs - ownUs, ownUs)
+      ? addWait(event.payload as Message, kind, nowUs - dueUs + remainingUs - ownUs, ownUs)
       : event.payload;
     const slot =
-      tiedRank === undefined || leftUs > 0
-        ? queue.schedule(nowUs + leftUs, kind, node.id, peer, tag, extra, cause, payload)
+      tiedRank === undefined || remainingUs > 0
+        ? queue.schedule(nowUs + remainingUs, kind, node.id, peer, tag, extra, cause, payload)
         : queue.scheduleRanked(nowUs, tiedRank - 1 + (index + 1) / (events.length + 1), {
             ...event,
             payload,
           });
-    queue.since[slot] = event.arrivalUs;
+    queue.scheduledAtUs[slot] = event.arrivalUs;
     register(cluster, node, slot, kind, tag, extra);
-    node.busyUntilUs = Math.max(node.busyUntilUs, nowUs + leftUs);
-    if (leftUs > 0) markUsed(cluster, node, "cost");
+    node.busyUntilUs = Math.max(node.busyUntilUs, nowUs + remainingUs);
+    if (remainingUs > 0) markUsed(cluster, node, "cost");
   });
 }
 

@@ -33,7 +33,7 @@ export interface DiskState {
    * Syncs in flight, oldest first. `upTo` is the number of writes since the start of the run that are durable once the
    * sync completes.
    */
-  syncs: { token: number; upTo: number; isReal?: true }[];
+  syncs: { token: number; upTo: number; isForced?: true }[];
   /** The number of writes issued since the start of the run. `pending[0]` is write number `issued - pending.length`. */
   issued: number;
   /** The virtual time at which the last queued sync completes, in microseconds. */
@@ -48,8 +48,8 @@ export interface DiskState {
    * Whether the disk acknowledges syncs without persisting their writes (a `disk-lose-writes` fault). These writes
    * collect in `falselyAcknowledged`, and a crash loses them.
    */
-  lying: boolean;
-  lied: DiskWrite[];
+  isLosingWrites: boolean;
+  falselyAcknowledged: DiskWrite[];
   /** Acknowledged writes that wait for the next periodic flush. They are newer than those in `falselyAcknowledged`. */
   unflushed: DiskWrite[];
   /**
@@ -73,8 +73,8 @@ export function createDisk(): DiskState {
     issued: 0,
     busyUntilUs: 0,
     stalledUntilUs: 0,
-    lying: false,
-    lied: [],
+    isLosingWrites: false,
+    falselyAcknowledged: [],
     unflushed: [],
   };
 }
@@ -94,14 +94,14 @@ export function issueWrite(disk: DiskState, write: DiskWrite): void {
 export function issueSync(
   disk: DiskState,
   token: number,
-  isReal: boolean,
+  isForced: boolean,
   nowUs: number,
   latencyUs: number,
 ): number {
   const startUs = Math.max(nowUs, disk.busyUntilUs, disk.stalledUntilUs);
   disk.busyUntilUs = startUs + latencyUs;
   const upTo = disk.issued;
-  disk.syncs.push(isReal ? { token, upTo, isReal } : { token, upTo });
+  disk.syncs.push(isForced ? { token, upTo, isForced } : { token, upTo });
   return disk.busyUntilUs;
 }
 
@@ -121,7 +121,7 @@ export function completeSync(disk: DiskState, interval?: number): void {
   for (let index = 0; index < count; index++) {
     const write = pending[index]!;
     if (interval === undefined) persist(disk, write);
-    else if (sync.isReal === true && write.do === "write") {
+    else if (sync.isForced === true && write.do === "write") {
       persist(disk, write);
       // Discard older unflushed writes of this cell. Otherwise, the next flush would overwrite the cell with an older
       // value.
@@ -142,14 +142,14 @@ function flushIfDue(disk: DiskState, interval: number): void {
 
 /** Makes a write durable. During a `disk-lose-writes` fault, the write becomes durable only when the fault ends. */
 function persist(disk: DiskState, write: DiskWrite): void {
-  if (disk.lying) disk.lied.push(write);
+  if (disk.isLosingWrites) disk.falselyAcknowledged.push(write);
   else applyWrite(disk, write);
 }
 
 /** Starts a `disk-lose-writes` fault. Flushes that were already due are not affected. */
 export function startLosingWrites(disk: DiskState, interval?: number): void {
   if (interval !== undefined) flushIfDue(disk, interval);
-  disk.lying = true;
+  disk.isLosingWrites = true;
 }
 
 /**
@@ -157,9 +157,9 @@ export function startLosingWrites(disk: DiskState, interval?: number): void {
  * waits for the next flush.
  */
 export function stopLosingWrites(disk: DiskState): void {
-  for (const write of disk.lied) applyWrite(disk, write);
-  disk.lied = [];
-  disk.lying = false;
+  for (const write of disk.falselyAcknowledged) applyWrite(disk, write);
+  disk.falselyAcknowledged = [];
+  disk.isLosingWrites = false;
 }
 
 /**
@@ -168,10 +168,10 @@ export function stopLosingWrites(disk: DiskState): void {
  */
 export function loseUnsynced(disk: DiskState, interval?: number): boolean {
   if (interval !== undefined) flushIfDue(disk, interval);
-  const hasLostWrites = disk.lied.length > 0;
+  const hasLostWrites = disk.falselyAcknowledged.length > 0;
   disk.pending = [];
   disk.syncs = [];
-  disk.lied = [];
+  disk.falselyAcknowledged = [];
   disk.unflushed = [];
   disk.busyUntilUs = 0;
   return hasLostWrites;

@@ -56,12 +56,12 @@ function dropQueued({ kernel: { queue } }: Cluster, node: Node): void {
       cause,
       payload,
     );
-    queue.since[slot] = arrivalUs;
+    queue.scheduledAtUs[slot] = arrivalUs;
   };
   for (const { kind, peer, tag, cause, payload, arrivalUs } of node.backlog)
     drop(kind, peer, tag, cause, payload, arrivalUs);
   if (node.busyUntilUs >= queue.nowUs) {
-    const slots = queue.waiting(
+    const slots = queue.pendingSlots(
       (slot) => queue.node[slot] === node.id && (queue.kind[slot]! & ARRIVED) !== 0,
     );
     for (const slot of slots) {
@@ -71,7 +71,7 @@ function dropQueued({ kernel: { queue } }: Cluster, node: Node): void {
         queue.tag[slot]!,
         queue.cause[slot]!,
         queue.payload[slot],
-        queue.since[slot]!,
+        queue.scheduledAtUs[slot]!,
       );
       queue.cancel(slot);
     }

@@ -22,7 +22,7 @@ export interface WaitingEvent extends EventFields {
    * For an event that was queued for the CPU: the CPU time left until it has been handled, as a multiple of the CPU
    * time per event. Unlike a duration, this stays valid if the CPU's speed changes.
    */
-  readonly cpuTurns?: number;
+  readonly remainingCpuUnits?: number;
 }
 
 /** Statistics of the requests in a paused node's `backlog`. */

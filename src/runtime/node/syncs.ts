@@ -14,8 +14,8 @@ export function sync(cluster: Cluster, node: Node, token: number, latency?: Dist
   const latencyUs = slowedSyncUs(node, sampledUs);
   if (latencyUs !== sampledUs) markUsed(cluster, node, "slow-disk");
   if (cluster.nowUs < node.disk.stalledUntilUs) cluster.recorder.unusedFaults.delete(node.disk.stalledBy!);
-  const isReal = flushIntervalUs !== undefined && latency !== undefined;
-  const doneUs = issueSync(node.disk, token, isReal, cluster.nowUs, latencyUs);
+  const isForced = flushIntervalUs !== undefined && latency !== undefined;
+  const doneUs = issueSync(node.disk, token, isForced, cluster.nowUs, latencyUs);
   scheduleSync(cluster, node, doneUs, token, cluster.kernel.current);
 }
 
@@ -47,8 +47,8 @@ function diskOf({ spec }: Cluster, node: Node): DiskSpec {
 export function stallDisk(cluster: Cluster, node: Node, forUs: number, faultId: number): void {
   const { queue } = cluster.kernel;
   const endUs = queue.nowUs + forUs;
-  const longerUs = endUs - Math.max(queue.nowUs, node.disk.stalledUntilUs);
-  if (longerUs <= 0) return;
+  const extensionUs = endUs - Math.max(queue.nowUs, node.disk.stalledUntilUs);
+  if (extensionUs <= 0) return;
   if (queue.nowUs >= node.disk.stalledUntilUs) node.disk.stalledSinceUs = queue.nowUs;
   node.disk.stalledUntilUs = endUs;
   node.disk.stalledBy = faultId;
@@ -58,7 +58,7 @@ export function stallDisk(cluster: Cluster, node: Node, forUs: number, faultId: 
   if (inFlight.length > 0) cluster.recorder.unusedFaults.delete(faultId);
   inFlight.sort((a, b) => queue.time[a]! - queue.time[b]! || queue.sequence[a]! - queue.sequence[b]!);
   for (const slot of inFlight) {
-    const dueUs = queue.time[slot]! + longerUs;
+    const dueUs = queue.time[slot]! + extensionUs;
     scheduleSync(cluster, node, dueUs, queue.extra[slot]!, queue.cause[slot]!);
     removeSlot(node.syncSlots, slot);
     queue.cancel(slot);

@@ -88,8 +88,8 @@ export function updateWorkClock(cluster: Cluster, node: Node): void {
   node.workClock = { sinceUs: nowUs, workUs: readWorkClock(before, nowUs), slowdown, suspended };
   if (timers.length > 0 && slowdown !== 1) markUsed(cluster, node, slowdown === Infinity ? "paused" : "cost");
   if (slowdown === Infinity) return;
-  for (const { kind, peer, tag, extra, cause, payload, leftUs } of timers) {
-    const dueUs = nowUs + workDurationUs(node.workClock, leftUs);
+  for (const { kind, peer, tag, extra, cause, payload, remainingUs } of timers) {
+    const dueUs = nowUs + workDurationUs(node.workClock, remainingUs);
     const slot = queue.schedule(dueUs, kind, node.id, peer, tag, extra, cause, payload);
     register(cluster, node, slot, kind, tag, extra);
   }
@@ -111,7 +111,7 @@ function suspendTimers(cluster: Cluster, node: Node): SuspendedTimer[] {
         extra: queue.extra[slot]!,
         cause: queue.cause[slot]!,
         payload: undefined,
-        leftUs: (queue.time[slot]! - queue.nowUs) / node.workClock.slowdown,
+        remainingUs: (queue.time[slot]! - queue.nowUs) / node.workClock.slowdown,
       };
       unregister(cluster, node, slot, timer.kind, timer.tag, timer.extra);
       queue.cancel(slot);

@@ -17,7 +17,7 @@ export interface WorkClock {
 
 export interface SuspendedTimer extends EventFields {
   /** Remaining work, µs. */
-  readonly leftUs: number;
+  readonly remainingUs: number;
 }
 
 export const INITIAL_WORK_CLOCK: WorkClock = { sinceUs: 0, workUs: 0, slowdown: 1, suspended: [] };

@@ -106,14 +106,14 @@ export function wholeNumber(min: number, max = Number.MAX_SAFE_INTEGER): Field<n
  * as unparsable text. The JSON Schema declares the input types.
  */
 export function field<T>(
-  what: string,
+  title: string,
   accepted: readonly string[],
   parse: (text: Text) => Result<T, QuantityError>,
 ): Field<T> {
   const input = z.unknown() as unknown as z.ZodType<Text, Text>;
   return input
     .transform((value, context) => {
-      const parsed = isText(value) ? parse(value) : parseError(`${what} is expected here`, accepted);
+      const parsed = isText(value) ? parse(value) : parseError(`${title} is expected here`, accepted);
       if (parsed.ok) return parsed.value;
       const params: FieldParams = {
         found: JSON.stringify(value) ?? "nothing",
@@ -122,7 +122,7 @@ export function field<T>(
       context.addIssue({ code: "custom", message: parsed.error.problem, params });
       return z.NEVER;
     })
-    .meta({ type: ["string", "number"], title: what, forms: accepted });
+    .meta({ type: ["string", "number"], title: title, forms: accepted });
 }
 
 function isText(value: unknown): value is Text {

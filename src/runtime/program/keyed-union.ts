@@ -12,14 +12,14 @@ type Variants = Readonly<Record<string, z.ZodObject>>;
  * @param noun - The name of such a map in error messages, in the singular.
  */
 export function keyedUnion<V extends Variants>(
-  what: string,
+  noun: string,
   variants: V,
 ): z.ZodType<z.output<V[keyof V]>, z.input<V[keyof V]>> {
   const names = Object.keys(variants);
   const input = z.unknown() as unknown as z.ZodType<z.input<V[keyof V]>, z.input<V[keyof V]>>;
   return input
     .transform((raw: unknown, context): z.output<V[keyof V]> => {
-      const chosen = chooseVariant(what, variants, raw);
+      const chosen = chooseVariant(noun, variants, raw);
       if ("problem" in chosen) {
         const params = { found: describe(raw), accepted: names };
         context.addIssue({ code: "custom", message: chosen.problem, path: chosen.path, params });
@@ -35,22 +35,22 @@ export function keyedUnion<V extends Variants>(
 
 type Chosen = { readonly variant: z.ZodObject } | { readonly problem: string; readonly path: string[] };
 
-function chooseVariant(what: string, variants: Variants, raw: unknown): Chosen {
+function chooseVariant(noun: string, variants: Variants, raw: unknown): Chosen {
   if (typeof raw !== "object" || raw === null || Array.isArray(raw)) {
-    return { problem: `${what} must be a map with one of these keys`, path: [] };
+    return { problem: `${noun} must be a map with one of these keys`, path: [] };
   }
   const present = Object.keys(raw).filter((key) => Object.hasOwn(variants, key));
   if (present.length === 1) return { variant: variants[present[0]!]! };
   if (present.length > 1) {
     return {
-      problem: `${what} must have either "${present[0]}" or "${present[1]}", not both`,
+      problem: `${noun} must have either "${present[0]}" or "${present[1]}", not both`,
       path: [present[1]!],
     };
   }
   const shared = commonKeys(variants);
   const unknownKey = Object.keys(raw).find((key) => !shared.has(key));
   return unknownKey === undefined
-    ? { problem: `${what} needs one of these keys`, path: [] }
+    ? { problem: `${noun} needs one of these keys`, path: [] }
     : { problem: `unknown key "${unknownKey}"`, path: [unknownKey] };
 }
 

@@ -133,7 +133,7 @@ export class NodeContext implements Context {
   }
 
   nextOperationId(): number {
-    return this.#cluster.recorder.begun;
+    return this.#cluster.recorder.started;
   }
 
   record(entry: ClientEntry): void {

@@ -133,7 +133,7 @@ export interface Measure {
    * - `unconfirmed`: deliveries that got no response and whose message is no longer held. They may or may not have been
    *   processed.
    */
-  readonly fate?: "dropped" | "lost" | "dead-lettered" | "refused" | "unflushed" | "unconfirmed";
+  readonly outcome?: "dropped" | "lost" | "dead-lettered" | "refused" | "unflushed" | "unconfirmed";
   /**
    * How `measureNode` accounts for requests that wait for the paused node, which its program has not seen yet.
    *

@@ -81,7 +81,7 @@ export interface RecorderCheckpoint {
   readonly historyDigest: Digest;
   readonly arrivals: readonly number[];
   readonly droppedReplies: Recorder["droppedReplies"];
-  readonly begun: number;
+  readonly started: number;
   readonly unusedFaults: ReadonlyMap<number, string>;
   /** The observer's checkpoint. */
   readonly observed: unknown;
@@ -99,7 +99,7 @@ export class Recorder {
   droppedReplies: AppendList<{ readonly from: NodeId; readonly to: NodeId; readonly id: number }> =
     createAppendList();
   /** The number of operations that clients have invoked. */
-  begun = 0;
+  started = 0;
   /**
    * Faults that have started but have not affected anything yet. Maps the fault's ID (the value of its note) to the
    * reason to report if it never has an effect. The code that applies a fault to a sync, timer or event deletes its
@@ -143,7 +143,7 @@ export class Recorder {
     if (this.observer === undefined) this.#appendToHistory(node, entry, timeUs);
     else this.observer.onEntry(timeUs, node, entry);
     const { type, process, f, key, value } = entry;
-    if (type === "invoke") this.begun++;
+    if (type === "invoke") this.started++;
     const digest = this.#historyDigest;
     mixString(digest, type);
     mixString(digest, f);
@@ -180,7 +180,7 @@ export class Recorder {
       historyDigest: clone(this.#historyDigest),
       arrivals: this.arrivals.slice(),
       droppedReplies: forkList(this.droppedReplies),
-      begun: this.begun,
+      started: this.started,
       unusedFaults: new Map(this.unusedFaults),
       observed: this.observer?.checkpoint(),
     };
@@ -192,7 +192,7 @@ export class Recorder {
     historyDigest,
     arrivals,
     droppedReplies,
-    begun,
+    started,
     unusedFaults,
     observed,
   }: RecorderCheckpoint): void {
@@ -201,7 +201,7 @@ export class Recorder {
     this.#historyDigest = clone(historyDigest);
     arrivals.forEach((count, kind) => (this.arrivals[kind] = count));
     this.droppedReplies = forkList(droppedReplies);
-    this.begun = begun;
+    this.started = started;
     this.unusedFaults = new Map(unusedFaults);
     this.observer?.restore(observed);
   }

@@ -89,7 +89,7 @@ export class Samples {
   /** The replicas of each entry of `Sample.stores`. */
   readonly stores: readonly (readonly NodeId[])[];
   /** Undefined if no gauge is tracked. */
-  readonly levels: GaugeTracker | undefined;
+  readonly gauges: GaugeTracker | undefined;
   /** Time of the next sample, µs; Infinity in a run with neither measures nor clients. */
   nextUs: number;
   #taken: AppendList<Sample> = createAppendList();
@@ -145,12 +145,12 @@ export class Samples {
       .map(({ id }) => id);
     for (const node of this.#delayed) columns.push({ node, name: "delayed" });
     this.columns = columns;
-    const probes = (isMeasured ? tracked : []).flatMap((level) =>
+    const probes = (isMeasured ? tracked : []).flatMap((gauge) =>
       columns
-        .filter(({ name }) => name === level.measure)
-        .map(({ node, name }) => ({ ...level, node: nodes[node]!, read: gaugeReader(nodes[node]!, name) })),
+        .filter(({ name }) => name === gauge.measure)
+        .map(({ node, name }) => ({ ...gauge, node: nodes[node]!, read: gaugeReader(nodes[node]!, name) })),
     );
-    this.levels = probes.length === 0 ? undefined : new GaugeTracker(probes, nodes.length);
+    this.gauges = probes.length === 0 ? undefined : new GaugeTracker(probes, nodes.length);
     this.offGridColumns = columns.flatMap(({ node, name }, column) => {
       const role = nodes[node]!.program.metrics?.measures?.[name]?.role;
       return role === "backlog" || role === "in-flight" ? column : [];
@@ -190,13 +190,13 @@ export class Samples {
 
   /** Measures all nodes before the events at `nextUs`. Needed only if there are events at exactly that time. */
   takeBefore(nodes: readonly Node[]): void {
-    this.levels?.closeInterval(this.nextUs);
+    this.gauges?.closeInterval(this.nextUs);
     this.#before = this.#measure(nodes);
   }
 
   /** Measures all nodes after the events at `nextUs`. */
   take(nodes: readonly Node[], pendingEvents: number, network: Network): void {
-    if (this.#before === undefined) this.levels?.closeInterval(this.nextUs);
+    if (this.#before === undefined) this.gauges?.closeInterval(this.nextUs);
     const values = this.#measure(nodes);
     const waits = measureWaits(nodes, network, this.nextUs);
     pushTo(this.#taken, {
@@ -261,12 +261,12 @@ export class Samples {
       nextUs: this.nextUs,
       before: this.#before,
       offGrid: this.#offGrid,
-      levels: this.levels?.checkpoint(),
+      gauges: this.gauges?.checkpoint(),
     };
   }
 
-  restore({ taken, nextUs, before, offGrid, levels }: SavedSamples): void {
-    this.levels?.restore(levels!);
+  restore({ taken, nextUs, before, offGrid, gauges }: SavedSamples): void {
+    this.gauges?.restore(gauges!);
     this.#before = before;
     this.#taken = forkList(taken);
     this.nextUs = nextUs;
@@ -326,20 +326,20 @@ export function measureNode(node: Node, nowUs: number): readonly number[] {
 
 function measureProcess({ program, state, status, workClock }: Node, nowUs: number): readonly number[] {
   const values = program.metrics?.measure?.(state, nowUs) ?? [];
-  if (status !== "paused" || !hasStoppingTotals(program)) return values;
+  if (status !== "paused" || !hasPausableCounters(program)) return values;
   const atPause = program.metrics!.measure(state, workClock.sinceUs);
   return Object.values(program.metrics!.measures).map(
     ({ stopsWhilePaused }, index) => (stopsWhilePaused ? atPause : values)[index]!,
   );
 }
 
-function hasStoppingTotals({ metrics }: Node["program"]): boolean {
+function hasPausableCounters({ metrics }: Node["program"]): boolean {
   return Object.values(metrics?.measures ?? {}).some(({ stopsWhilePaused }) => stopsWhilePaused);
 }
 
 /** Subtracts a pause that ends now from the counters with `stopsWhilePaused`. The node must still be paused. */
 export function discountPause(node: Node, nowUs: number): void {
-  if (node.state === undefined || !hasStoppingTotals(node.program)) return;
+  if (node.state === undefined || !hasPausableCounters(node.program)) return;
   const [stopped, running] = [measureProcess(node, nowUs), node.program.metrics!.measure(node.state, nowUs)];
   addToTotals(node, ({ stopsWhilePaused }, index) =>
     stopsWhilePaused ? stopped[index]! - running[index]! : 0,
@@ -501,7 +501,7 @@ export interface SavedSamples {
   readonly nextUs: number;
   readonly before: Float64Array | undefined;
   readonly offGrid: OffGridSample | undefined;
-  readonly levels: SavedGauges | undefined;
+  readonly gauges: SavedGauges | undefined;
 }
 
 const NONE: readonly number[] = [];

@@ -57,7 +57,7 @@ function parseMetricCall(token: CallToken, known: KnownNames): Pick<Call, "args"
   const request = parseMetric(text, known);
   if (!request.ok) {
     const { problem, offset, accepted = [], found, nearest } = request.error;
-    throw parseError(problem, { offset: token.insideOffset + offset }, accepted, found, nearest);
+    throw parseError(problem, { offset: token.argumentOffset + offset }, accepted, found, nearest);
   }
   return { args: [request.value.name], times: {}, metric: request.value };
 }
@@ -69,8 +69,8 @@ function parseArguments(
 ): Pick<Call, "args" | "times"> {
   const args: string[] = [];
   const times: Partial<Record<TimeName, number>> = {};
-  let offset = token.insideOffset;
-  const parts = token.inside.trim() === "" ? [] : token.inside.split(",");
+  let offset = token.argumentOffset;
+  const parts = token.argumentText.trim() === "" ? [] : token.argumentText.split(",");
   for (const part of parts) {
     const location = {
       ...token,
@@ -87,8 +87,8 @@ function parseArguments(
       );
     offset += part.length + 1;
   }
-  const outside = validateTimes(times, known.untilUs);
-  if (outside !== undefined) throw parseError(outside, token, []);
+  const timeError = validateTimes(times, known.untilUs);
+  if (timeError !== undefined) throw parseError(timeError, token, []);
   // A span that ends at the end of the run includes that last instant, as it does for metrics.
   if (times.to === known.untilUs) times.to++;
   if (args.length < kinds.length)

@@ -109,12 +109,12 @@ function environmentOf(
         parent?.is === "binary"
           ? literalNumber(reference === parent.left ? parent.right : parent.left)
           : undefined;
-      const answer = evaluateCall(call, run);
-      const note = "note" in answer ? ` (${answer.note})` : "";
+      const callResult = evaluateCall(call, run);
+      const note = "note" in callResult ? ` (${callResult.note})` : "";
       found.push(
-        `${call.text} is ${"unknown" in answer ? `unknown: ${answer.unknown}` : (answer.text ?? formatValue(answer.value, kind, limit))}${note}`,
+        `${call.text} is ${"unknown" in callResult ? `unknown: ${callResult.unknown}` : (callResult.text ?? formatValue(callResult.value, kind, limit))}${note}`,
       );
-      return "unknown" in answer ? undefined : (answer.interval ?? answer.value);
+      return "unknown" in callResult ? undefined : (callResult.interval ?? callResult.value);
     },
     enter(operation) {
       if (operation.is !== "binary") return environmentOf(run, found, []);

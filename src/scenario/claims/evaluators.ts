@@ -119,15 +119,15 @@ export const claimEvaluators: Readonly<
     } = objective ?? {
       value: computeMetric(metric!, view),
     };
-    const answer = {
+    const result = {
       value: value === null ? null : toClaimUnits(metric!, value),
       ...(note === "" ? {} : { note }),
     };
     const bounds = isOpen ? computeBounds(metric!, value, view) : undefined;
-    if (bounds === undefined) return value === null ? { ...answer, interval: MISSING } : answer;
+    if (bounds === undefined) return value === null ? { ...result, interval: MISSING } : result;
     const [low, high] = [toClaimUnits(metric!, bounds.low), toClaimUnits(metric!, bounds.high)];
     return {
-      ...answer,
+      ...result,
       interval: { ...bounds, low, high, isNone: value === null },
       ...(value === null && { note: `not within ${formatDuration(Math.round(low))}` }),
     };

@@ -34,7 +34,7 @@ export type ArgumentKind = "check" | "metric" | "replica" | "client" | "ordinal"
 export interface ClaimFunction {
   /** An example call for the reference. */
   readonly form: string;
-  readonly says: string;
+  readonly description: string;
   readonly args: readonly ArgumentKind[];
   readonly times: readonly TimeName[];
   kindOf(args: readonly string[]): Kind;
@@ -55,21 +55,21 @@ const KIND_OF_UNIT: Readonly<Record<Unit, Kind>> = {
 const all = {
   check: {
     form: "check(linearizable)",
-    says: "The verdict of a check: valid, invalid or unknown.",
+    description: "The verdict of a check: valid, invalid or unknown.",
     args: ["check"],
     times: [],
     kindOf: () => "verdict",
   },
   violated: {
     form: "violated(raft/log-matching)",
-    says: "True if the check found a violation.",
+    description: "True if the check found a violation.",
     args: ["check"],
     times: [],
     kindOf: () => "boolean",
   },
   metric: {
     form: "metric(latency p99 of c1 from 2s to 6s)",
-    says:
+    description:
       "A metric, written as under `metrics`; none if it has no value in this run. `metric(latency p99, client=c1, from=2s, " +
       "to=6s)` is equivalent.",
     args: ["metric"],
@@ -78,7 +78,8 @@ const all = {
   },
   leader: {
     form: "leader(at=3s)",
-    says: "The running leader with the highest term, or none. Default time: the end of the run. Unknown if several systems have leaders.",
+    description:
+      "The running leader with the highest term, or none. Default time: the end of the run. Unknown if several systems have leaders.",
     args: [],
     times: ["at"],
     kindOf: () => "node",
@@ -86,7 +87,7 @@ const all = {
   },
   leaders: {
     form: "leaders(at=3s)",
-    says: "The number of running nodes that consider themselves the leader.",
+    description: "The number of running nodes that consider themselves the leader.",
     args: [],
     times: ["at"],
     kindOf: () => "number",
@@ -94,7 +95,7 @@ const all = {
   },
   role: {
     form: "role(n1, at=3s)",
-    says: "A node's role, such as leader, primary or follower; none while it is down.",
+    description: "A node's role, such as leader, primary or follower; none while it is down.",
     args: ["replica"],
     times: ["at"],
     kindOf: () => "role",
@@ -102,7 +103,7 @@ const all = {
   },
   term: {
     form: "term(n1, at=3s)",
-    says: "A node's term, or its program's equivalent, such as an epoch or ballot.",
+    description: "A node's term, or its program's equivalent, such as an epoch or ballot.",
     args: ["replica"],
     times: ["at"],
     kindOf: () => "number",
@@ -110,7 +111,7 @@ const all = {
   },
   candidates: {
     form: "candidates(1)",
-    says: "The number of candidates in a term.",
+    description: "The number of candidates in a term.",
     args: ["ordinal"],
     times: [],
     kindOf: () => "number",
@@ -118,21 +119,24 @@ const all = {
   },
   outcome: {
     form: "outcome(c1, 2)",
-    says: "The outcome of a client's operation, counted from 1 in order of invocation: ok, fail or info; none if it was never invoked.",
+    description:
+      "The outcome of a client's operation, counted from 1 in order of invocation: ok, fail or info; none if it was never invoked.",
     args: ["client", "ordinal"],
     times: [],
     kindOf: () => "outcome",
   },
   result: {
     form: "result(c1, 2)",
-    says: "The value that a client's operation returned; none if it did not end ok or returned nothing.",
+    description:
+      "The value that a client's operation returned; none if it did not end ok or returned nothing.",
     args: ["client", "ordinal"],
     times: [],
     kindOf: () => "value",
   },
   count: {
     form: "count(elected, from=2s, to=6s)",
-    says: "The number of notes of one kind: status, fault, fault-end, or one of the program's kinds listed below.",
+    description:
+      "The number of notes of one kind: status, fault, fault-end, or one of the program's kinds listed below.",
     args: ["kind of note"],
     times: ["from", "to"],
     kindOf: () => "number",

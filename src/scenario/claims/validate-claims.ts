@@ -8,7 +8,7 @@ import type { KnownNames } from "./functions.ts";
 
 interface ValidatedClaims {
   readonly claims: readonly Claim[];
-  readonly elsewhere: readonly VariantClaim[];
+  readonly variantClaims: readonly VariantClaim[];
   readonly problems: readonly Diagnostic[];
 }
 
@@ -44,7 +44,7 @@ export function validateClaims(
       .map(({ claim, settings }) =>
         isForOtherSettings(claim, settings, yaml) ? { ...claim, isForOtherSettings: true } : claim,
       ),
-    elsewhere: parsed
+    variantClaims: parsed
       .filter((one) => !isApplicable(one))
       .map(({ claim, settings }) => ({
         description: claim.description,

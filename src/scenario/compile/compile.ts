@@ -1,7 +1,7 @@
 import type { CallPolicy } from "../../rpc/index.ts";
 import type { ClusterSpec, NodeSpec } from "../../runtime/index.ts";
 import { checksReferencedBy } from "../claims/referenced-checks.ts";
-import { samplingOf, trackedLevelsOf } from "./requested-metrics.ts";
+import { samplingOf, trackedGaugesOf } from "./requested-metrics.ts";
 import { networkOf } from "./network.ts";
 import { withManualScheduling } from "./manual-scheduling.ts";
 import { planOf, enabledFaults } from "./plan.ts";
@@ -52,7 +52,7 @@ function withoutPlan(scenario: Scenario): Omit<ClusterSpec, "faults" | "drawnFau
     ),
     untilUs,
     sampling: samplingOf(scenario),
-    trackedLevels: trackedLevelsOf(scenario),
+    trackedGauges: trackedGaugesOf(scenario),
   };
   return document.run.scheduling === "manual" ? withManualScheduling(spec) : spec;
 }

@@ -134,8 +134,8 @@ function drawFault(
  */
 function drawLink(replicas: readonly string[], random: RandomStream): { from: string[]; to: string[] } {
   const from = Math.floor(random() * replicas.length);
-  const further = 1 + Math.floor(random() * (replicas.length - 1));
-  return { from: [replicas[from]!], to: [replicas[(from + further) % replicas.length]!] };
+  const offset = 1 + Math.floor(random() * (replicas.length - 1));
+  return { from: [replicas[from]!], to: [replicas[(from + offset) % replicas.length]!] };
 }
 
 /** Shuffles the replicas and splits them at a random index. Given two or more replicas, neither side is empty. */

@@ -24,15 +24,15 @@ export function samplingOf(scenario: Scenario): "all" | undefined {
 }
 
 /** Returns the distinct gauges whose maximum or first-crossing time a metric requires. */
-export function trackedLevelsOf(scenario: Scenario): readonly TrackedGauge[] {
-  const levels = new Map<string, TrackedGauge>();
+export function trackedGaugesOf(scenario: Scenario): readonly TrackedGauge[] {
+  const gauges = new Map<string, TrackedGauge>();
   for (const request of requestedMetrics(scenario)) {
     const measure = TRACKED_MEASURES[request.name];
     if (measure === undefined) continue;
-    const level = { measure, isAge: measure === "age", range: rangeOf(request) };
-    levels.set(JSON.stringify(level), level);
+    const gauge = { measure, isAge: measure === "age", range: rangeOf(request) };
+    gauges.set(JSON.stringify(gauge), gauge);
   }
-  return Array.from(levels.values());
+  return Array.from(gauges.values());
 }
 
 /** Returns whether a metric or a claim depends on the recovery verdict. */

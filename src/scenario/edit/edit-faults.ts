@@ -51,9 +51,9 @@ export function moveFault(text: string, file: string, index: number, atUs: numbe
 }
 
 /** Disables or enables a fault. A disabled fault stays in the plan but has no effect. */
-export function setFaultDisabled(text: string, file: string, index: number, muted: boolean): EditResult {
+export function setFaultDisabled(text: string, file: string, index: number, isDisabled: boolean): EditResult {
   return changeEntry(text, file, index, ({ data }) => {
-    return ok(muted ? { ...data, disabled: true } : withoutKeys(data, ["disabled"]));
+    return ok(isDisabled ? { ...data, disabled: true } : withoutKeys(data, ["disabled"]));
   });
 }
 

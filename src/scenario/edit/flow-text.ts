@@ -16,7 +16,7 @@ function formatScalar(value: unknown): string {
  * Returns whether YAML parses `text` as a string in any context without quotes. This holds for words and for numbers
  * with a unit.
  */
-export function isPlainScalar(text: string): boolean {
+function isPlainScalar(text: string): boolean {
   return (
     /^[a-z\d][\w.%/>+*()-]*(?: [\w.%/>+*()-]+)*$/i.test(text) &&
     !/^(?:true|false|null)$/i.test(text) &&

@@ -61,18 +61,22 @@ interface WorkloadChecks {
   /** The model of the object stored under each key. */
   readonly model: string;
   /** The default checks, used if the scenario lists none. */
-  readonly unlessNamed: readonly string[];
+  readonly defaultChecks: readonly string[];
 }
 
 /** The checks for each kind of workload. Kinds that are not listed have no consistency levels. */
 const CHECKS_BY_WORKLOAD: Readonly<Record<string, WorkloadChecks>> = {
-  "key-value": { family: "objects", model: "key-value", unlessNamed: ["linearizable"] },
-  "write-then-read": { family: "objects", model: "key-value", unlessNamed: [] },
-  transactions: { family: "transactions", model: "list-append", unlessNamed: ["strict-serializable"] },
+  "key-value": { family: "objects", model: "key-value", defaultChecks: ["linearizable"] },
+  "write-then-read": { family: "objects", model: "key-value", defaultChecks: [] },
+  transactions: { family: "transactions", model: "list-append", defaultChecks: ["strict-serializable"] },
 };
 
 /** The checks for a workload that has no consistency levels. Convergence is the only default. */
-const WITHOUT_LEVELS: WorkloadChecks = { family: undefined, model: "key-value", unlessNamed: [CONVERGENCE] };
+const WITHOUT_LEVELS: WorkloadChecks = {
+  family: undefined,
+  model: "key-value",
+  defaultChecks: [CONVERGENCE],
+};
 
 /**
  * Returns the checks for a kind of workload. Defaults to `key-value`, so that a scenario without a workload can still
@@ -113,14 +117,14 @@ export function expandChecks(
   /** The kinds of workload in the scenario. */
   kinds: readonly string[],
   /** The subset of `kinds` whose clients read and write data. */
-  kindsOfData: readonly string[],
+  dataKinds: readonly string[],
 ): {
   readonly names: readonly string[];
   readonly violations: readonly string[];
   readonly problems: readonly Diagnostic[];
 } {
   if (wanted === undefined) {
-    const levels = kindsOfData.flatMap((kind) => workloadChecksOf(kind).unlessNamed);
+    const levels = dataKinds.flatMap((kind) => workloadChecksOf(kind).defaultChecks);
     const invariants = running.flatMap((program) => invariantNames(program));
     return { names: Array.from(new Set([...levels, ...invariants])), violations: [], problems: [] };
   }
@@ -164,7 +168,7 @@ function foreignInvariant(name: string, accepted: readonly string[]): Partial<Di
   const similar = accepted.find((one) => one.endsWith(`/${property}`));
   return {
     problem: `"${name}" is an invariant of the program "${program}", which no system here runs`,
-    ...(similar === undefined ? {} : { elsewhere: () => `the closest match is "${similar}"` }),
+    ...(similar === undefined ? {} : { getHint: () => `the closest match is "${similar}"` }),
   };
 }
 

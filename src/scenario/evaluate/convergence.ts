@@ -25,19 +25,19 @@ export function checkConvergence(
   lastUpdateUs: number,
   untilUs: number,
   /** The replicas of one system. Default: all replicas. */
-  among?: ReadonlySet<NodeId>,
+  replicaIds?: ReadonlySet<NodeId>,
   counted?: RunMetrics,
 ): Pick<CheckResult, "verdict" | "why"> {
-  const copies = copiesOf(cluster, among);
+  const copies = copiesOf(cluster, replicaIds);
   const isEmpty = copies.every(({ contents }) => contents.size === 0);
   if (copies.length < 2) {
-    const found = checkTooFewCopies(cluster, copies, among);
+    const found = checkTooFewCopies(cluster, copies, replicaIds);
     return isEmpty && found.verdict === "valid" ? NO_KEYS : found;
   }
   if (isEmpty) return NO_KEYS;
   const first = findDifference(copies);
   if (first === undefined) return { verdict: "valid", why: describeAgreement(copies) };
-  const isPending = hasAsyncWriter(cluster, among) ? pendingKeys(cluster, copies) : undefined;
+  const isPending = hasAsyncWriter(cluster, replicaIds) ? pendingKeys(cluster, copies) : undefined;
   const settled = isPending === undefined ? first : findDifference(copies, isPending);
   const difference = settled ?? first;
   const partition = describePartition(cluster, copies);
@@ -48,7 +48,7 @@ export function checkConvergence(
   if (settled === undefined)
     return { verdict: "unknown", why: `${difference}, but an update of that key is still pending` };
   return isPending === undefined ||
-    isPersistent({ cluster, untilUs, ...(counted && { counted }) }, difference, among, isPending)
+    isPersistent({ cluster, untilUs, ...(counted && { counted }) }, difference, replicaIds, isPending)
     ? { verdict: "invalid", why: `${difference}, ${since}` }
     : {
         verdict: "unknown",
@@ -60,11 +60,11 @@ export function checkConvergence(
  * Returns whether a queue, cache or outbox can deliver an update long after the client's operation. If so, the store
  * may still be receiving updates after all clients have gone idle.
  */
-function hasAsyncWriter({ nodes }: Cluster, among?: ReadonlySet<NodeId>): boolean {
+function hasAsyncWriter({ nodes }: Cluster, replicaIds?: ReadonlySet<NodeId>): boolean {
   return nodes.some(
     (node) =>
       node.program.forwarding?.pendingWrites !== undefined &&
-      (among?.has(node.id) === false || callsOf(node).length > 0),
+      (replicaIds?.has(node.id) === false || callsOf(node).length > 0),
   );
 }
 
@@ -83,22 +83,22 @@ function pendingKeys(cluster: Cluster, copies: readonly Copy[]): (key: string) =
 function isPersistent(
   run: Parameters<typeof copyOf>[0],
   difference: string,
-  among: ReadonlySet<NodeId> | undefined,
+  replicaIds: ReadonlySet<NodeId> | undefined,
   isPending: (key: string) => boolean,
 ): boolean {
   const { cluster } = run;
   const copy = copyOf(run, run.untilUs + SETTLE_US);
   // The original run lasted at least SETTLE_US, so only an event storm can reach this event limit.
   const isFinished = copy.run(copy.spec.untilUs, 3 * cluster.events);
-  return isFinished && findDifference(copiesOf(copy, among), isPending) === difference;
+  return isFinished && findDifference(copiesOf(copy, replicaIds), isPending) === difference;
 }
 
 function checkTooFewCopies(
   cluster: Cluster,
   copies: readonly Copy[],
-  among?: ReadonlySet<NodeId>,
+  replicaIds?: ReadonlySet<NodeId>,
 ): { verdict: Verdict; why: string } {
-  const replicas = cluster.nodes.filter(({ id, isReplica }) => isReplica && among?.has(id) !== false);
+  const replicas = cluster.nodes.filter(({ id, isReplica }) => isReplica && replicaIds?.has(id) !== false);
   const unavailable = replicas.filter(({ status }) => status !== "up");
   if (replicas.every(({ program }) => program.store?.contents === undefined))
     return {

@@ -11,7 +11,7 @@ export interface Copy {
   readonly name: string;
   readonly contents: ReadonlyMap<string, Value>;
   /** Whether the key is assigned to this replica, even if the replica has no value for it. */
-  readonly keeps: (key: string) => boolean;
+  readonly ownsKey: (key: string) => boolean;
 }
 
 /**
@@ -21,19 +21,19 @@ export interface Copy {
  * @param replicaIds - The replicas to read, which must replicate the same data. All of them use the key prefix of the
  *   first replica. Default: all replicas that are visible to clients.
  */
-export function copiesOf(cluster: Cluster, among?: ReadonlySet<NodeId>): Copy[] {
+export function copiesOf(cluster: Cluster, replicaIds?: ReadonlySet<NodeId>): Copy[] {
   const nameOf = keyNames(cluster);
   const replicas =
-    among === undefined ? calledReplicas(cluster) : Array.from(among, (id) => cluster.nodes[id]!);
+    replicaIds === undefined ? calledReplicas(cluster) : Array.from(replicaIds, (id) => cluster.nodes[id]!);
   return replicas
     .toSorted((one, other) => one.id - other.id)
     .flatMap(({ id, name, status, program, state }) => {
       const contents = status === "up" && state !== undefined ? program.store?.contents?.(state) : undefined;
       if (contents === undefined) return [];
-      const prefix = nameOf("", among === undefined ? id : replicas[0]!.id);
-      const keeps = (key: string): boolean =>
+      const prefix = nameOf("", replicaIds === undefined ? id : replicas[0]!.id);
+      const ownsKey = (key: string): boolean =>
         key.startsWith(prefix) && (program.store?.ownsKey?.(state, key.slice(prefix.length)) ?? true);
-      return [{ id, name, contents: withPrefix(contents, prefix), keeps }];
+      return [{ id, name, contents: withPrefix(contents, prefix), ownsKey }];
     });
 }
 
@@ -47,7 +47,7 @@ export function convergingCopies(cluster: Cluster): Copy[][] {
     .map(({ node }) => cluster.nodes[node]!.spec.calls);
   const splitByWrites = replicaSplitter(writers, cluster);
   return entrySystemsOf(cluster)
-    .flatMap((front) => splitByWrites(dataReplicasOf(front, cluster)))
+    .flatMap((entrySystem) => splitByWrites(dataReplicasOf(entrySystem, cluster)))
     .map((replicas) => copiesOf(cluster, new Set(replicas.map(({ id }) => id))));
 }
 
@@ -58,5 +58,5 @@ function withPrefix(contents: Copy["contents"], prefix: string): Copy["contents"
 
 /** Returns the copies that own `key` or have a value for it. */
 export function copiesWith(copies: readonly Copy[], key: string): Copy[] {
-  return copies.filter(({ contents, keeps }) => contents.has(key) || keeps(key));
+  return copies.filter(({ contents, ownsKey }) => contents.has(key) || ownsKey(key));
 }

@@ -6,7 +6,7 @@ import { describeDownStore, describeUnloggedStore } from "../metrics/stores/down
 import { findMissing, isCommitted, traceUpdates, type StoreTrace } from "./missing-updates.ts";
 import { acknowledgedAt } from "./pending-updates.ts";
 import type { CheckVerdict } from "../scenario.ts";
-import { updatedFronts } from "./store-histories.ts";
+import { updatedEntrySystems } from "./store-histories.ts";
 import { describeSplitBrain, hadCrashOrFailover, type Receipt } from "./store-logs.ts";
 import { reachableStores, entrySystemsOf } from "../topology/stores.ts";
 
@@ -37,7 +37,7 @@ export interface Delivery {
    * Updates that are not applied yet but are in flight, queued (including dead letters) or on the disk of a crashed
    * node.
    */
-  readonly open: readonly Operation[];
+  readonly pending: readonly Operation[];
   /**
    * The kinds of anomaly that appear only if the uncommitted tail of a log is included. They are uncertain: the tail
    * may still be discarded, or may have been committed before a crash.
@@ -62,16 +62,16 @@ export function deliveriesOf(
   operations: readonly Operation[],
 ): readonly Delivery[] {
   return traceUpdates(cluster, notes, operations).map((trace) => {
-    const { store, updates, pending, received, related, isDue } = trace;
+    const { store, updates, pending, received, related, mustReceive } = trace;
     const committed = findAnomalies(trace, isCommitted);
     const logged = findAnomalies(trace, () => true);
     const lacksUpdates = logged.lost.length > 0 || findMissing(trace).some(({ type }) => type === "ok");
     return {
       system: store.spec.group ?? store.program.name,
-      isRequired: updates.length === 0 ? trace.isRequired : updates.some(isDue),
+      isRequired: updates.length === 0 ? trace.isRequired : updates.some(mustReceive),
       hasUpdates: updates.some(({ index, type }) => type === "ok" || related.some((one) => one.has(index))),
       ...committed,
-      open: updates.filter(({ index }) => !received.has(index) && pending.has(index)),
+      pending: updates.filter(({ index }) => !received.has(index) && pending.has(index)),
       uncommitted: ANOMALIES.filter((kind) => logged[kind].length > 0 && committed[kind].length === 0),
       mayHaveRolledBack: lacksUpdates && hadCrashOrFailover(store.spec.group, cluster, notes),
     };
@@ -80,7 +80,7 @@ export function deliveriesOf(
 
 /** Finds the anomalies of one store, assuming that only the log entries that satisfy `isFinal` are final. */
 function findAnomalies(trace: StoreTrace, isFinal: (entry: Receipt) => boolean): Pick<Delivery, Anomaly> {
-  const { updates, received, coalesced, isDue } = trace;
+  const { updates, received, coalesced, mustReceive } = trace;
   const applied = updates
     .map((update) => ({
       update,
@@ -88,7 +88,7 @@ function findAnomalies(trace: StoreTrace, isFinal: (entry: Receipt) => boolean):
     }))
     .filter(({ effects }) => effects.length > 0);
   return {
-    lost: findMissing(trace, isFinal).filter(isDue),
+    lost: findMissing(trace, isFinal).filter(mustReceive),
     doubled: applied.filter(({ effects }) => effects.length > 1).map(({ update }) => update),
     reordered: findReordered(
       applied.sort((a, b) => a.effects[0]!.position - b.effects[0]!.position).map(({ update }) => update),
@@ -128,8 +128,8 @@ export function whyUninspected(
   cluster: Cluster,
   systems?: ReadonlySet<string | undefined>,
 ): string | undefined {
-  const replicas = (systems === undefined ? updatedFronts(cluster) : entrySystemsOf(cluster))
-    .flatMap((front) => reachableStores(front, cluster).flat())
+  const replicas = (systems === undefined ? updatedEntrySystems(cluster) : entrySystemsOf(cluster))
+    .flatMap((entrySystem) => reachableStores(entrySystem, cluster).flat())
     .filter(({ spec }) => systems?.has(spec.group) !== false);
   return (
     describeUnloggedStore(replicas) ?? describeDownStore(replicas) ?? describeSplitBrain(replicas, cluster)
@@ -149,7 +149,7 @@ export const MAX_TRANSIT_US = 1_000_000;
 export function countUndelivered(deliveries: readonly Delivery[], endUs: number): number {
   const isStuck = ({ type, completeUs }: Operation): boolean =>
     type === "ok" && endUs - completeUs! > MAX_TRANSIT_US;
-  return Math.max(0, ...deliveries.map(({ open }) => (open.some(isStuck) ? open.length : 0)));
+  return Math.max(0, ...deliveries.map(({ pending }) => (pending.some(isStuck) ? pending.length : 0)));
 }
 
 /**
@@ -173,7 +173,7 @@ function findReordered(
 }
 
 function formatPendingUpdates(deliveries: readonly Delivery[]): string {
-  const open = Math.max(...deliveries.map((delivery) => delivery.open.length));
+  const open = Math.max(...deliveries.map((delivery) => delivery.pending.length));
   return open === 0 ? "" : `; ${pluralize(open, "update")} not delivered yet`;
 }
 
@@ -185,19 +185,19 @@ function formatPendingUpdates(deliveries: readonly Delivery[]): string {
 export function checkDelivery(
   name: string,
   all: readonly Delivery[],
-  down?: string,
+  whyIncomplete?: string,
 ): { readonly verdict: CheckVerdict; readonly why: string; readonly witness?: readonly number[] } {
-  const { breaks, words } = DELIVERY_CHECKS[name]!;
+  const { anomaly, violationText } = DELIVERY_CHECKS[name]!;
   if (all.length === 0)
-    return { verdict: "unknown", why: down ?? "no running system has a log of applied updates" };
-  const deliveries = all.filter(({ isRequired }) => isRequired || breaks !== "lost");
+    return { verdict: "unknown", why: whyIncomplete ?? "no running system has a log of applied updates" };
+  const deliveries = all.filter(({ isRequired }) => isRequired || anomaly !== "lost");
   if (deliveries.length === 0)
     return {
       verdict: "unknown",
-      why: down ?? "`only: reads` or `probability` lets updates bypass every store that has a log",
+      why: whyIncomplete ?? "`only: reads` or `probability` lets updates bypass every store that has a log",
     };
-  const broken = deliveries.find((delivery) => delivery[breaks].length > 0);
-  const uncertainty = down ?? whyUndercounted(deliveries, breaks);
+  const broken = deliveries.find((delivery) => delivery[anomaly].length > 0);
+  const uncertainty = whyIncomplete ?? whyUndercounted(deliveries, anomaly);
   if (broken === undefined && uncertainty !== undefined) return { verdict: "unknown", why: uncertainty };
   if (!deliveries.some(({ hasUpdates }) => hasUpdates))
     return { verdict: "inapplicable", why: "no update was acknowledged or applied" };
@@ -206,7 +206,7 @@ export function checkDelivery(
       verdict: "valid",
       why: `it holds for ${formatList(deliveries.map(({ system }) => system))}${formatPendingUpdates(deliveries)}`,
     };
-  const offenders = broken[breaks];
+  const offenders = broken[anomaly];
   const [first] = offenders;
   const shown = offenders
     .slice(0, 3)
@@ -220,7 +220,7 @@ export function checkDelivery(
       : shown.join(", ");
   return {
     verdict: "invalid",
-    why: `${list} ${words} ${broken.system}`,
+    why: `${list} ${violationText} ${broken.system}`,
     witness: [first!.invokeEntry, first!.completeEntry].filter((entry) => entry >= 0),
   };
 }

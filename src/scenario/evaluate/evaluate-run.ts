@@ -177,7 +177,7 @@ export function evaluateRun(scenario: Scenario, cluster: Cluster, options: Evalu
     fromUs: 0,
     untilUs,
     extraRuns: {
-      budget: scenario.limits,
+      limits: scenario.limits,
       shouldStop: options.shouldStop,
       limitName: options.limitName,
       onProgress: options.onProgress,
@@ -387,8 +387,8 @@ export function countOperations(cluster: Cluster): OperationCounts {
 
 function countEntries({ history, observer }: Cluster): Record<EntryType, number> {
   if (observer instanceof RunMetrics) {
-    const { begun, ok, fail, info } = sumCounts(observer.tallies[0]!.counts);
-    return { invoke: begun, ok, fail, info };
+    const { started, ok, fail, info } = sumCounts(observer.tallies[0]!.counts);
+    return { invoke: started, ok, fail, info };
   }
   const counts = { invoke: 0, ok: 0, fail: 0, info: 0 };
   for (const { type } of valuesOf(history)) counts[type]++;
@@ -410,6 +410,8 @@ function withScope(check: CheckResult, covered: readonly Store[], all: readonly 
   const used = covered.filter(isUsed);
   if (check.verdict !== "valid" || used.length === 0 || used.length === all.filter(isUsed).length)
     return check;
-  const scope = formatList(used.flatMap(({ fronts }) => fronts.map((name) => `"${name}"`)).sort());
+  const scope = formatList(
+    used.flatMap(({ entrySystems }) => entrySystems.map((name) => `"${name}"`)).sort(),
+  );
   return { ...check, scope, why: `${check.why} This covers only ${scope}.` };
 }

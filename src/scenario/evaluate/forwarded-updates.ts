@@ -6,7 +6,7 @@ import { groupBy } from "../../base/index.ts";
 import type { Cluster, NodeId } from "../../runtime/index.ts";
 import type { Operation } from "../../history/index.ts";
 import { isUpdate } from "./missing-updates.ts";
-import { frontsOf, keyNames, plainKeys, type Store } from "./store-histories.ts";
+import { entrySystemLookup, keyNames, plainKeys, type Store } from "./store-histories.ts";
 import { reachedByEveryWrite } from "../topology/request-paths.ts";
 import { reachableStores, calledReplicas, entrySystemsOf } from "../topology/stores.ts";
 
@@ -22,7 +22,7 @@ export interface ForwardedUpdate {
    */
   readonly update: Operation;
   /** The reason why the outcome was made indeterminate, if it was. */
-  readonly doubt?: string;
+  readonly whyUncertain?: string;
 }
 
 /**
@@ -34,27 +34,27 @@ export interface ForwardedUpdate {
 export function forwardedUpdates(operations: readonly Operation[], cluster: Run): ForwardedUpdate[] {
   const routes = findRoutes(cluster);
   if (Array.from(routes.values()).every(({ targets }) => targets.length === 0)) return [];
-  const frontOf = frontsOf(cluster);
+  const entrySystemOf = entrySystemLookup(cluster);
   const plainKey = plainKeys(cluster);
   const updates = operations.filter(isUpdate).map((one) => ({ ...one, key: plainKey(one.key!) }));
   const slotOf = (store: string, { key }: Operation): string => store + key!;
   const sources = new Map<string, Set<string>>();
   for (const update of updates) {
-    const { store, targets } = routes.get(frontOf(update))!;
+    const { store, targets } = routes.get(entrySystemOf(update))!;
     for (const slot of [store, ...targets.map((one) => one.store)].map((one) => slotOf(one, update)))
       sources.set(slot, (sources.get(slot) ?? new Set<string>()).add(store));
   }
   let process = operations.reduce((max, one) => Math.max(max, one.process), 0);
   return updates.flatMap((update) =>
-    routes.get(frontOf(update))!.targets.map(({ to, store, isMandatory }): ForwardedUpdate => {
+    routes.get(entrySystemOf(update))!.targets.map(({ to, store, isMandatory }): ForwardedUpdate => {
       const isRejected = update.type === "fail" && update.error !== undefined;
       // A forwarded compare-and-set is executed again, and can find a different value if the key has other writers.
       const isContended = update.f === "cas" && sources.get(slotOf(store, update))!.size > 1;
       if (isRejected || (isMandatory && !isContended)) return { to, update };
-      const doubt = isMandatory
+      const whyUncertain = isMandatory
         ? "a forwarded compare-and-set is executed again on a key that has other writers, so its outcome in this store is unknown"
         : "a call's `probability` or `only` forwards only some updates to this store, so a read need not return the latest one";
-      return { to, update: { ...update, type: "info", output: null, process: ++process }, doubt };
+      return { to, update: { ...update, type: "info", output: null, process: ++process }, whyUncertain };
     }),
   );
 }
@@ -67,8 +67,8 @@ export function whyStalenessIsUnknown(
 ): string | undefined {
   const nameOf = keyNames(cluster);
   const reasonsByKey = new Map<string | undefined, string>();
-  for (const { to, update, doubt } of forwardedUpdates(all, cluster))
-    if (doubt !== undefined) reasonsByKey.set(nameOf(update.key!, to), doubt);
+  for (const { to, update, whyUncertain } of forwardedUpdates(all, cluster))
+    if (whyUncertain !== undefined) reasonsByKey.set(nameOf(update.key!, to), whyUncertain);
   const read =
     reasonsByKey.size === 0 ? undefined : reads.find(({ f, key }) => f === "read" && reasonsByKey.has(key));
   return read && reasonsByKey.get(read.key);
@@ -85,7 +85,7 @@ export function storesWithForwarded(
     const added = Array.from(store.replicas).flatMap((id) => forwarded.get(id) ?? []);
     return {
       ...store,
-      doubt: added.find(({ doubt }) => doubt !== undefined)?.doubt,
+      whyUncertain: added.find(({ whyUncertain }) => whyUncertain !== undefined)?.whyUncertain,
       operations: merge(
         store.operations,
         added.map(({ update }) => update),
@@ -127,8 +127,8 @@ interface Route {
  * have clients too.
  */
 function findRoutes(cluster: Run): ReadonlyMap<string | undefined, Route> {
-  const fronts = entrySystemsOf(cluster);
-  if (fronts.length < 2) return new Map();
+  const entrySystems = entrySystemsOf(cluster);
+  if (entrySystems.length < 2) return new Map();
   const nameOf = keyNames(cluster);
   const called = new Set(calledReplicas(cluster));
   const clients = groupBy(
@@ -136,19 +136,19 @@ function findRoutes(cluster: Run): ReadonlyMap<string | undefined, Route> {
     ({ spec }) => spec.calls,
   );
   return new Map(
-    fronts.map((front) => {
-      const store = nameOf("", clients.get(front)![0]!.id);
-      const reached = reachableStores(front, cluster)
+    entrySystems.map((entrySystem) => {
+      const store = nameOf("", clients.get(entrySystem)![0]!.id);
+      const reached = reachableStores(entrySystem, cluster)
         .map(([first]) => first!)
         .filter((node) => called.has(node) && nameOf("", node.id) !== store);
       const targets = Array.from(
         groupBy(reached, ({ id }) => nameOf("", id)),
         ([target, nodes]) => {
-          const mandatory = reachedByEveryWrite(front, cluster);
+          const mandatory = reachedByEveryWrite(entrySystem, cluster);
           return { store: target, to: nodes[0]!.id, isMandatory: nodes.some((node) => mandatory.has(node)) };
         },
       );
-      return [front, { store, targets }];
+      return [entrySystem, { store, targets }];
     }),
   );
 }

@@ -2,7 +2,7 @@ import { groupBy } from "../../base/index.ts";
 import type { Cluster, Node, Note } from "../../runtime/index.ts";
 import type { Operation } from "../../history/index.ts";
 import { coalescedUpdates, pendingUpdates, type UpdateKeys } from "./pending-updates.ts";
-import { frontsOf } from "./store-histories.ts";
+import { entrySystemLookup } from "./store-histories.ts";
 import { receiptsFromLog, type Receipt, type Receipts } from "./store-logs.ts";
 import { reachedByEveryWrite, writtenStores } from "../topology/request-paths.ts";
 import { reachableStores, entrySystemsOf } from "../topology/stores.ts";
@@ -19,7 +19,7 @@ export interface StoreTrace {
    * Returns whether the store must receive an update. False if `only: reads` or `probability` lets the update bypass
    * the store.
    */
-  readonly isDue: (update: Operation) => boolean;
+  readonly mustReceive: (update: Operation) => boolean;
   readonly received: Receipts;
   /** See {@link pendingUpdates}. */
   readonly pending: UpdateKeys;
@@ -62,7 +62,7 @@ export function traceUpdates(
     return received === undefined ? [] : { store, received, fronts: own.map(({ front }) => front) };
   });
   if (stores.length === 0) return [];
-  const frontOf = frontsOf(cluster);
+  const entrySystemOf = entrySystemLookup(cluster);
   const pendingByStore = pendingUpdates(restarted, operations);
   const skippedCalls = groupBy(
     notes.filter(({ kind }) => kind === "skipped-call"),
@@ -70,14 +70,14 @@ export function traceUpdates(
   );
   return stores.map(({ store, received, fronts }) => {
     const { group } = store.spec;
-    const required = fronts.filter((front) => reachedByEveryWrite(front, cluster).has(store));
+    const required = fronts.filter((entrySystem) => reachedByEveryWrite(entrySystem, cluster).has(store));
     const pending = pendingByStore.get(group) ?? new Map<number, string>();
     const isReceivedOrPending = (id: number): boolean => received.has(id) || pending.has(id);
     return {
       store,
-      updates: operations.filter((one) => isUpdate(one) && fronts.includes(frontOf(one))),
+      updates: operations.filter((one) => isUpdate(one) && fronts.includes(entrySystemOf(one))),
       isRequired: required.length > 0,
-      isDue: (update) => required.includes(frontOf(update)),
+      mustReceive: (update) => required.includes(entrySystemOf(update)),
       received,
       pending,
       coalesced: coalescedUpdates(cluster, notes, operations, group, isReceivedOrPending),
@@ -87,7 +87,7 @@ export function traceUpdates(
           .flatMap(([, skips]) => skips.map(({ value }) => value)),
       ),
       related: stores
-        .filter((other) => other.fronts.some((front) => fronts.includes(front)))
+        .filter((other) => other.fronts.some((entrySystem) => fronts.includes(entrySystem)))
         .map((other) => other.received),
     };
   });

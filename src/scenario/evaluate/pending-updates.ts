@@ -8,7 +8,7 @@ import {
   type PendingUpdate,
 } from "../../runtime/index.ts";
 import type { Operation } from "../../history/index.ts";
-import { frontsOf, plainKeys } from "./store-histories.ts";
+import { entrySystemLookup, plainKeys } from "./store-histories.ts";
 import { writtenStores } from "../topology/request-paths.ts";
 
 /** The key of each update, by `operationId`. */
@@ -48,10 +48,10 @@ export function pendingUpdates(
       if (!isGone) for (const system of to ?? [spec.group]) add(system, update);
     }
   }
-  const [frontOf, plainKey] = [frontsOf(cluster), plainKeys(cluster)];
+  const [entrySystemOf, plainKey] = [entrySystemLookup(cluster), plainKeys(cluster)];
   for (const operation of operations) {
     const { f, key = "", index, completeEntry } = operation;
-    if (completeEntry < 0) add(frontOf(operation), { f, key: plainKey(key), operationId: index });
+    if (completeEntry < 0) add(entrySystemOf(operation), { f, key: plainKey(key), operationId: index });
   }
 
   const byStore = new Map<string | undefined, Map<number, string>>();
@@ -103,10 +103,12 @@ export function coalescedUpdates(
   const chains = new Map<number, { readonly last: number; readonly firstAcknowledged: number }>();
   for (let hasChanged = true; hasChanged;) {
     hasChanged = false;
-    for (const [dropped, kept] of newestFirst) {
-      const rest = isStoredOrPending(kept) ? { last: kept, firstAcknowledged: Infinity } : chains.get(kept);
+    for (const [dropped, replacement] of newestFirst) {
+      const rest = isStoredOrPending(replacement)
+        ? { last: replacement, firstAcknowledged: Infinity }
+        : chains.get(replacement);
       if (rest === undefined) continue;
-      const firstAcknowledged = Math.min(rest.firstAcknowledged, acknowledgedAt(operations[kept]!));
+      const firstAcknowledged = Math.min(rest.firstAcknowledged, acknowledgedAt(operations[replacement]!));
       if (firstAcknowledged <= (chains.get(dropped)?.firstAcknowledged ?? operations[dropped]!.invokeEntry))
         continue;
       chains.set(dropped, { last: rest.last, firstAcknowledged });
@@ -127,7 +129,9 @@ function findReplacements(notes: readonly Note[]): (readonly [dropped: number, k
       if (!firstArrival.has(value)) firstArrival.set(value, index);
       return [];
     }
-    const [dropped, kept] = [discard.dropped.operationId!, discard.kept.operationId!];
-    return firstArrival.get(kept)! < firstArrival.get(dropped)! ? [] : [[dropped, kept] as const];
+    const [dropped, replacement] = [discard.dropped.operationId!, discard.kept.operationId!];
+    return firstArrival.get(replacement)! < firstArrival.get(dropped)!
+      ? []
+      : [[dropped, replacement] as const];
   });
 }

@@ -15,7 +15,7 @@ import { DELIVERY_CHECKS } from "./delivery-checks.ts";
 import { deliveriesOf, checkDelivery, type Delivery, whyUninspected } from "./delivery.ts";
 import { isUpdate } from "./missing-updates.ts";
 import { replicaSetsOf } from "../topology/published-stores.ts";
-import { frontsOf, type Store } from "./store-histories.ts";
+import { entrySystemLookup, type Store } from "./store-histories.ts";
 
 /** The input to the checks. */
 interface CheckedRun {
@@ -65,7 +65,7 @@ export function runChecks(names: readonly string[], run: CheckedRun): CheckResul
 function checkReplicaSets({ cluster, counted, stores, operations, untilUs }: CheckedRun): Finding[] {
   const writers =
     counted === undefined
-      ? operations.filter(isUpdate).map(frontsOf(cluster))
+      ? operations.filter(isUpdate).map(entrySystemLookup(cluster))
       : Array.from(counted.writers, (id) => cluster.nodes[id]!.spec.calls);
   return replicaSetsOf(stores, writers, cluster).map((set) => {
     const lastUpdateUs = counted === undefined ? findLastUpdateUs(set.operations) : counted.lastUpdateUs;
@@ -124,7 +124,7 @@ function noDataOutcome(program: string): CheckOutcome {
 
 function checkStoreLevels(
   names: readonly string[],
-  { operations, kind, replicas, doubt }: Store,
+  { operations, kind, replicas, whyUncertain }: Store,
   { cluster, shouldStop }: CheckedRun,
 ): Readonly<Record<string, CheckOutcome>> {
   if (names.length === 0) return {};
@@ -140,8 +140,8 @@ function checkStoreLevels(
     ...(shouldStop === undefined ? {} : { shouldStop }),
   });
   const resultOf = (name: string): LevelResult =>
-    doubt !== undefined && results[name]!.verdict === "valid"
-      ? { verdict: "unknown", why: doubt }
+    whyUncertain !== undefined && results[name]!.verdict === "valid"
+      ? { verdict: "unknown", why: whyUncertain }
       : results[name]!;
   return Object.fromEntries(names.map((name) => [name, toCheckOutcome(resultOf(name), cluster)]));
 }

@@ -13,13 +13,14 @@ export function findSkippedChecks({ document }: Scenario, stores: readonly Store
   const systems = systemsOf(document);
   const groups = clientGroupsOf(document);
   const skipped = new Map<string, CheckResult>();
-  for (const front of systems) {
-    const callers = callersOf(front, groups);
-    const store = callers.length === 0 ? undefined : systemsBehind(front, systems, isStore).find(isStore);
+  for (const entrySystem of systems) {
+    const callers = callersOf(entrySystem, groups);
+    const store =
+      callers.length === 0 ? undefined : systemsBehind(entrySystem, systems, isStore).find(isStore);
     if (store === undefined) continue;
-    const { defaultChecks } = stores.find(({ fronts }) => fronts.includes(front.name))!;
-    for (const name of callers.flatMap(({ kind }) => workloadChecksOf(kind).unlessNamed)) {
-      const why = `not run by default, because clients reach "${store.name}" through "${front.name}", which may repeat or delay writes; add \`checks: [${name}]\` to run it`;
+    const { defaultChecks } = stores.find(({ entrySystems }) => entrySystems.includes(entrySystem.name))!;
+    for (const name of callers.flatMap(({ kind }) => workloadChecksOf(kind).defaultChecks)) {
+      const why = `not run by default, because clients reach "${store.name}" through "${entrySystem.name}", which may repeat or delay writes; add \`checks: [${name}]\` to run it`;
       if (!defaultChecks.includes(name)) skipped.set(name, { name, verdict: "inapplicable", why });
     }
   }

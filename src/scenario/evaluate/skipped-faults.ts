@@ -60,8 +60,8 @@ export function findSkippedFaults(scenario: Scenario, seed: string, cluster: Clu
     const reason = reasons.get(note.value);
     if (entry !== undefined && reason !== undefined) add(entry, note.timeUs, text, reason);
   }
-  for (const { entry, atUs, fault, disabled: muted } of entries)
-    if (atUs > scenario.untilUs && !muted)
+  for (const { entry, atUs, fault, disabled: isDisabled } of entries)
+    if (atUs > scenario.untilUs && !isDisabled)
       add(
         entry,
         atUs,

@@ -13,7 +13,7 @@ export interface Store {
   /** The name of the system, or undefined if the run has only one. */
   readonly name: string | undefined;
   /** The names of the systems that clients call to reach this store. */
-  readonly fronts: readonly (string | undefined)[];
+  readonly entrySystems: readonly (string | undefined)[];
   /** The consistency checks that apply to this store if the scenario lists no `checks`. */
   readonly defaultChecks: readonly string[];
   /** The kind of its clients' workload. */
@@ -25,7 +25,7 @@ export interface Store {
    * If set, a passing consistency check of these operations is reported as `unknown`, for this reason. A violation is
    * still reported.
    */
-  readonly doubt?: string | undefined;
+  readonly whyUncertain?: string | undefined;
 }
 
 interface VisibleData<S> {
@@ -64,9 +64,9 @@ export function keyNames(cluster: Nodes): (key: string, node: NodeId) => string 
   if (called.length < 2) return (key) => key;
   // A store is named after a system through which clients reach it. Systems that expose the same data share a name.
   const prefixes = new Map<string | undefined, string>();
-  const visible = called.map((front) => ({
-    systems: [front],
-    data: new Set(dataReplicasOf(front, cluster)),
+  const visible = called.map((entrySystem) => ({
+    systems: [entrySystem],
+    data: new Set(dataReplicasOf(entrySystem, cluster)),
   }));
   for (const { systems, data } of mergeOverlapping(visible))
     for (const name of [...systems, ...Array.from(data, ({ spec }) => spec.group)])
@@ -83,17 +83,17 @@ export function plainKeys(cluster: Nodes): (key: string) => string {
 }
 
 /** Returns the systems that clients have sent an update to, or all called systems if there were no updates. */
-export function updatedFronts(cluster: Pick<Cluster, "nodes" | "history">): (string | undefined)[] {
-  const fronts = entrySystemsOf(cluster);
-  if (fronts.length < 2) return fronts;
+export function updatedEntrySystems(cluster: Pick<Cluster, "nodes" | "history">): (string | undefined)[] {
+  const entrySystems = entrySystemsOf(cluster);
+  if (entrySystems.length < 2) return entrySystems;
   const updated = new Set<string | undefined>();
   for (const { f, node } of valuesOf(cluster.history))
     if (f !== "read") updated.add(cluster.nodes[node]!.spec.calls);
-  return updated.size === 0 ? fronts : fronts.filter((front) => updated.has(front));
+  return updated.size === 0 ? entrySystems : entrySystems.filter((entrySystem) => updated.has(entrySystem));
 }
 
 /** Returns a function that maps an operation to the system that it was sent to. */
-export function frontsOf(
+export function entrySystemLookup(
   cluster: Pick<Cluster, "nodes" | "history">,
 ): (operation: Operation) => string | undefined {
   return (operation) => cluster.nodes[callerOf(operation, cluster)]!.spec.calls;

@@ -130,7 +130,7 @@ class Parser<Target> {
     if (this.#peek().is !== "word" || this.#peek().text !== "not") return this.#comparison();
     this.#next();
     const start = this.#peek();
-    const of = this.#deeper(() => this.#not());
+    const of = this.#nested(() => this.#not());
     requireBoolean(of, start);
     return { is: "not", kind: "boolean", of };
   }
@@ -174,7 +174,7 @@ class Parser<Target> {
     if (token.is === "name") return this.#name(token);
     if (token.is === "word") return wordLiteral(token.text);
     if (token.text === "-") {
-      const of = this.#deeper(() => this.#factor());
+      const of = this.#nested(() => this.#factor());
       if (!NUMERIC.includes(of.kind)) throw parseError("only numbers can be negated", token, []);
       return this.#restrict({ is: "negate", kind: of.kind, of }, token);
     }
@@ -186,10 +186,10 @@ class Parser<Target> {
         token,
         ["a number", this.#scope.names === undefined ? "a function" : "a name", "("],
       );
-    const inside = this.#deeper(() => this.#or());
+    const inner = this.#nested(() => this.#or());
     const close = this.#next();
     if (close.text !== ")") throw parseError("the parenthesis is not closed", close, [")"]);
-    return inside;
+    return inner;
   }
 
   #name(token: Token): Expression<Target> {
@@ -261,7 +261,7 @@ class Parser<Target> {
     throw parseError(`"${String(word.value)}" is not a ${kind}`, location, accepted, String(word.value));
   }
 
-  #deeper<T>(read: () => T): T {
+  #nested<T>(read: () => T): T {
     if (++this.#depth > MAX_DEPTH)
       throw parseError(`the ${this.#scope.noun} is nested too deeply`, this.#peek(), []);
     const result = read();

@@ -10,7 +10,12 @@ export type Token = { readonly offset: number; readonly text: string } & (
   | { readonly is: "text"; readonly value: string }
   | { readonly is: "symbol" }
   /** A call, `name(…)`. The text between the parentheses is parsed later, according to the function. */
-  | { readonly is: "call"; readonly name: string; readonly inside: string; readonly insideOffset: number }
+  | {
+      readonly is: "call";
+      readonly name: string;
+      readonly argumentText: string;
+      readonly argumentOffset: number;
+    }
   | { readonly is: "end" }
 );
 
@@ -103,7 +108,14 @@ function readCall(
     } else if (character === '"' || character === "'") quote = character;
     else if (character === ")") {
       const text = source.slice(offset, end + 1);
-      return ok({ is: "call", offset, text, name, inside: source.slice(inside, end), insideOffset: inside });
+      return ok({
+        is: "call",
+        offset,
+        text,
+        name,
+        argumentText: source.slice(inside, end),
+        argumentOffset: inside,
+      });
     }
   }
   return err({ problem: `the parenthesis after ${name} is not closed`, offset: inside - 1, accepted: [")"] });

@@ -10,7 +10,7 @@ export function computeMetric(request: MetricRequest, run: RunView): number | nu
   const metric = findMetric(request.name)!;
   const tally = metric.fromCounts && tallyOf(request, run);
   if (tally === undefined) return metric.compute(viewOf(request, run));
-  const spanUs = Math.min(run.untilUs, tally.part.toUs) - Math.max(run.fromUs, tally.part.fromUs);
+  const spanUs = Math.min(run.untilUs, tally.scope.toUs) - Math.max(run.fromUs, tally.scope.fromUs);
   return metric.fromCounts!(tally, spanUs);
 }
 

@@ -6,12 +6,12 @@ import { TRACKED_MEASURES } from "./metric-names.ts";
 import { rightCensored, sampledMetricFields, type Bounds, type Metric, type RunView } from "./metric.ts";
 
 /** Defines a metric for the maximum of a gauge at any one node. A gauge in microseconds is reported in milliseconds. */
-export function gaugeMaxMetric(name: string, unit: "" | "ms", says: string): Metric {
+export function gaugeMaxMetric(name: string, unit: "" | "ms", description: string): Metric {
   const measure = TRACKED_MEASURES[name]!;
   return {
     ...sampledMetricFields(
       name,
-      `${says} Data on the disk of a crashed node still counts. The value is exact, not sampled.`,
+      `${description} Data on the disk of a crashed node still counts. The value is exact, not sampled.`,
     ),
     unit,
     compute(view) {
@@ -22,13 +22,13 @@ export function gaugeMaxMetric(name: string, unit: "" | "ms", says: string): Met
   };
 }
 
-export function timeUntilMetric(level: string, says: string): Metric {
+export function timeUntilMetric(level: string, description: string): Metric {
   const name = `time-until ${level}`;
   const measure = TRACKED_MEASURES[name]!;
   return {
     ...sampledMetricFields(
       name,
-      `Time from the start, or from the beginning of the span, until ${says} at some node: \`${name} >= 40\`, or \`<= 5\`; ` +
+      `Time from the start, or from the beginning of the span, until ${description} at some node: \`${name} >= 40\`, or \`<= 5\`; ` +
         "by default, 1 or more. The value is exact. An upper limit must hold after all events of an instant, and a node that is down never meets it. None if the threshold is never reached.",
     ),
     unit: "ms",
@@ -53,19 +53,19 @@ function resultOf(view: RunView, measure: string): number | null {
   if (!cluster.samples.columns.some(({ name }) => name === measure)) return null;
   const isTracked = (one: TrackedGauge): boolean => one.measure === measure && isDeepEqual(one.range, level);
   assert(
-    cluster.spec.trackedLevels?.some(isTracked) === true,
+    cluster.spec.trackedGauges?.some(isTracked) === true,
     "the threshold of a metric must be requested before the run starts",
   );
-  const { levels } = cluster.samples;
-  if (levels === undefined || fromUs > untilUs) return null;
-  const rows = valuesOf(levels.intervals)
+  const { gauges } = cluster.samples;
+  if (gauges === undefined || fromUs > untilUs) return null;
+  const rows = valuesOf(gauges.intervals)
     .filter(({ endUs }) => endUs > fromUs && endUs <= untilUs)
     .map(({ results }) => results);
   const reachesEnd = (part?.toUs ?? Infinity) > whole.untilUs;
-  if (reachesEnd && untilUs >= (lastOf(levels.intervals)?.endUs ?? 0)) rows.push(levels.openResults(untilUs));
+  if (reachesEnd && untilUs >= (lastOf(gauges.intervals)?.endUs ?? 0)) rows.push(gauges.openResults(untilUs));
   const combine = level === undefined ? Math.max : Math.min;
   let result: number | null = null;
-  levels.probes.forEach((probe, index) => {
+  gauges.probes.forEach((probe, index) => {
     if (!isTracked(probe) || replicas?.has(probe.node.id) === false) return;
     for (const row of rows) result = combine(result ?? row[index]!, row[index]!);
   });
@@ -84,7 +84,7 @@ const RISING_AGE = { minOfMax: 0.9, minOfFirstHalf: 1.5 };
  */
 function risingAgeBounds(valueMs: number | null, view: RunView, measure: string): Bounds | undefined {
   if (valueMs === null || view.part?.toUs !== undefined) return undefined;
-  const openUs = lastOf(view.cluster.samples.levels!.intervals)?.endUs ?? 0;
+  const openUs = lastOf(view.cluster.samples.gauges!.intervals)?.endUs ?? 0;
   const lastUs = resultOf({ ...view, fromUs: openUs }, measure) ?? 0;
   const earlyUs = resultOf({ ...view, fromUs: 0, untilUs: view.untilUs / 2 }, measure) ?? 0;
   const minUs = Math.max(

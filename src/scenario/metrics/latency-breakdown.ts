@@ -24,7 +24,7 @@ export const latencyBreakdownMetrics: readonly Metric[] = (
 ).map((part) => ({
   name: `${part}-time`,
   unit: "ms",
-  says: `The mean time that successful requests spent ${DESCRIPTIONS[part]}. The seven parts cover the same requests as \`latency mean\` and add up to it; of parallel calls, the slowest one counts.`,
+  description: `The mean time that successful requests spent ${DESCRIPTIONS[part]}. The seven parts cover the same requests as \`latency mean\` and add up to it; of parallel calls, the slowest one counts.`,
   hasWindow: true,
   scope: "clients",
   coverage: latencyCoverage,

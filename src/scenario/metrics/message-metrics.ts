@@ -23,14 +23,14 @@ export const messageMetrics: readonly Metric[] = [
     countDelivered,
   ),
   counter("network-dropped", "Messages that were dropped for any reason.", countDropped),
-  ...DROPS.map(([name, kind, says]) =>
-    counter(`network-dropped ${name}`, `Messages dropped ${says}.`, ({ arrivals }) => arrivals[kind]!),
+  ...DROPS.map(([name, kind, description]) =>
+    counter(`network-dropped ${name}`, `Messages dropped ${description}.`, ({ arrivals }) => arrivals[kind]!),
   ),
   counter("events", "Number of events in the run.", (cluster) => cluster.events),
 ];
 
-function counter(name: string, says: string, count: (cluster: Cluster) => number): Metric {
-  return { name, unit: "", says, hasWindow: false, compute: ({ cluster }) => count(cluster) };
+function counter(name: string, description: string, count: (cluster: Cluster) => number): Metric {
+  return { name, unit: "", description, hasWindow: false, compute: ({ cluster }) => count(cluster) };
 }
 
 function countDelivered({ arrivals }: Cluster): number {

@@ -8,7 +8,7 @@ import { stepAt, type NodeId } from "../../runtime/index.ts";
 import { FRACTION_METRICS } from "./known-metrics.ts";
 import { knownMetric, metricNames } from "./metric-names.ts";
 import type { Scope, Unit } from "./metric.ts";
-import { findMeant } from "../schema/aliases.ts";
+import { findTermAlias } from "../schema/aliases.ts";
 import { type TallyScope } from "../../metrics/index.ts";
 
 /** A metric for a set of nodes over a time span. Defaults to all nodes and the whole run. */
@@ -100,7 +100,7 @@ export function parseMetric(text: string, names: MetricNames): Result<MetricRequ
 export function nearestMetric(name: string): string | undefined {
   const renamed = migrateMetricName(name);
   if (renamed !== name) return renamed;
-  return findMeant(name, (known) => knownMetric(known) !== undefined) ?? nearestName(name, metricNames);
+  return findTermAlias(name, (known) => knownMetric(known) !== undefined) ?? nearestName(name, metricNames);
 }
 
 function unknownMetric(name: string): TextDiagnostic {
@@ -155,19 +155,21 @@ const CLAUSE_OF: Readonly<Record<string, string>> = {
  * Rewrites named arguments as clauses, such as `availability, client=c1` to `availability of c1`. Pads with spaces so
  * that the values keep their offsets for error messages. Throws a `parseError` for an unknown argument.
  */
-export function argumentsToClauses({ inside, insideOffset }: CallToken): string {
-  return inside.replaceAll(/["',]/g, " ").replaceAll(/(\s*)(\w+)(\s*=)/g, (all, before, name, _, at) => {
-    const clause = Object.hasOwn(CLAUSE_OF, name as string) ? CLAUSE_OF[name as string]! : undefined;
-    const offset = insideOffset + Number(at) + String(before).length;
-    if (clause === undefined)
-      throw parseError(
-        `unknown argument "${String(name)}"`,
-        { offset },
-        Object.keys(CLAUSE_OF).map((one) => `${one}=`),
-        String(name),
-      );
-    return `${" ".repeat(String(before).length)}${clause}`.padEnd(all.length);
-  });
+export function argumentsToClauses({ argumentText, argumentOffset }: CallToken): string {
+  return argumentText
+    .replaceAll(/["',]/g, " ")
+    .replaceAll(/(\s*)(\w+)(\s*=)/g, (all, before, name, _, at) => {
+      const clause = Object.hasOwn(CLAUSE_OF, name as string) ? CLAUSE_OF[name as string]! : undefined;
+      const offset = argumentOffset + Number(at) + String(before).length;
+      if (clause === undefined)
+        throw parseError(
+          `unknown argument "${String(name)}"`,
+          { offset },
+          Object.keys(CLAUSE_OF).map((one) => `${one}=`),
+          String(name),
+        );
+      return `${" ".repeat(String(before).length)}${clause}`.padEnd(all.length);
+    });
 }
 
 function parseClause(

@@ -26,7 +26,7 @@ export interface Metric {
   /** Whether the value cannot exceed 1. No metric is negative. */
   readonly isFraction?: true;
   /** The definition, in one or two sentences. */
-  readonly says: string;
+  readonly description: string;
   /** Whether the metric can be restricted to a time span. */
   readonly hasWindow: boolean;
   /** Undefined if the metric always covers all nodes. */
@@ -75,8 +75,8 @@ export interface Metric {
 }
 
 /** Returns the common fields of a sampled metric of replicas. */
-export function sampledMetricFields(name: string, says: string) {
-  return { name, unit: "", says, hasWindow: true, scope: "replicas", isSampled: true } as const;
+export function sampledMetricFields(name: string, description: string) {
+  return { name, unit: "", description, hasWindow: true, scope: "replicas", isSampled: true } as const;
 }
 
 /** The inclusive range of a censored value, in the metric's unit. `high` may be Infinity. */

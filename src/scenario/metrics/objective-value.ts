@@ -376,13 +376,13 @@ function countDiscarded(
     return { name, min, max: Math.max(min, upTo - beforeStart!.total) };
   });
   const total = { min: 0, max: 0 };
-  const usedFronts = new Set<string>();
+  const usedEntrySystems = new Set<string>();
   for (const { name, min, max } of bounds.sort((a, b) => b.min - a.min)) {
     total.max += max;
-    const fronts = min === 0 ? [] : entrySystemsReaching(name, view.cluster);
-    if (fronts.some((front) => usedFronts.has(front))) continue;
+    const entrySystems = min === 0 ? [] : entrySystemsReaching(name, view.cluster);
+    if (entrySystems.some((entrySystem) => usedEntrySystems.has(entrySystem))) continue;
     total.min += min;
-    for (const front of fronts) usedFronts.add(front);
+    for (const front of entrySystems) usedEntrySystems.add(front);
   }
   return total;
 }
@@ -461,15 +461,15 @@ function countMessages(system: string, timeUs: number, { cluster, untilUs }: Run
       counts.queued += inFlightAt(series, [timeUs])[0]!;
   columns.forEach(({ node: id, name }, column) => {
     const node = cluster.nodes[id]!;
-    const { fate, role } = node.program.metrics?.measures?.[name] ?? {};
+    const { outcome, role } = node.program.metrics?.measures?.[name] ?? {};
     const valueOf = (): number =>
       isEnd ? measureAt(node, name, untilUs) : valueAt(taken, samples - 1)!.before[column]!;
     // A queue's backlog excludes messages whose `deliveryDelay` has not elapsed.
     const isWaiting = node.program.forwarding?.isAsync ? name === "queue-length" : role === "backlog";
     if (feeding.has(node.spec.group) && (isWaiting || role === "in-flight")) counts.queued += valueOf();
-    if ((node.spec.group ?? node.name) !== system || fate === "refused") return;
+    if ((node.spec.group ?? node.name) !== system || outcome === "refused") return;
     if (role === "dropped") counts.total += valueOf();
-    if (fate !== undefined) counts[fate === "unconfirmed" ? fate : "distinct"] += valueOf();
+    if (outcome !== undefined) counts[outcome === "unconfirmed" ? outcome : "distinct"] += valueOf();
   });
   return counts;
 }

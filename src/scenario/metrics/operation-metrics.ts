@@ -28,7 +28,7 @@ const TYPES = ["ok", "fail", "info"] as const;
 const COUNT_BY_OUTCOME = {
   ok: ({ ok }: OperationCounts) => ok,
   fail: ({ fail }: OperationCounts) => fail,
-  info: ({ begun, ok, fail }: OperationCounts) => begun - ok - fail,
+  info: ({ started, ok, fail }: OperationCounts) => started - ok - fail,
 };
 
 /** The metrics of client operations. */
@@ -39,7 +39,8 @@ export const operationMetrics: readonly Metric[] = [
   {
     name: "goodput",
     unit: "per s",
-    says: "Successful requests per second of virtual time. A request counts when it completes. An `update` is one request.",
+    description:
+      "Successful requests per second of virtual time. A request counts when it completes. An `update` is one request.",
     hasWindow: true,
     scope: "clients",
     compute: (view) =>
@@ -52,7 +53,8 @@ export const operationMetrics: readonly Metric[] = [
   {
     name: "throughput",
     unit: "per s",
-    says: "Completed requests per second of virtual time, including those that failed or timed out. A request counts when it completes. An `update` is one request.",
+    description:
+      "Completed requests per second of virtual time, including those that failed or timed out. A request counts when it completes. An `update` is one request.",
     hasWindow: true,
     scope: "clients",
     compute: (view) =>
@@ -65,7 +67,8 @@ export const operationMetrics: readonly Metric[] = [
   {
     name: "request-rate",
     unit: "per s",
-    says: "New requests per second of virtual time, excluding retries and hedges. A request counts when it starts. An `update` is one request.",
+    description:
+      "New requests per second of virtual time, excluding retries and hedges. A request counts when it starts. An `update` is one request.",
     hasWindow: true,
     scope: "clients",
     compute: (view) => perSecond(requestsOf(view).length, view.untilUs - view.fromUs),
@@ -85,19 +88,21 @@ export const operationMetrics: readonly Metric[] = [
   {
     name: "operations-in-flight",
     unit: "",
-    says: "Operations that were still in flight at the end of the run. They are `info` in the history, and `operations-info` includes them.",
+    description:
+      "Operations that were still in flight at the end of the run. They are `info` in the history, and `operations-info` includes them.",
     hasWindow: true,
     scope: "clients",
     compute: ({ operations }) => operations.filter(({ completeEntry }) => completeEntry < 0).length,
     fromCounts({ counts }) {
-      const { begun, ok, fail, info } = sumCounts(counts);
-      return begun - ok - fail - info;
+      const { started, ok, fail, info } = sumCounts(counts);
+      return started - ok - fail - info;
     },
   },
   {
     name: "completion-time",
     unit: "ms",
-    says: "Time from the start of the run or time span until every operation that started in it has a response. None if one is still in flight, timed out or was rejected.",
+    description:
+      "Time from the start of the run or time span until every operation that started in it has a response. None if one is still in flight, timed out or was rejected.",
     hasWindow: true,
     scope: "clients",
     needsHistory: true,
@@ -168,17 +173,17 @@ function outcomesOfTally({ counts, requests }: Tally, f?: string): Outcomes {
   if (f === undefined)
     return { started: requests.started, succeeded: requests.latency.count, failed: requests.failed };
   const {
-    begun,
+    started,
     ok,
     fail,
     info,
     latency: { count: succeeded },
   } = sumCounts(counts, f);
-  return { started: begun, succeeded, failed: ok + fail + info - succeeded };
+  return { started, succeeded, failed: ok + fail + info - succeeded };
 }
 
 /** Returns the metric for the fraction of completed requests that had the given outcome. */
-function outcomeFraction(name: string, outcome: "succeeded" | "failed", says: string): Metric {
+function outcomeFraction(name: string, outcome: "succeeded" | "failed", description: string): Metric {
   const fractionOf = (outcomes: Outcomes): number | null => {
     const completed = outcomes.succeeded + outcomes.failed;
     return completed === 0 ? null : outcomes[outcome] / completed;
@@ -187,7 +192,7 @@ function outcomeFraction(name: string, outcome: "succeeded" | "failed", says: st
     name,
     unit: "",
     isFraction: true,
-    says,
+    description,
     hasWindow: true,
     scope: "clients",
     compute: (view) => fractionOf(outcomesOf(view)),
@@ -219,7 +224,7 @@ function latencyMetric(f: string | undefined, statistic: string): Metric {
   return {
     name: `${f === undefined ? "" : `${f}-`}latency ${statistic}`,
     unit: "ms",
-    says: `Time from invocation to response of successful ${f === undefined ? "requests" : `${f} operations`}: ${statistic}. It is reported with the fraction of requests that it covers.`,
+    description: `Time from invocation to response of successful ${f === undefined ? "requests" : `${f} operations`}: ${statistic}. It is reported with the fraction of requests that it covers.`,
     hasWindow: true,
     scope: "clients",
     compute: (view) => summarize(latenciesMs(view, f), statistic),
@@ -276,7 +281,7 @@ export function latencyPartBounds(value: number | null, view: RunView, tally?: T
   const maxMs =
     tally === undefined
       ? (summarize(latenciesMs(view, undefined), "max") ?? 0)
-      : tally.requests.latency.most / 1000;
+      : tally.requests.latency.max / 1000;
   // Assume that in-flight requests no older than the slowest completed request resemble the completed ones.
   const excessMs = inFlightAgesMs(inFlight, view, tally).reduce(
     (sum, ageMs) => sum + (ageMs > maxMs ? ageMs : 0),
@@ -315,8 +320,8 @@ function inFlightAgesMs(inFlight: number, view: RunView, tally?: Tally, f?: stri
   return startsUs.map((startUs) => ((view.whole ?? view).untilUs - startUs) / 1000);
 }
 
-function countStarted({ begun }: OperationCounts): number {
-  return begun;
+function countStarted({ started }: OperationCounts): number {
+  return started;
 }
 
 function latencyMs(operation: Operation): number {
@@ -329,7 +334,7 @@ function latencyMs(operation: Operation): number {
  */
 function count(
   name: string,
-  says: string,
+  description: string,
   isCounted: (operation: Operation) => boolean,
   numberOf: (counts: OperationCounts) => number,
   f?: string,
@@ -337,7 +342,7 @@ function count(
   return {
     name,
     unit: "",
-    says,
+    description,
     hasWindow: true,
     scope: "clients",
     compute: ({ operations }) =>

@@ -147,8 +147,10 @@ export const serviceMetrics: readonly Metric[] = [
       "The mean number of requests in flight at services: running, queued, waiting for a call, or waiting for a pause to end. A request that waits for the node's `cpuPerEvent` has not entered yet.",
     ),
     compute(view) {
-      const inside = counterIncrease(view, "time inside");
-      return inside === null || view.untilUs === view.fromUs ? null : inside / (view.untilUs - view.fromUs);
+      const inFlightUs = counterIncrease(view, "time inside");
+      return inFlightUs === null || view.untilUs === view.fromUs
+        ? null
+        : inFlightUs / (view.untilUs - view.fromUs);
     },
   },
   counterMetric(
@@ -178,11 +180,11 @@ export const serviceMetrics: readonly Metric[] = [
   ),
 ];
 
-function fractionInUse(view: RunView, resource: "slots" | "cores", counted = view.replicas): number | null {
-  const available = counterIncrease(view, `time of ${resource}`, counted);
+function fractionInUse(view: RunView, resource: "slots" | "cores", nodeIds = view.replicas): number | null {
+  const available = counterIncrease(view, `time of ${resource}`, nodeIds);
   return available === null || available === 0
     ? null
-    : counterIncrease(view, `time in ${resource}`, counted)! / available;
+    : counterIncrease(view, `time in ${resource}`, nodeIds)! / available;
 }
 
 function whyUnavailable(view: RunView, resource: "slots" | "cores"): string | undefined {
@@ -219,19 +221,19 @@ function cacheHits(view: RunView): number | null {
   return fresh === null ? null : fresh + counterIncrease(view, "stale")!;
 }
 
-export function counterMetric(name: string, measure: string, says: string): Metric {
+export function counterMetric(name: string, measure: string, description: string): Metric {
   return {
-    ...sampledMetricFields(name, says),
+    ...sampledMetricFields(name, description),
     compute: (view) => counterIncrease(view, measure),
     whyNone: () => "none of these nodes runs a program that reports it",
   };
 }
 
-function globalCounterMetric(name: string, measure: string, says: string): Metric {
+function globalCounterMetric(name: string, measure: string, description: string): Metric {
   return {
     name,
     unit: "",
-    says,
+    description,
     hasWindow: true,
     isSampled: true,
     compute: (view) => counterIncrease(view, measure),
@@ -255,7 +257,7 @@ function callingTiers({ cluster }: RunView): ReadonlySet<NodeId>[] {
  * Returns the increase of a counter over the view's half-open span, summed over the selected nodes. Returns null if no
  * node has the counter.
  */
-function counterIncrease(view: RunView, measure: string, counted = view.replicas): number | null {
+function counterIncrease(view: RunView, measure: string, nodeIds = view.replicas): number | null {
   const { cluster, fromUs, untilUs } = view;
   const { columns, taken } = cluster.samples;
   const endUs = (view.whole ?? view).untilUs;
@@ -266,7 +268,7 @@ function counterIncrease(view: RunView, measure: string, counted = view.replicas
   });
   let sum: number | null = null;
   columns.forEach(({ node, name }, column) => {
-    if (name !== measure || counted?.has(node) === false) return;
+    if (name !== measure || nodeIds?.has(node) === false) return;
     const last = untilUs === endUs ? measureAt(cluster.nodes[node]!, measure, endUs) : (to?.[column] ?? 0);
     sum = (sum ?? 0) + last - (from?.[column] ?? 0);
   });

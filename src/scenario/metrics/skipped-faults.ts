@@ -40,7 +40,7 @@ export function skippedFaultReasons(cluster: Cluster): Map<number, string> {
 export const skippedFaultsMetric: Metric = {
   name: "skipped-faults",
   unit: "",
-  says:
+  description:
     "Faults that had no effect, such as a crash of the leader while there is none, a partition of links without traffic, " +
     "or a disk stall on a node that did not sync. Without `to`, it includes faults whose time is after the end of the run.",
   hasWindow: true,

@@ -27,7 +27,7 @@ export const STATISTICS: Readonly<Record<string, Statistic>> = {
     of: (sorted) => Math.sqrt(createMoments(sorted).squares / sorted.length),
     ofHistogram: deviation,
   },
-  min: { of: (sorted) => sorted[0]!, ofHistogram: ({ least }) => least, isExact: true, fraction: 0 },
+  min: { of: (sorted) => sorted[0]!, ofHistogram: ({ min }) => min, isExact: true, fraction: 0 },
   p10: quantile(0.1),
   p25: quantile(0.25),
   p50: quantile(0.5),
@@ -38,17 +38,17 @@ export const STATISTICS: Readonly<Record<string, Statistic>> = {
   "p99.9": quantile(0.999),
   max: {
     of: (sorted) => sorted[sorted.length - 1]!,
-    ofHistogram: ({ most }) => most,
+    ofHistogram: ({ max }) => max,
     isExact: true,
     fraction: 1,
   },
 };
 
-export function quantile(share: number): Statistic {
+export function quantile(fraction: number): Statistic {
   return {
-    fraction: share,
-    of: (sorted) => percentile(sorted, share),
-    ofHistogram: (histogram) => quantileValue(histogram, share),
+    fraction: fraction,
+    of: (sorted) => percentile(sorted, fraction),
+    ofHistogram: (histogram) => quantileValue(histogram, fraction),
   };
 }
 

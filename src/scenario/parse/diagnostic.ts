@@ -23,7 +23,7 @@ export interface Diagnostic {
    * Returns a hint to append to the message, such as where a misplaced key belongs. Used only if there is no similar
    * name to suggest. It is a function because it is expensive and many diagnostics are never reported.
    */
-  readonly elsewhere?: () => string | undefined;
+  readonly getHint?: () => string | undefined;
 }
 
 /** An error in a string, with its character offset. */
@@ -58,32 +58,32 @@ export function errorInFlag(flag: string, { offset, nearest, ...details }: TextD
 }
 
 /** Returns a diagnostic for an unknown name. */
-export function unknownAt(path: Path, what: string, found: string, accepted: Iterable<string>): Diagnostic {
+export function unknownAt(path: Path, noun: string, found: string, accepted: Iterable<string>): Diagnostic {
   const names = [...accepted];
-  return { path, problem: `unknown ${what} "${found}"`, found, accepted: names, names };
+  return { path, problem: `unknown ${noun} "${found}"`, found, accepted: names, names };
 }
 
 /** Returns a diagnostic for each unknown key of the map at `path`. */
 export function unknownKeys(
   found: readonly string[],
   path: Path,
-  what: string,
+  noun: string,
   accepted: readonly string[],
 ): Diagnostic[] {
   return found
     .filter((name) => !accepted.includes(name))
-    .map((name) => ({ ...unknownAt([...path, name], what, name, accepted), atKey: true }));
+    .map((name) => ({ ...unknownAt([...path, name], noun, name, accepted), atKey: true }));
 }
 
 /** Returns a diagnostic for each unknown item of the list at `path`. */
 export function unknownItems(
   found: readonly string[],
   path: Path,
-  what: string,
+  noun: string,
   accepted: readonly string[],
 ): Diagnostic[] {
   return found.flatMap((name, index) =>
-    accepted.includes(name) ? [] : [unknownAt([...path, index], what, name, accepted)],
+    accepted.includes(name) ? [] : [unknownAt([...path, index], noun, name, accepted)],
   );
 }
 
@@ -91,10 +91,10 @@ export function unknownItems(
 export function unknownValue(
   found: string,
   path: Path,
-  what: string,
+  noun: string,
   accepted: readonly string[],
 ): Diagnostic[] {
-  return accepted.includes(found) ? [] : [unknownAt(path, what, found, accepted)];
+  return accepted.includes(found) ? [] : [unknownAt(path, noun, found, accepted)];
 }
 
 /** The maximum number of accepted names to list. The closest name is suggested even if it is not listed. */
@@ -138,7 +138,7 @@ function toInputError(
     accepted = [],
     names = [],
     nearest: suggestion,
-    elsewhere,
+    getHint,
   }: Diagnostic,
   yaml: YamlText,
   settings: readonly Setting[],
@@ -149,7 +149,7 @@ function toInputError(
       ? locatePath(yaml, path, { part: atKey === true ? "key" : "value", offset: offset ?? 0 })
       : undefined;
   const nearest = suggestion ?? (found === undefined ? undefined : nearestName(found, names));
-  const hint = nearest === undefined ? elsewhere?.() : undefined;
+  const hint = nearest === undefined ? getHint?.() : undefined;
   return {
     file: setting === undefined ? yaml.file : `--set ${formatPath(setting.path)}=${setting.value}`,
     ...(location ?? { line: 0, column: 0 }),

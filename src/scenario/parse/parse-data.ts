@@ -110,7 +110,7 @@ function toScenario(
     violations: checked.violations,
     metrics: checked.metrics,
     claims: checked.claims,
-    claimsElsewhere: checked.claimsElsewhere,
+    variantClaims: checked.claimsElsewhere,
     params: Object.entries(document.params).map(([name, param]) => toParam(name, param, yaml)),
     ...(checked.lesson === undefined ? {} : { lesson: checked.lesson }),
   };

@@ -73,13 +73,13 @@ export function migrateSource(
 ): Result<string | undefined, readonly InputError[]> {
   const parsed = parseScenario(source, file);
   if (!parsed.ok) return parsed;
-  const { text, claimsElsewhere, params } = parsed.value;
+  const { text, variantClaims, params } = parsed.value;
   const original = readYaml(source, file);
   if (original.ok && original.value.text === text) return ok(undefined);
   // The new name of a key can depend on a value, such as the system's `program`. A claim or parameter that changes that
   // value may not be convertible, so validate every variant.
   const variants = [
-    ...claimsElsewhere.map(({ set }) => set),
+    ...variantClaims.map(({ set }) => set),
     ...params.flatMap(({ name, choices = [] }) => choices.map((choice) => [[name, choice] as const])),
   ];
   for (const set of variants) {

@@ -112,9 +112,9 @@ function excerptAt(text: string, offset: number): string {
 /** The state of alias expansion: the number of nodes visited, the anchors seen and the collections being expanded. */
 interface ExpansionState {
   nodes: number;
-  readonly within: Set<unknown>;
+  readonly ancestors: Set<unknown>;
   readonly anchors: Map<string, unknown>;
-  readonly repeated: Scalar[];
+  readonly duplicateKeys: Scalar[];
   readonly targets: Map<unknown, unknown>;
 }
 
@@ -138,11 +138,17 @@ function expandAliases(
 ): Result<YamlText, readonly InputError[]> {
   try {
     const targets = new Map<unknown, unknown>();
-    const state: ExpansionState = { nodes: 0, within: new Set(), anchors: new Map(), repeated: [], targets };
+    const state: ExpansionState = {
+      nodes: 0,
+      ancestors: new Set(),
+      anchors: new Map(),
+      duplicateKeys: [],
+      targets,
+    };
     const data = toPlain(document.contents, state, 0);
-    const { repeated } = state;
-    if (repeated.length === 0) return ok({ file, text, document, lines, targets, data });
-    return err(repeated.slice(0, MAX_REPORTED_ERRORS).map((key) => duplicateKeyError(key, file, lines)));
+    const { duplicateKeys } = state;
+    if (duplicateKeys.length === 0) return ok({ file, text, document, lines, targets, data });
+    return err(duplicateKeys.slice(0, MAX_REPORTED_ERRORS).map((key) => duplicateKeyError(key, file, lines)));
   } catch (error) {
     if (!(error instanceof ExpansionError)) throw error;
     const { line, col } = lines.linePos(error.node.range?.[0] ?? 0);
@@ -162,11 +168,11 @@ function toPlain(node: unknown, state: ExpansionState, depth: number): unknown {
   count(node, state, depth);
   if (node.anchor !== undefined) state.anchors.set(node.anchor, node);
   if (isScalar(node)) return plainScalar(node.value);
-  state.within.add(node);
+  state.ancestors.add(node);
   const plain = isSeq(node)
     ? node.items.map((item) => toPlain(item, state, depth + 1))
     : toRecord(node, state, depth);
-  state.within.delete(node);
+  state.ancestors.delete(node);
   return plain;
 }
 
@@ -174,14 +180,14 @@ function toPlain(node: unknown, state: ExpansionState, depth: number): unknown {
  * Returns the node that an alias refers to, which is the last preceding node with that anchor. The target is resolved
  * and cached when the alias is first visited in source order, so later visits during expansion reuse it.
  */
-function targetOf(alias: Alias, { anchors, targets, within }: ExpansionState): unknown {
+function targetOf(alias: Alias, { anchors, targets, ancestors }: ExpansionState): unknown {
   const target = targets.get(alias) ?? anchors.get(alias.source);
   if (target === undefined)
     throw new ExpansionError(
       alias,
       `the alias *${alias.source} must refer to an anchor that is defined before it`,
     );
-  if (within.has(target)) throw new ExpansionError(alias, `the alias *${alias.source} contains itself`);
+  if (ancestors.has(target)) throw new ExpansionError(alias, `the alias *${alias.source} contains itself`);
   targets.set(alias, target);
   return target;
 }
@@ -199,7 +205,7 @@ function toRecord(node: MapNode, state: ExpansionState, depth: number): Record<s
   for (const { key, value } of node.items) {
     const name = isScalar(key) ? String(key.value) : undefined;
     if (name === undefined) throw new ExpansionError(isNode(key) ? key : node, "a key must be a scalar");
-    if (Object.hasOwn(record, name)) state.repeated.push(key as Scalar);
+    if (Object.hasOwn(record, name)) state.duplicateKeys.push(key as Scalar);
     const plain = toPlain(value, state, depth + 1);
     Object.defineProperty(record, name, {
       value: plain,

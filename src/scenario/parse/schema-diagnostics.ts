@@ -1,7 +1,7 @@
 import type * as z from "zod";
 import { nearestName } from "../../base/index.ts";
 import { keysAt, schemasAt } from "../schema/json-schema.ts";
-import { findMeant } from "../schema/aliases.ts";
+import { findTermAlias } from "../schema/aliases.ts";
 import { programs } from "../programs.ts";
 import type { Diagnostic } from "./diagnostic.ts";
 import { valueAtPath, type Path } from "./source-location.ts";
@@ -93,7 +93,7 @@ export function unknownKey(path: Path, data: unknown): Diagnostic {
   const program = valueAtPath(data, [...map, "program"]);
   const hint =
     (typeof program === "string" ? programs[program]?.hintFor?.(key) : undefined) ?? FEATURE_HINTS.get(key);
-  if (hint !== undefined) return { ...unknown, elsewhere: () => hint };
+  if (hint !== undefined) return { ...unknown, getHint: () => hint };
   const changed = reconfigureTargets("services", map, data)?.map(
     (name) => valueAtPath(data, ["services", name, "program"]) ?? DEFAULT_PROGRAM,
   );
@@ -113,18 +113,18 @@ export function unknownKey(path: Path, data: unknown): Diagnostic {
       ...unknown,
       accepted: settings,
       names: settings,
-      nearest: findMeant(key, (name) => settings.includes(name)),
+      nearest: findTermAlias(key, (name) => settings.includes(name)),
     };
   }
-  const suggestion = findMeant(key, (name) => schemasAt([...map, ...name.split(".")], data).length > 0);
+  const suggestion = findTermAlias(key, (name) => schemasAt([...map, ...name.split(".")], data).length > 0);
   if (suggestion === undefined)
     return {
       ...unknown,
       names: accepted,
-      elsewhere: () => misplacedKeyHint(path, data) ?? otherProgramHint(path),
+      getHint: () => misplacedKeyHint(path, data) ?? otherProgramHint(path),
     };
   return suggestion.includes(".")
-    ? { ...unknown, elsewhere: () => nestedKeyHint(map, suggestion.split("."), data) }
+    ? { ...unknown, getHint: () => nestedKeyHint(map, suggestion.split("."), data) }
     : { ...unknown, nearest: suggestion };
 }
 
@@ -242,11 +242,11 @@ function wrongValue(path: Path, accepted: readonly string[], data: unknown): Dia
   return {
     path,
     problem: `unknown ${nounAt(path)} "${name}"`,
-    elsewhere: () => valueHint(path, name),
+    getHint: () => valueHint(path, name),
     found: name,
     accepted,
     names: accepted,
-    nearest: findMeant(name, (known) => accepted.includes(known)),
+    nearest: findTermAlias(name, (known) => accepted.includes(known)),
   };
 }
 
@@ -380,7 +380,7 @@ function customIssueToDiagnostic(
   return {
     path,
     ...(isKey ? { atKey: true } : {}),
-    ...(hint === undefined ? {} : { elsewhere: () => hint }),
+    ...(hint === undefined ? {} : { getHint: () => hint }),
     problem:
       isSplitAtComma(found) || (isKey && isSplitRemainder(String(path.at(-1))))
         ? `${issue.message}: ${UNQUOTED_COMMA_HINT}`
@@ -389,7 +389,7 @@ function customIssueToDiagnostic(
     ...(accepted === undefined ? {} : { accepted }),
     ...(accepted === undefined || !isKey ? (names === undefined ? {} : { names }) : { names: accepted }),
     nearest: isKey
-      ? findMeant(String(path.at(-1)), (known) => accepted?.includes(known) === true)
+      ? findTermAlias(String(path.at(-1)), (known) => accepted?.includes(known) === true)
       : asCall(path, data),
     ...(perSecond === null ? {} : { nearest: `${perSecond[1]}/s` }),
   };

@@ -1,6 +1,6 @@
 import { hashValue } from "../../base/index.ts";
 import type { PlannedFault } from "../../runtime/index.ts";
-import { samplingOf, trackedLevelsOf } from "../compile/requested-metrics.ts";
+import { samplingOf, trackedGaugesOf } from "../compile/requested-metrics.ts";
 import { planOf, enabledFaults } from "../compile/plan.ts";
 import type { Scenario } from "../scenario.ts";
 
@@ -36,7 +36,7 @@ export function divergeUs(before: SeededScenario, after: SeededScenario): number
  */
 function hashInputs({ scenario }: SeededScenario): string {
   const { document, checks } = scenario;
-  const measured = JSON.stringify([samplingOf(scenario), trackedLevelsOf(scenario)]);
+  const measured = JSON.stringify([samplingOf(scenario), trackedGaugesOf(scenario)]);
   const { lightcone, cluster, services, network, workload, clients, run } = document;
   return hashValue([lightcone, cluster, services, network, workload, clients, run, checks, measured]);
 }

@@ -40,10 +40,10 @@ export function findExceededLimit(
   const { events } = cluster;
   if (events >= limits.events) return `${limits.events} events`;
   if (cluster.eventsAtCurrentTime >= MAX_EVENTS_PER_INSTANT) return LIVELOCK_LIMIT;
-  const { begun } = cluster.recorder;
-  const maxPending = BASE_PENDING_EVENTS + limits.pendingEventsPerOperation * begun;
+  const { started } = cluster.recorder;
+  const maxPending = BASE_PENDING_EVENTS + limits.pendingEventsPerOperation * started;
   if (events % LIMIT_CHECK_INTERVAL === 0 && cluster.kernel.queue.count > maxPending)
-    return `${maxPending} pending events for ${begun} ${begun === 1 ? "operation" : "operations"}`;
+    return `${maxPending} pending events for ${started} ${started === 1 ? "operation" : "operations"}`;
   if (estimateBytes(cluster) > limits.memoryBytes)
     return `${Math.round(limits.memoryBytes / 1e6)} MB of memory`;
   return undefined;

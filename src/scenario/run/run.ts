@@ -133,7 +133,7 @@ export interface Run {
   readonly seed: string;
   readonly cluster: Cluster;
   /** The limit that stopped the run, such as `20000000 events`. */
-  readonly budget: string | undefined;
+  readonly exceededLimit: string | undefined;
   advance(limits?: AdvanceLimits): Advance;
   /** Evaluates the run so far. `countsDiscarded` defaults to true, except with `record: "least"`. */
   result(options?: EvaluateOptions): RunResult;
@@ -227,7 +227,7 @@ class ScenarioRun implements Run {
   readonly seed: string;
   readonly cluster: Cluster;
   readonly #countsDiscarded: boolean;
-  #budget: string | undefined;
+  #exceededLimit: string | undefined;
 
   constructor(scenario: Scenario, seed: string, cluster: Cluster, countsDiscarded: boolean) {
     this.#countsDiscarded = countsDiscarded;
@@ -236,12 +236,12 @@ class ScenarioRun implements Run {
     this.cluster = cluster;
   }
 
-  get budget(): string | undefined {
-    return this.#budget;
+  get exceededLimit(): string | undefined {
+    return this.#exceededLimit;
   }
 
   advance(limits: AdvanceLimits = {}): Advance {
-    if (this.#budget !== undefined) return "budget";
+    if (this.#exceededLimit !== undefined) return "budget";
     const { maxEvents = Infinity, untilUs = Infinity, shouldStop } = limits;
     const { cluster } = this;
     while (cluster.events < maxEvents) {
@@ -250,9 +250,9 @@ class ScenarioRun implements Run {
       if (isAtTime && untilUs >= cluster.spec.untilUs) return "done";
       // Check the scenario's limits at fixed event counts, so that the arguments of `advance` do not affect the result.
       if (!isAtTime && cluster.events >= nextCheckAt)
-        this.#budget = findExceededLimit(this.scenario, cluster);
-      if (shouldStop?.() === true) this.#budget ??= WALL_TIME;
-      if (this.#budget !== undefined) return "budget";
+        this.#exceededLimit = findExceededLimit(this.scenario, cluster);
+      if (shouldStop?.() === true) this.#exceededLimit ??= WALL_TIME;
+      if (this.#exceededLimit !== undefined) return "budget";
       if (isAtTime) break;
     }
     return "running";
@@ -264,7 +264,7 @@ class ScenarioRun implements Run {
       countsDiscarded: this.#countsDiscarded,
       ...options,
     });
-    const isComplete = report.done && this.#budget === undefined;
+    const isComplete = report.done && this.#exceededLimit === undefined;
     return {
       summary: report.summary,
       fingerprint: cluster.fingerprint(),
@@ -288,7 +288,7 @@ class ScenarioRun implements Run {
       skippedFaults: findSkippedFaults(this.scenario, seed, cluster),
       ...(report.discarded === undefined ? {} : { discardedWrites: report.discarded }),
       verdict: isComplete ? report.verdict : worstVerdict([report.verdict, "unknown"]),
-      ...(this.#budget === undefined ? {} : { exceededLimit: this.#budget }),
+      ...(this.#exceededLimit === undefined ? {} : { exceededLimit: this.#exceededLimit }),
     };
   }
 

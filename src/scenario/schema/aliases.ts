@@ -142,7 +142,7 @@ export const TERM_ALIASES: Readonly<Record<string, readonly string[]>> = {
 /**
  * Returns the scenario format's name for a term from another tool, or undefined if `isAccepted` rejects all candidates.
  */
-export function findMeant(word: string, isAccepted: (name: string) => boolean): string | undefined {
+export function findTermAlias(word: string, isAccepted: (name: string) => boolean): string | undefined {
   const plain = word.toLowerCase().replaceAll(/[-_ ]/g, "");
   return Object.hasOwn(TERM_ALIASES, plain) ? TERM_ALIASES[plain]!.find(isAccepted) : undefined;
 }

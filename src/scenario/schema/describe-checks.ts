@@ -15,6 +15,8 @@ export function describeChecks(): readonly (readonly [name: string, says: string
       (invariant) => [`${name}/${invariant.name}`, `${invariant.description} (${invariant.source})`] as const,
     ),
   );
-  const deliveries = Object.entries(DELIVERY_CHECKS).map(([name, { says }]) => [name, says] as const);
+  const deliveries = Object.entries(DELIVERY_CHECKS).map(
+    ([name, { description }]) => [name, description] as const,
+  );
   return [...objects, ...transactions, [CONVERGENCE, CONVERGENCE_DESCRIPTION], ...deliveries, ...invariants];
 }

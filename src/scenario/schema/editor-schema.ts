@@ -43,7 +43,10 @@ function withNames(schema: JsonSchema): JsonSchema {
   const all = families.map((name) => [`${name}/*`, `All invariants of ${name}.`] as const);
   const named: Readonly<Record<string, JsonSchema>> = {
     checks: { ...checks, items: checkEntry([...describeChecks(), ...all]) },
-    metrics: { ...wanted, items: withClauses(oneOfNames(metrics.map(({ name, says }) => [name, says]))) },
+    metrics: {
+      ...wanted,
+      items: withClauses(oneOfNames(metrics.map(({ name, description }) => [name, description]))),
+    },
     claims: withExpressions(claims!),
   };
   const properties = Object.keys(schema.properties!).map((key) => [key, named[key] ?? others[key]!] as const);
@@ -59,7 +62,7 @@ function checkEntry(names: Named): JsonSchema {
 }
 
 function oneOfNames(names: Named): JsonSchema {
-  return { type: "string", anyOf: names.map(([name, says]) => ({ const: name, description: says })) };
+  return { type: "string", anyOf: names.map(([name, description]) => ({ const: name, description })) };
 }
 
 /** Also accepts metrics with node and time clauses, such as `latency p99 of c1 from 2s to 6s`. */

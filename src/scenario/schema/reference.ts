@@ -194,7 +194,7 @@ function checksPart(): string[] {
     "",
     ...table(
       ["check", "property"],
-      describeChecks().map(([name, says]) => [code(name), says]),
+      describeChecks().map(([name, description]) => [code(name), description]),
     ),
   ];
 }
@@ -205,13 +205,13 @@ function metricsPart(): string[] {
     statistics.find((statistic) => name.endsWith(`latency ${statistic}`));
   const rows = metrics
     .filter(({ name }) => [undefined, statistics[0]].includes(familyOf(name)))
-    .map(({ name, unit, says, hasWindow, scope, needsHistory }) => {
+    .map(({ name, unit, description, hasWindow, scope, needsHistory }) => {
       const isFamily = familyOf(name) !== undefined;
       const shown = isFamily ? `${name.slice(0, -statistics[0]!.length)}…` : name;
       return [
         code(shown),
         unit,
-        isFamily ? says.replace(`: ${statistics[0]}.`, `: ${statistics.join(", ")}.`) : says,
+        isFamily ? description.replace(`: ${statistics[0]}.`, `: ${statistics.join(", ")}.`) : description,
         [...(scope === undefined ? [] : [scope]), ...(hasWindow ? ["time"] : [])].join(", "),
         needsHistory ? "full" : "",
       ];
@@ -238,8 +238,8 @@ function metricsPart(): string[] {
 }
 
 function claimsPart(): string[] {
-  const rows = Object.values(claimFunctions).map(({ form, says }) => [code(form), says]);
-  const words = Object.entries(programs).map(
+  const rows = Object.values(claimFunctions).map(({ form, description }) => [code(form), description]);
+  const programRows = Object.entries(programs).map(
     ([
       name,
       {
@@ -270,6 +270,6 @@ function claimsPart(): string[] {
     "of such a run are unknown.",
     "",
     ...table(["function", "result"], rows),
-    ...table(["program", "node roles", "note kinds"], words),
+    ...table(["program", "node roles", "note kinds"], programRows),
   ];
 }

@@ -2,7 +2,7 @@ import { nearestName, isRecord, type InputError } from "../../base/index.ts";
 import { keysAt, knownPaths, schemasAt } from "../schema/json-schema.ts";
 import { formatPath, hasPath, parsePath, valueAtPath, type Path } from "../parse/source-location.ts";
 import type { ScenarioData } from "../parse/yaml-text.ts";
-import { findMeant } from "../schema/aliases.ts";
+import { findTermAlias } from "../schema/aliases.ts";
 
 /** A `path=value` argument: a parameter name or scenario path, and the value as YAML. */
 export type SettingText = readonly [path: string, value: string];
@@ -103,7 +103,7 @@ function nearestKeys(key: string, path: Path, data: unknown): Path | undefined {
   if (known.includes(key)) return [key];
   const isKnown = (name: string): boolean =>
     known.includes(name.split(".")[0]!) && isKnownPath({ data }, [...path, ...name.split(".")]);
-  const suggestion = findMeant(key, isKnown) ?? nearestName(key, known);
+  const suggestion = findTermAlias(key, isKnown) ?? nearestName(key, known);
   if (suggestion !== undefined) return suggestion.split(".");
   const parent = known.find((name) => keysAt([...path, name], data).includes(key));
   return parent === undefined ? undefined : [parent, key];

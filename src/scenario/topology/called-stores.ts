@@ -29,9 +29,9 @@ export function storesOf(
     for (const client of callers.flatMap((group) => group.clients)) operationsByClient.set(client, own);
     return {
       name: systems[0]!.name === undefined ? undefined : systems.map(({ name }) => name).join(" and "),
-      fronts: systems.map(({ name }) => name),
+      entrySystems: systems.map(({ name }) => name),
       defaultChecks: callers.flatMap((group) =>
-        checked.has(group) ? workloadChecksOf(group.kind).unlessNamed : [],
+        checked.has(group) ? workloadChecksOf(group.kind).defaultChecks : [],
       ),
       kind: callers[0]!.kind,
       replicas: new Set(Array.from(data, ({ id }) => id)),

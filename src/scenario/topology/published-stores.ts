@@ -12,8 +12,8 @@ type ReplicaSet = Pick<Store, "name" | "replicas" | "operations">;
  */
 export function publishedTo(stores: readonly Node[], cluster: Nodes): (readonly Node[])[] {
   const groups = new Set(stores.map(({ spec }) => spec.group));
-  const behind = Array.from(groups).flatMap((group) => reachableStores(group, cluster).slice(1));
-  return Array.from(new Map(behind.map((members) => [members[0]!, members] as const)).values());
+  const downstreamStores = Array.from(groups).flatMap((group) => reachableStores(group, cluster).slice(1));
+  return Array.from(new Map(downstreamStores.map((members) => [members[0]!, members] as const)).values());
 }
 
 /**
@@ -58,14 +58,15 @@ export function replicaSplitter(
   cluster: Nodes,
 ): (replicas: readonly Node[]) => Node[][] {
   const receivedFrom = new Map<Node, number[]>();
-  const sampled = new Set<Node>();
-  Array.from(new Set(writers)).forEach((front, index) => {
-    const reached = reachedByEveryWrite(front, cluster);
+  const partiallyWritten = new Set<Node>();
+  Array.from(new Set(writers)).forEach((entrySystem, index) => {
+    const reached = reachedByEveryWrite(entrySystem, cluster);
     for (const node of reached) addToGroup(receivedFrom, node, index);
-    for (const node of reachableStores(front, cluster).flat()) if (!reached.has(node)) sampled.add(node);
+    for (const node of reachableStores(entrySystem, cluster).flat())
+      if (!reached.has(node)) partiallyWritten.add(node);
   });
   const writesOf = (replica: Node): string =>
-    sampled.has(replica) ? `only ${replica.spec.group}` : (receivedFrom.get(replica) ?? []).join();
+    partiallyWritten.has(replica) ? `only ${replica.spec.group}` : (receivedFrom.get(replica) ?? []).join();
   return (replicas) =>
     Array.from(groupBy(new Set([replicas, ...publishedTo(replicas, cluster)].flat()), writesOf).values());
 }

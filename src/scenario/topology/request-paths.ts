@@ -4,13 +4,13 @@ import { calledSystems, storesData, membersOf, downstreamSystems, type Nodes } f
 
 /** Returns the names of the stores that a write to a system can reach, including the system itself. */
 export function writtenStores(group: string | undefined, { nodes }: Nodes): (string | undefined)[] {
-  const behind = downstreamSystems(
+  const downstream = downstreamSystems(
     group,
     nodes,
     () => false,
     ({ only }) => only !== "reads",
   );
-  return [membersOf(group, nodes), ...behind].filter(storesData).map(([first]) => first!.spec.group);
+  return [membersOf(group, nodes), ...downstream].filter(storesData).map(([first]) => first!.spec.group);
 }
 
 /**
@@ -18,17 +18,17 @@ export function writtenStores(group: string | undefined, { nodes }: Nodes): (str
  * limited to reads (`only: reads`). In that case, a write that is missing from the stores is not necessarily lost.
  */
 export function hasUnstoredWrites({ nodes }: Nodes, clients?: ReadonlySet<NodeId>): boolean {
-  const fronts = calledSystems({ nodes: nodes.filter(({ id }) => clients?.has(id) !== false) });
-  return Array.from(fronts).some(
-    (front) =>
-      downstreamSystems(front, nodes, storesData).some(storesData) &&
-      !Array.from(reachedByEveryWrite(front, { nodes })).some((node) => storesData([node])),
+  const entrySystems = calledSystems({ nodes: nodes.filter(({ id }) => clients?.has(id) !== false) });
+  return Array.from(entrySystems).some(
+    (entrySystem) =>
+      downstreamSystems(entrySystem, nodes, storesData).some(storesData) &&
+      !Array.from(reachedByEveryWrite(entrySystem, { nodes })).some((node) => storesData([node])),
   );
 }
 
 /** Returns the systems that clients call and from which requests can reach `system`. */
 export function entrySystemsReaching(system: string, cluster: Nodes): string[] {
-  return Array.from(calledSystems(cluster)).filter((front) => canReach(front, system, cluster));
+  return Array.from(calledSystems(cluster)).filter((entrySystem) => canReach(entrySystem, system, cluster));
 }
 
 /** Returns whether requests to the system `from` can reach `to`. A system reaches itself. */

@@ -4,16 +4,18 @@ import { systemsOf } from "./systems.ts";
 /** The features available to clients and faults in a single-system scenario. */
 export interface StoreCapabilities {
   /** Whether the replicas honor session tokens, giving stronger guarantees to clients that send them. */
-  readonly takesTokens: boolean;
+  readonly supportsSessionTokens: boolean;
   /** Whether the replicas have roles, so that a fault can target `leader`. */
   readonly hasRoles: boolean;
 }
 
 export function storeCapabilities({ document, replicaOptions }: Scenario): StoreCapabilities {
   const [{ program } = { program: undefined }, ...others] = systemsOf(document);
-  if (program === undefined || others.length > 0) return { takesTokens: false, hasRoles: false };
+  if (program === undefined || others.length > 0) return { supportsSessionTokens: false, hasRoles: false };
   return {
-    takesTokens: replicaOptions.every((options) => program.store?.tokens?.(options as never) === "kept"),
+    supportsSessionTokens: replicaOptions.every(
+      (options) => program.store?.tokens?.(options as never) === "kept",
+    ),
     hasRoles: program.replication?.roleOf !== undefined,
   };
 }

@@ -51,9 +51,9 @@ export function systemsOf(document: TopologySections): readonly System[] {
 }
 
 function findSystems({ cluster, services = {} }: TopologySections): readonly System[] {
-  const short = cluster === undefined ? [] : [toSystem(undefined, ["cluster"], cluster)];
+  const shorthand = cluster === undefined ? [] : [toSystem(undefined, ["cluster"], cluster)];
   return [
-    ...short,
+    ...shorthand,
     ...Object.keys(services).map((name) => toSystem(name, ["services", name], services[name]!)),
   ];
 }
@@ -64,13 +64,13 @@ export function sparesOf({ replicas, settings: { initiallyDown } }: System): rea
 }
 
 export function clientGroupsOf({ workload, clients = {} }: TopologySections): readonly ClientGroup[] {
-  const short = workload === undefined ? [] : [toClientGroup(undefined, ["workload"], workload)];
+  const shorthand = workload === undefined ? [] : [toClientGroup(undefined, ["workload"], workload)];
   const groups = Object.keys(clients).map((name) => {
     const { count, calls, discovery, ...rest } = clients[name]!;
     const own = { ...rest, clients: typeof count === "number" ? numberedNames(name, count) : count };
     return toClientGroup(name, ["clients", name], own, { calls, discovery });
   });
-  return [...short, ...groups];
+  return [...shorthand, ...groups];
 }
 
 /**

@@ -112,7 +112,7 @@ function checkAnyNode(
   if (replicas.includes(name)) return [];
   const errorPath = [...path, ...at];
   const isInGroup = at[0] === "partition";
-  const words = onlyNames ? [] : SELECTOR_KEYWORDS.filter((word) => isInGroup || word !== "rest");
+  const keywords = onlyNames ? [] : SELECTOR_KEYWORDS.filter((word) => isInGroup || word !== "rest");
   const named = onlyNames ? [] : systems.flatMap((system) => selectorsOf(system));
   const callers = groups.flatMap((group) => group.name ?? []);
   const accepted = [
@@ -120,7 +120,7 @@ function checkAnyNode(
     ...named,
     ...(onlyReplicas ? [] : [...clients, ...callers]),
     ...nodes.regions,
-    ...words,
+    ...keywords,
   ];
   if (accepted.includes(name)) return [];
   if (name === "rest" && !onlyNames) {

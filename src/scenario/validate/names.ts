@@ -47,8 +47,8 @@ export function checkNames(
   const options = checkOptions(nodes.systems, yaml);
   const kinds = Array.from(new Set(nodes.groups.map(({ kind }) => kind)));
   const running = Array.from(new Set(nodes.systems.map(({ program }) => program)));
-  const kindsOfData = groupsWithDefaultChecks(nodes.systems, nodes.groups).map(({ kind }) => kind);
-  const checks = expandChecks(sections.checks, running, kinds, kindsOfData);
+  const defaultCheckKinds = groupsWithDefaultChecks(nodes.systems, nodes.groups).map(({ kind }) => kind);
+  const checks = expandChecks(sections.checks, running, kinds, defaultCheckKinds);
   const names = {
     ...nodes,
     members: membersOf(nodes),
@@ -70,7 +70,7 @@ export function checkNames(
     violations: checks.violations,
     metrics: metrics.metrics,
     claims: claims.claims,
-    claimsElsewhere: claims.elsewhere,
+    claimsElsewhere: claims.variantClaims,
     ...(lesson.text === undefined ? {} : { lesson: lesson.text }),
     problems: [
       ...checkSystems(sections, nodes, yaml),
@@ -121,12 +121,12 @@ function checkWorkloads(
   const idsOf = idLookup(replicas);
   return groups.flatMap(({ workload, path, calls }) => {
     const called = systems.find(({ name }) => name === calls);
-    const surroundings: WorkloadContext = {
+    const context: WorkloadContext = {
       nodeIds: idsOf(called?.replicas ?? replicas),
       untilUs: run?.until ?? Infinity,
     };
     return workloadOf(workload)
-      .problems(workload, surroundings)
+      .problems(workload, context)
       .map((problem) => ({ ...problem, path: [...path, ...problem.path] }));
   });
 }

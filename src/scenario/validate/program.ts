@@ -37,11 +37,13 @@ function checkReplicas({ program: { name, replication }, replicas, nodesAt }: Sy
 }
 
 /** Checks that the program serves clients. `clientGroupPath` is where the error is reported. */
-function checkServesClients({ program }: System, callers: Diagnostic["path"]): Diagnostic[] {
+function checkServesClients({ program }: System, clientGroupPath: Diagnostic["path"]): Diagnostic[] {
   if (programServesClients(program)) return [];
   const accepted = Object.keys(programs).filter((name) => programServesClients(programs[name]!.program));
   const problem = `the program "${program.name}" does not serve clients, so it cannot have a workload`;
-  return [{ path: callers, atKey: true, problem, accepted: accepted.map((name) => `program: ${name}`) }];
+  return [
+    { path: clientGroupPath, atKey: true, problem, accepted: accepted.map((name) => `program: ${name}`) },
+  ];
 }
 
 export function programServesClients({ messages }: Program): boolean {
@@ -55,7 +57,7 @@ function checkCommand(
 ): Diagnostic[] {
   const path = ["faults", index, "command"];
   const targetPrograms = admin
-    .flatMap((word) => systemsSelectedBy(word, nodes))
+    .flatMap((selector) => systemsSelectedBy(selector, nodes))
     .map(({ program }) => program);
   const known = [...new Set(targetPrograms.flatMap((program) => program.admin?.commands ?? []))];
   if (known.length === 0)
@@ -77,7 +79,12 @@ function checkRoleSelectors(fault: FaultEntry, index: number, nodes: Nodes): Dia
  * Checks that a role selector without a system name, such as `leader`, is unambiguous: exactly one system must have
  * roles.
  */
-function checkRole(word: string, found: string, path: Diagnostic["path"], { systems }: Nodes): Diagnostic[] {
+function checkRole(
+  selector: string,
+  found: string,
+  path: Diagnostic["path"],
+  { systems }: Nodes,
+): Diagnostic[] {
   const systemsWithRoles = systems.filter(({ program }) => program.replication?.roleOf !== undefined);
   if (systemsWithRoles.length === 1) return [];
   if (systemsWithRoles.length === 0) {
@@ -85,6 +92,6 @@ function checkRole(word: string, found: string, path: Diagnostic["path"], { syst
     const problem = `the program ${names.join(", ")} has no roles, so no node is "${found}"`;
     return [{ path, problem, found }];
   }
-  const accepted = systemsWithRoles.map(({ name }) => `${name}.${word}`);
-  return [{ path, problem: `several systems have a ${word}: specify the system`, found, accepted }];
+  const accepted = systemsWithRoles.map(({ name }) => `${name}.${selector}`);
+  return [{ path, problem: `several systems have a ${selector}: specify the system`, found, accepted }];
 }

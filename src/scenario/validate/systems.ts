@@ -58,18 +58,23 @@ function checkCalls({ systems, groups, areClientsKnown }: Nodes): Diagnostic[] {
   const problems = [
     ...groups.flatMap((group) => checkCall(group, systems, names)),
     ...calls.flatMap((call) => checkProgramsCall(call, systems)),
-    ...findCycle(calls.filter(({ caller }) => programs[caller]!.program.forwarding?.isAsync !== true)),
+    ...findCycle(
+      calls.filter(({ callerProgram }) => programs[callerProgram]!.program.forwarding?.isAsync !== true),
+    ),
   ];
   if (!areClientsKnown || problems.length > 0) return problems;
   problems.push(...systems.flatMap((system) => checkKinds(system, callersOf(system, groups))));
   if (problems.length === 0)
     for (const store of systems.filter(({ program }) => program.store?.contents !== undefined))
       problems.push(...checkKinds(store, groupsReaching(store, groups, calls)));
-  const used = new Set([...groups.map((group) => group.calls), ...calls.flatMap(({ by, to }) => [by, to])]);
-  const idle = systems.filter(({ name, program }) => !used.has(name) && programServesClients(program));
+  const used = new Set([
+    ...groups.map((group) => group.calls),
+    ...calls.flatMap(({ from, to }) => [from, to]),
+  ]);
+  const unused = systems.filter(({ name, program }) => !used.has(name) && programServesClients(program));
   return [
     ...problems,
-    ...idle.map(({ name, path }) => ({
+    ...unused.map(({ name, path }) => ({
       path,
       atKey: true,
       problem: `no client or system calls the system "${name}"`,
@@ -83,12 +88,12 @@ function checkCalls({ systems, groups, areClientsKnown }: Nodes): Diagnostic[] {
 function findCycle(calls: readonly CallEdge[]): Diagnostic[] {
   const finished = new Set<string>();
   const follow = (call: CallEdge, chain: readonly CallEdge[]): readonly CallEdge[] | undefined => {
-    const start = chain.findIndex(({ by }) => by === call.to);
-    if (call.by === call.to) return [call];
+    const start = chain.findIndex(({ from }) => from === call.to);
+    if (call.from === call.to) return [call];
     if (start >= 0) return [...chain.slice(start), call];
     if (finished.has(call.to)) return undefined;
     for (const next of calls) {
-      const cycle = next.by === call.to ? follow(next, [...chain, call]) : undefined;
+      const cycle = next.from === call.to ? follow(next, [...chain, call]) : undefined;
       if (cycle !== undefined) return cycle;
     }
     finished.add(call.to);
@@ -102,7 +107,7 @@ function findCycle(calls: readonly CallEdge[]): Diagnostic[] {
     return [
       {
         path: last.path,
-        problem: `"${cycle[0]!.by}" calls ${names}: no request in this cycle would ever get a response`,
+        problem: `"${cycle[0]!.from}" calls ${names}: no request in this cycle would ever get a response`,
         found: last.to,
       },
     ];
@@ -112,7 +117,7 @@ function findCycle(calls: readonly CallEdge[]): Diagnostic[] {
 
 /** Checks that a program calls a system whose program supports its requests. */
 function checkProgramsCall(
-  { to, path, caller, accepts, problems, optionsAt }: CallEdge,
+  { to, path, callerProgram, accepts, problems, optionsAt }: CallEdge,
   systems: readonly System[],
 ): Diagnostic[] {
   const isCompatible = ({ program }: { readonly program: Program }): boolean =>
@@ -125,7 +130,7 @@ function checkProgramsCall(
   const problem =
     found === undefined
       ? `unknown system "${to}"`
-      : `the program "${caller}" cannot call "${to}", whose program is "${found.program.name}"`;
+      : `the program "${callerProgram}" cannot call "${to}", whose program is "${found.program.name}"`;
   const compatible = Object.keys(programs).filter((name) => accepts?.(programs[name]!.program));
   return [{ path, problem, found: to, accepted: known.length > 0 ? known : withPrograms(compatible) }];
 }
@@ -185,7 +190,7 @@ function groupsReaching(
 ): ClientGroup[] {
   const reaching = new Set([store.name]);
   // Iterating over a set also visits the elements that are added during the loop.
-  for (const name of reaching) for (const { by, to } of calls) if (to === name) reaching.add(by);
+  for (const name of reaching) for (const { from, to } of calls) if (to === name) reaching.add(from);
   return groups.filter((group) => reaching.has(group.calls));
 }
 
@@ -210,9 +215,9 @@ export function supportedWorkloads({ server }: Program, options: unknown): reado
 }
 
 interface CallEdge {
-  readonly by: string | undefined;
+  readonly from: string | undefined;
   /** The name of the calling program. */
-  readonly caller: string;
+  readonly callerProgram: string;
   readonly to: string;
   readonly accepts: SystemCall["accepts"];
   readonly problems: SystemCall["problems"];
@@ -225,8 +230,8 @@ function callsOf({ name, optionsAt, settings }: System): CallEdge[] {
   const { program, options } = settings;
   const calls = programs[program]!.calls(options);
   return calls.map(({ at, system, accepts, problems }) => ({
-    by: name,
-    caller: program,
+    from: name,
+    callerProgram: program,
     to: system,
     accepts,
     problems,

@@ -62,10 +62,12 @@ function checkReconfigure(
 ): Diagnostic[] {
   if (Object.keys(to).length === 0)
     return [{ path: [...path, "to"], problem: '"to" must contain at least one setting' }];
-  const isSystem = (word: string): boolean =>
-    nodes.replicas.includes(word) || nodes.systems.some(({ name }) => name === word);
-  return reconfigure.flatMap((word): Diagnostic[] => {
-    const groups = nodes.groups.filter(({ name, clients }) => name === word || clients.includes(word));
+  const isSystem = (selector: string): boolean =>
+    nodes.replicas.includes(selector) || nodes.systems.some(({ name }) => name === selector);
+  return reconfigure.flatMap((selector): Diagnostic[] => {
+    const groups = nodes.groups.filter(
+      ({ name, clients }) => name === selector || clients.includes(selector),
+    );
     if (
       groups.some(({ workload }) => (workload as { policy?: unknown }).policy === undefined) &&
       "policy" in to
@@ -74,24 +76,24 @@ function checkReconfigure(
         {
           path: [...path, "to", "policy"],
           atKey: true,
-          problem: `${word} has no policy to reconfigure`,
+          problem: `${selector} has no policy to reconfigure`,
           accepted: ["policy: {} for these clients"],
         },
       ];
     // Skip an unrecognized target if the replicas or clients are unknown: it may be defined in a section that failed to
     // parse.
-    if (groups.length === 0 && !(nodes.areReplicasKnown && (nodes.areClientsKnown || isSystem(word))))
+    if (groups.length === 0 && !(nodes.areReplicasKnown && (nodes.areClientsKnown || isSystem(selector))))
       return [];
     const known =
       groups.length > 0
         ? ["policy"]
-        : systemsSelectedBy(word, nodes).flatMap(({ program }) => program.config?.reconfigurable ?? []);
+        : systemsSelectedBy(selector, nodes).flatMap(({ program }) => program.config?.reconfigurable ?? []);
     if (known.length === 0)
       return [
         {
           path: [...path, "reconfigure"],
-          problem: `${word} has no settings that can be changed while it runs`,
-          found: word,
+          problem: `${selector} has no settings that can be changed while it runs`,
+          found: selector,
         },
       ];
     return Object.keys(to)
@@ -99,7 +101,7 @@ function checkReconfigure(
       .map((key) => ({
         path: [...path, "to", key],
         atKey: true,
-        problem: `"${key}" cannot be changed in ${word} while it runs`,
+        problem: `"${key}" cannot be changed in ${selector} while it runs`,
         found: key,
         accepted: [...new Set(known)],
       }));
@@ -113,15 +115,15 @@ function checkCommandTargets(
   path: Path,
 ): Diagnostic[] {
   const program = admin
-    .flatMap((word) => systemsSelectedBy(word, nodes))
+    .flatMap((selector) => systemsSelectedBy(selector, nodes))
     .find((system) => system.program.admin?.commands?.includes(command) === true)?.program;
   if (target === undefined || program === undefined || program.admin?.commandTargets === "many") return [];
   const errorPath = [...path, "target"];
   if (program.admin?.commandTargets === undefined)
     return [{ path: errorPath, atKey: true, problem: `the command "${command}" takes no "target"` }];
-  const isGroup = (word: string): boolean =>
-    /^all$|(^|\.)followers$/.test(word) ||
-    nodes.systems.some(({ name, replicas }) => name === word && replicas.length > 1);
+  const isGroup = (selector: string): boolean =>
+    /^all$|(^|\.)followers$/.test(selector) ||
+    nodes.systems.some(({ name, replicas }) => name === selector && replicas.length > 1);
   if (new Set(target).size === 1 && !isGroup(target[0]!)) return [];
   const problem = `the command "${command}" takes one node, but "target" names several`;
   return [
@@ -135,8 +137,8 @@ function checkTimer(
   path: Path,
 ): Diagnostic[] {
   if (nodes.systems.length === 0 || fire.some((name) => nodes.clients.includes(name))) return [];
-  const known = fire.flatMap((word) =>
-    systemsSelectedBy(word, nodes).flatMap(({ program }) => program.timers),
+  const known = fire.flatMap((selector) =>
+    systemsSelectedBy(selector, nodes).flatMap(({ program }) => program.timers),
   );
   return known.includes(timer) ? [] : [unknownAt([...path, "timer"], "timer", timer, [...new Set(known)])];
 }

@@ -34,8 +34,9 @@ function whyInapplicable(fault: FaultEntry, topology: Topology): string | false 
     return !reasons.includes(false) && (reasons[0] ?? false);
   };
   const noDisk = (owner: Owner): string | false => isSystem(owner) && topology.whyNoDisk(owner);
-  const idle = (from: readonly string[], to: readonly string[]): string | false =>
-    !topology.communicate(topology.ownersOf(from), topology.ownersOf(to)) && "these nodes never communicate";
+  const whyNoTraffic = (from: readonly string[], to: readonly string[]): string | false =>
+    !topology.canCommunicate(topology.ownersOf(from), topology.ownersOf(to)) &&
+    "these nodes never communicate";
   if ("disk-stall" in fault) return all(fault["disk-stall"], noDisk);
   if ("disk-lose-writes" in fault) return all(fault["disk-lose-writes"], noDisk);
   if ("disk-slow" in fault) return all(fault["disk-slow"], noDisk);
@@ -52,14 +53,14 @@ function whyInapplicable(fault: FaultEntry, topology: Topology): string | false 
     return all(fault.load, (owner) => whyNoLoad(owner, fault, topology)) || whySameLoad(fault, topology);
   if ("isolate" in fault)
     return (
-      idle(fault.isolate, ["all"]) &&
+      whyNoTraffic(fault.isolate, ["all"]) &&
       "`isolate` cuts only links between replicas, and these carry no messages"
     );
   if ("partition" in fault) {
     const { partition: groups } = fault;
-    if (typeof groups === "string") return idle(["all"], ["all"]);
+    if (typeof groups === "string") return whyNoTraffic(["all"], ["all"]);
     return (
-      groups.every((group, index) => idle(group, groups.toSpliced(index, 1).flat())) &&
+      groups.every((group, index) => whyNoTraffic(group, groups.toSpliced(index, 1).flat())) &&
       "these nodes never communicate"
     );
   }
@@ -67,7 +68,7 @@ function whyInapplicable(fault: FaultEntry, topology: Topology): string | false 
     (value): value is { from: string[]; to: string[] } => typeof value === "object" && "from" in value,
   );
   if (link === undefined) return false;
-  const reason = idle(link.from, link.to);
+  const reason = whyNoTraffic(link.from, link.to);
   return reason !== false && [...link.from, ...link.to].includes("all")
     ? `${reason}; in a fault, \`all\` does not include clients`
     : reason;
@@ -176,7 +177,7 @@ function whyNeverApplies(kind: NemesisKind, topology: Topology): string | false 
       systems.every((system) => whyNoStep(system, topology)) &&
       "no program reads its wall clock"
     );
-  if (!topology.communicate(systems, systems))
+  if (!topology.canCommunicate(systems, systems))
     return "it affects only links between replicas, and these carry no messages";
   const minReplicas = kind === "majority-ring" ? 4 : kind === "bridge" ? 3 : 0;
   if (scenario.replicas.length < minReplicas) return `it requires at least ${minReplicas} replicas`;

@@ -119,8 +119,7 @@ function systemFindings(
   );
   // On a protocol node without peers, a timer has nothing to do but still consumes CPU time. An otherwise unused option
   // can therefore still change the run.
-  const chargesTimers =
-    !isService(system) && system.replicas.length === 1 && mayDelayTimers(system, topology);
+  const timersUseCpu = !isService(system) && system.replicas.length === 1 && mayDelayTimers(system, topology);
   // Unused capacity does not change the run, but it lowers the reported utilization.
   const isMeasured = (option: string): boolean =>
     isService(system) &&
@@ -129,7 +128,7 @@ function systemFindings(
         ? option === "cores" || option === "concurrency"
         : name === "utilization" && option === "concurrency",
     );
-  const commonTo = (all: readonly unknown[]): Ineffective => {
+  const ineffectiveInAll = (all: readonly unknown[]): Ineffective => {
     const [first = {}, ...others] = all.map(
       (options) => program.config?.ineffectiveOptions?.(options, usage) ?? {},
     );
@@ -141,7 +140,7 @@ function systemFindings(
           !["queueDiscipline", "queueTimeout", "loadShedding", "cores", "queueSize"].includes(option)),
     );
     return Object.fromEntries(
-      common.map(([option, reason]) => [option, reason && (chargesTimers ? NEVER_APPLIES + reason : reason)]),
+      common.map(([option, reason]) => [option, reason && (timersUseCpu ? NEVER_APPLIES + reason : reason)]),
     );
   };
   // A crash without a restart still makes `disk.flushInterval` matter, because the contents of the crashed node's disk
@@ -158,8 +157,8 @@ function systemFindings(
         : [`clocks.${name}`, "these nodes use only a monotonic clock"],
   );
   return [
-    [optionsAt, { ...overriddenOnAllNodes(system), ...commonTo(variants) }],
-    ...nodeOptionFindings(system, topology, commonTo),
+    [optionsAt, { ...overriddenOnAllNodes(system), ...ineffectiveInAll(variants) }],
+    ...nodeOptionFindings(system, topology, ineffectiveInAll),
     [path, usage.restarts ? {} : stoppedNodeFindings(system)],
     [
       path,
@@ -210,7 +209,7 @@ function overriddenOnAllNodes({ replicas, settings: { nodeOptions } }: System): 
 function nodeOptionFindings(
   system: System,
   topology: Topology,
-  commonTo: (all: readonly unknown[]) => Ineffective,
+  ineffectiveInAll: (all: readonly unknown[]) => Ineffective,
 ): Findings[] {
   const { path, optionsAt, settings } = system;
   const entry = programs[settings.program]!;
@@ -218,12 +217,14 @@ function nodeOptionFindings(
   const peers = isService(system) ? [] : topology.optionsOf(system);
   return Object.entries(settings.nodeOptions).flatMap(([name, own]) => {
     const options = entry.options.parse({ ...shared, ...own });
-    const reasons = Object.entries(commonTo([options, ...peers])).filter(([option]) => {
+    const reasons = Object.entries(ineffectiveInAll([options, ...peers])).filter(([option]) => {
       const key = option.split(".")[0]!;
       if (key !== option || !(key in own)) return key in own;
       const { [key]: _, ...rest } = own;
       const without = entry.options.safeParse({ ...shared, ...rest });
-      return !(key in shared) || (without.success && typeof commonTo([without.data])[key] === "string");
+      return (
+        !(key in shared) || (without.success && typeof ineffectiveInAll([without.data])[key] === "string")
+      );
     });
     return [[[...path, "nodeOptions", name], Object.fromEntries(reasons)] as const];
   });
@@ -316,7 +317,7 @@ function createChangeCheck(
   const keysOf = (change: Change): (keyof Change)[] => Object.keys(change) as (keyof Change)[];
   const summaries = new Map(Array.from(new Set(all.flatMap(keysOf)), (key) => [key, summarize(key)]));
   return (to) => {
-    const whole = keysOf(to).map((key): [string, string | false] => {
+    const topLevelReasons = keysOf(to).map((key): [string, string | false] => {
       const { isConstant, replacesEffect } = summaries.get(key)!;
       // Setting these options to the same value still resets the rate limiter, the adaptive limit or the queue
       // timeouts.
@@ -327,7 +328,7 @@ function createChangeCheck(
       if (isConstant) return [key, `${resets ? NEVER_APPLIES : ""}the setting already has this value`];
       return [key, !replacesEffect && (check({ [key]: to[key] })[key] ?? false)];
     });
-    return { ...check(to), ...Object.fromEntries(whole) };
+    return { ...check(to), ...Object.fromEntries(topLevelReasons) };
   };
 }
 
@@ -373,7 +374,7 @@ function usageOf(system: System, flows: readonly Flow[], topology: Topology, add
     tenantProblem: tenantProblem(flows),
     priorityProblem: new Set(flows.map(priorityOf)).size <= 1 && "all requests have the same `priority`",
     cancellationProblem:
-      !flows.some(({ carries }) => carries.has("cancellation")) &&
+      !flows.some(({ contextFields }) => contextFields.has("cancellation")) &&
       "no cancellation arrives. The `policy` of the direct caller needs `propagateCancellation: true` and a timeout or hedging, because only balancers forward cancellations",
   };
 }
@@ -615,8 +616,17 @@ function hasRetries({ retry }: CallPolicy): boolean {
 }
 
 function layerFindings(policy: CallPolicy): Ineffective {
-  const { timeoutUs, retry, hedging, circuitBreaker, rateLimit, bulkhead, outside, inside, timesQueue } =
-    policy;
+  const {
+    timeoutUs,
+    retry,
+    hedging,
+    circuitBreaker,
+    rateLimit,
+    bulkhead,
+    outerGates,
+    innerGates,
+    timeoutIncludesQueue,
+  } = policy;
   const noRetries = !hasRetries(policy) && "there are no retries";
   const attempts = noRetries === false ? retry!.maxAttempts : 1;
   const backoff = [
@@ -638,10 +648,10 @@ function layerFindings(policy: CallPolicy): Ineffective {
     (isDecorrelated || !(retry.capAfterJitter || retry.compoundJitter)) &&
     `${NEVER_APPLIES}\`maxBackoff\` reduces it to ${formatDuration(retry.maxBackoffUs)}`;
   const hasQueue = (bulkhead?.queueSize ?? 0) > 0;
-  const gates = [...outside, ...inside];
+  const gates = [...outerGates, ...innerGates];
   const isDefaultOrder =
-    (outside.length === 0 || (noRetries !== false && hedging === undefined && !hasQueue)) &&
-    !(timesQueue && hasQueue) &&
+    (outerGates.length === 0 || (noRetries !== false && hedging === undefined && !hasQueue)) &&
+    !(timeoutIncludesQueue && hasQueue) &&
     isDeepEqual(
       gates,
       ["adaptiveThrottling", "circuitBreaker", "rateLimit", "bulkhead"].filter((gate) =>
@@ -714,14 +724,14 @@ function contextFindings(
   const { from, to } = edge;
   const { circuitBreaker } = policy;
   const lacks = (field: "deadline" | "cancellation"): string => {
-    const isDropped = isSystem(from) && incoming.some(({ carries }) => carries.has(field));
+    const isDropped = isSystem(from) && incoming.some(({ contextFields }) => contextFields.has(field));
     return `this policy has no \`timeout\` or \`deadline\`${isDropped ? `, and a ${from.program.name} does not pass on its caller's ${field}` : ""}`;
   };
   const inheritsDeadline =
     policy.propagateDeadline &&
     isSystem(from) &&
     from.program.forwarding?.forwards?.includes("deadline") === true &&
-    incoming.some(({ carries }) => carries.has("deadline"));
+    incoming.some(({ contextFields }) => contextFields.has("deadline"));
   const ignored = whyIgnored(to, "cancellation", topology);
   const mayAbandon = hasTimeout(policy) || inheritsDeadline || policy.hedging !== undefined;
   return {
@@ -781,12 +791,12 @@ function networkFindings(topology: Topology, addsFaults: boolean): Findings[] {
   // In `network.links`, the selector `all` includes the clients, unlike in faults.
   const owners = (ends: readonly string[]) =>
     topology.ownersOf(ends.includes("all") ? [...ends, "clients"] : ends);
-  const idle = network.links.map((link, index) => {
+  const unusedLinks = network.links.map((link, index) => {
     const [from, to] =
       "within" in link ? [link.within, link.within] : "between" in link ? link.between : [link.from, link.to];
     return [
       `links.${index}`,
-      !topology.communicate(owners(from), owners(to)) && "these nodes never communicate",
+      !topology.canCommunicate(owners(from), owners(to)) && "these nodes never communicate",
     ] as const;
   });
   const overridden = findOverridden(topology);
@@ -818,7 +828,7 @@ function networkFindings(topology: Topology, addsFaults: boolean): Findings[] {
     }),
     [
       ["network"],
-      { clients: topology.groups.length === 0 && "there are no clients", ...Object.fromEntries(idle) },
+      { clients: topology.groups.length === 0 && "there are no clients", ...Object.fromEntries(unusedLinks) },
     ],
   ];
 }

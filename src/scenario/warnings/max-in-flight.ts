@@ -68,9 +68,9 @@ function safeTimeoutUs(options: unknown): number {
   const { serviceTime, pauses, coldStart, contention } = options as {
     readonly serviceTime?: Distribution;
   } & Record<string, unknown>;
-  const isPlain =
+  const isLightTailed =
     serviceTime !== undefined &&
     LIGHT_TAILS.has(serviceTime.kind) &&
     (pauses ?? coldStart ?? contention) === undefined;
-  return isPlain ? SAFE_TIMEOUT_FACTOR * meanUs(serviceTime) : Infinity;
+  return isLightTailed ? SAFE_TIMEOUT_FACTOR * meanUs(serviceTime) : Infinity;
 }

@@ -13,7 +13,7 @@ export interface Flow {
   readonly kind: RequestKind;
   /** The last system that the requests passed through, or undefined if they come directly from clients. */
   readonly via: System | undefined;
-  readonly carries: ReadonlySet<ContextField>;
+  readonly contextFields: ReadonlySet<ContextField>;
 }
 
 /** Follows the requests of every client group through the call graph. */
@@ -22,18 +22,18 @@ export function traceFlows(topology: Topology): ReadonlyMap<System, readonly Flo
   const outgoing = new Map<Edge["from"], Edge[]>();
   for (const edge of topology.edges) addToGroup(outgoing, edge.from, edge);
   const pending: (readonly [System, Flow])[] = [];
-  const send = (edge: Edge, flow: Omit<Flow, "carries">, inherited: readonly ContextField[]): void => {
+  const send = (edge: Edge, flow: Omit<Flow, "contextFields">, inherited: readonly ContextField[]): void => {
     if ((edge.only ?? flow.kind) !== flow.kind) return;
-    const carries = new Set(contextOn(edge, inherited, topology));
-    const key = `${flow.group.name} ${flow.kind} ${flow.via?.name} ${Array.from(carries).sort().join()}`;
+    const contextFields = new Set(contextOn(edge, inherited, topology));
+    const key = `${flow.group.name} ${flow.kind} ${flow.via?.name} ${Array.from(contextFields).sort().join()}`;
     if (flows.get(edge.to)!.has(key)) return;
-    flows.get(edge.to)!.set(key, { ...flow, carries });
-    pending.push([edge.to, { ...flow, carries }]);
+    flows.get(edge.to)!.set(key, { ...flow, contextFields });
+    pending.push([edge.to, { ...flow, contextFields }]);
   };
   for (const group of topology.groups)
     for (const kind of topology.kindsOf(group))
       send(outgoing.get(group)![0]!, { group, kind, via: undefined }, ["tenant", "priority"]);
-  for (const [via, { group, kind, carries }] of pending)
+  for (const [via, { group, kind, contextFields: carries }] of pending)
     for (const edge of outgoing.get(via) ?? [])
       send(
         edge,
@@ -90,13 +90,13 @@ export function whyIgnored(first: System, field: ContextField, topology: Topolog
       for (const callee of callees) reached.add(callee);
     else if (callees.length > 0) barrier ??= system;
   }
-  const ignored = `no system that receives it ${NEEDS[field]}`;
+  const ignored = `no system that receives it ${FIELD_REQUIREMENTS[field]}`;
   return barrier === undefined
     ? ignored
     : `${ignored}, and the ${barrier.program.name} "${barrier.name}" does not pass it on`;
 }
 
-const NEEDS: Readonly<Record<ContextField, string>> = {
+const FIELD_REQUIREMENTS: Readonly<Record<ContextField, string>> = {
   tenant: "has `queueDiscipline: fair`, `tenantWeights`, `shuffleShardSize` or a limit per tenant",
   priority: "has a priority queue",
   deadline: "is a service",
@@ -119,15 +119,15 @@ export function tenantProblem(flows: readonly Flow[]): string | false {
 export function mergedTenants(flows: readonly Flow[]): string | false {
   const merged = flows.filter((flow) => flow.via !== undefined && tenantOf(flow) === undefined);
   if (new Set(merged.flatMap(({ group }) => group.clients)).size <= 1) return false;
-  const { via, carries } = merged[0]!;
-  const clients = carries.has("tenant") ? "clients without `tenant`" : "all clients";
+  const { via, contextFields } = merged[0]!;
+  const clients = contextFields.has("tenant") ? "clients without `tenant`" : "all clients";
   return `behind "${via!.name}", ${clients} count as one tenant per node of "${via!.name}"`;
 }
 
-export function tenantOf({ group, carries }: Flow): string | undefined {
-  return carries.has("tenant") ? settingsOf(group).tenant : undefined;
+export function tenantOf({ group, contextFields }: Flow): string | undefined {
+  return contextFields.has("tenant") ? settingsOf(group).tenant : undefined;
 }
 
-export function priorityOf({ group, carries }: Flow): number {
-  return (carries.has("priority") ? settingsOf(group).priority : undefined) ?? 5;
+export function priorityOf({ group, contextFields }: Flow): number {
+  return (contextFields.has("priority") ? settingsOf(group).priority : undefined) ?? 5;
 }

@@ -164,7 +164,7 @@ export class Topology {
   }
 
   /** Returns whether a node of `one` can send a message to a node of `other`. */
-  communicate(one: readonly Owner[], other: readonly Owner[]): boolean {
+  canCommunicate(one: readonly Owner[], other: readonly Owner[]): boolean {
     const [left, right] = [new Set(one), new Set(other)];
     return this.channels.some(([a, b]) => (left.has(a) && right.has(b)) || (left.has(b) && right.has(a)));
   }
@@ -190,13 +190,13 @@ export class Topology {
   #findOperations(group: ClientGroup): ReadonlySet<string> {
     const fixedMix: Record<string, number> = group.kind === "write-then-read" ? { write: 1, read: 1 } : {};
     const { rate, thinkTime, mix = fixedMix, script = [] } = settingsOf(group);
-    const drawn =
+    const generated =
       rate === undefined && thinkTime === undefined ? [] : Object.keys(mix).filter((f) => mix[f]! > 0);
     const injected = this.faults.flatMap((fault) =>
       "operation" in fault && group.clients.includes(fault.operation) ? operationsIn(fault.do) : [],
     );
     const scripted = script.flatMap(operationsIn).filter((key) => key !== "at" && key !== "client");
-    return new Set([...drawn, ...scripted, ...injected]);
+    return new Set([...generated, ...scripted, ...injected]);
   }
 
   kindsOf(group: ClientGroup): readonly RequestKind[] {

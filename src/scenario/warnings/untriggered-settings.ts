@@ -60,7 +60,7 @@ export function untriggeredSettings(
     for (const name of running) byNode.set(name, { ...byNode.get(name), concurrency: slots });
   }
   const optionsByNode = new Map(cluster.nodes.map(({ name, spec }) => [name, spec.options]));
-  const commonTo = (names: readonly string[], parent: Path): UntriggeredSetting[] => {
+  const untriggeredOnAll = (names: readonly string[], parent: Path): UntriggeredSetting[] => {
     const written = valueAtPath(scenario.written, parent);
     const findings = names.flatMap((name) => {
       const own = byNode.get(name);
@@ -76,19 +76,19 @@ export function untriggeredSettings(
     });
   };
   const perNodeSettings = (owner: Owner, key: string, byName: object): UntriggeredSetting[] =>
-    Object.keys(byName).flatMap((name) => commonTo([name], [...owner.path, key, name]));
+    Object.keys(byName).flatMap((name) => untriggeredOnAll([name], [...owner.path, key, name]));
   const settings = [
     ...topology.systems.flatMap((system) => [
-      ...commonTo(system.replicas, system.optionsAt),
+      ...untriggeredOnAll(system.replicas, system.optionsAt),
       ...perNodeSettings(system, "nodeOptions", system.settings.nodeOptions),
     ]),
     ...topology.groups.flatMap((group) => [
-      ...commonTo(group.clients, group.path),
+      ...untriggeredOnAll(group.clients, group.path),
       ...perNodeSettings(group, "overrides", settingsOf(group).overrides),
     ]),
     ...scenario.document.faults.flatMap((fault, index) =>
       "reconfigure" in fault && !fault.disabled
-        ? commonTo(topology.ownersOf(fault.reconfigure).flatMap(namesOf), ["faults", index, "to"])
+        ? untriggeredOnAll(topology.ownersOf(fault.reconfigure).flatMap(namesOf), ["faults", index, "to"])
         : [],
     ),
     ...untriggeredConnectionSettings(topology, cluster),
@@ -185,10 +185,10 @@ function withoutPropagated(findings: Ineffective): Ineffective {
 function whyTokensUnused(callee: System, topology: Topology): string | false {
   const store = tokenReceiver(callee, topology);
   const { program } = store;
-  const isNeedless = topology
+  const areTokensUnneeded = topology
     .optionsOf(store)
     .every((options) => (program.store?.tokens?.(options) ?? "needless") === "needless");
-  return !isService(store) && isNeedless && `${program.name} does not use tokens`;
+  return !isService(store) && areTokensUnneeded && `${program.name} does not use tokens`;
 }
 
 /** Returns the untriggered options of a node, or undefined if it never ran. */

@@ -64,19 +64,19 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
       return;
     }
     const { serviceTime } = state.options;
-    const asker = { client: from, request: message, arrivedUs: ctx.monotonicTime() };
-    if (serviceTime === undefined) onRequest(state, asker, ctx);
+    const caller = { client: from, request: message, arrivedUs: ctx.monotonicTime() };
+    if (serviceTime === undefined) onRequest(state, caller, ctx);
     else
       ctx.setTimer(
         "work",
         ctx.sampleUs(serviceTime),
-        slabInsert<Task>(state.tasks, { kind: "request", asker }),
+        slabInsert<Task>(state.tasks, { kind: "request", caller }),
       );
   },
   onTimer(state, name, ctx, key) {
     if (name === "write-behind") onWriteBehind(state, ctx);
     else if (name !== "work") onCallResult(state, onDownstreamTimer(state.downstream, name, key, ctx), ctx);
-    else onRequest(state, (slabRemove(state.tasks, key) as Extract<Task, { kind: "request" }>).asker, ctx);
+    else onRequest(state, (slabRemove(state.tasks, key) as Extract<Task, { kind: "request" }>).caller, ctx);
   },
   network: {
     onDisconnect(state, peer, _reason, ctx) {
@@ -104,10 +104,10 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
       evicted,
       stale,
       joined,
-      voided,
+      discardedFetches,
       hasLeaseConflict,
       hasRenewedHit,
-      hasLateAbsentHit,
+      hasLateNegativeHit,
       downstream,
     }) {
       const { layers } = downstream[0]!.caller;
@@ -115,7 +115,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
         expired[option] + refreshed[option] === 0 && "expired no entry that was read again";
       return {
         ttl: noExpiry("ttl"),
-        negativeTtl: !hasLateAbsentHit && noExpiry("negativeTtl"),
+        negativeTtl: !hasLateNegativeHit && noExpiry("negativeTtl"),
         ttlJitter: noExpiry("ttl") && noExpiry("negativeTtl"),
         refreshAhead: refreshed.ttl + refreshed.negativeTtl === 0 && "no entry refreshed",
         slidingTtl: !hasRenewedHit && "no hit on an entry older than its TTL",
@@ -123,7 +123,8 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
         eviction: evicted === 0 && "no eviction",
         staleWhileRevalidate: stale === 0 && "no stale response",
         singleFlight: joined === 0 && "no read joined a fetch",
-        leases: joined + voided === 0 && !hasLeaseConflict && "no fetch shared and no value discarded",
+        leases:
+          joined + discardedFetches === 0 && !hasLeaseConflict && "no fetch shared and no value discarded",
         ...(layers && untriggeredLayers("policy", [layers])),
       };
     },
@@ -135,7 +136,7 @@ export const cache: Program<CacheState, ClientRequest | ClientReply, CacheOption
     pendingWrites: ({ unwritten, tasks, downstream }) => [
       ...callsInProgress(downstream),
       ...Array.from(unwritten, ([key, { value, operationId }]) => ({ f: "write", key, value, operationId })),
-      ...tasks.at.flatMap((task) => (task !== undefined && "asker" in task ? task.asker.request : [])),
+      ...tasks.items.flatMap((task) => (task !== undefined && "caller" in task ? task.caller.request : [])),
     ],
     undelivered: ({ unwritten, overdue }) => ({
       count: unwritten.size,
@@ -203,22 +204,22 @@ function onRequest(
 
 function onCallResult(state: CacheState, result: DownstreamResult | undefined, ctx: Context): void {
   if (result === undefined) return;
-  const { place, call: ended } = result;
-  const task = slabRemove(state.tasks, place);
-  if (task.kind === "fetch") onFetched(state, place, task, ended, ctx);
-  else if (task.kind === "write") onWritten(state, task.asker, ended, ctx);
+  const { handle, call: ended } = result;
+  const task = slabRemove(state.tasks, handle);
+  if (task.kind === "fetch") onFetched(state, handle, task, ended, ctx);
+  else if (task.kind === "write") onWritten(state, task.caller, ended, ctx);
   else if (task.kind === "write-behind") onFlushResult(state, task.key, task.version, ended, ctx);
 }
 
 function describe(state: CacheState): NodeDescription {
-  const { entries, options, hits, misses, stale, joined, evicted, unwritten, voided } = state;
+  const { entries, options, hits, misses, stale, joined, evicted, unwritten, discardedFetches } = state;
   const reads = hits + misses + stale;
   const ratio = reads === 0 ? "no reads yet" : `${toPercent((hits + stale) / reads, 1).toFixed(1)}% hits`;
-  const more = (
+  const extraRows = (
     [
       ["served stale", stale],
       ["coalesced reads", joined],
-      ["fetches invalidated by a write", voided],
+      ["fetches invalidated by a write", discardedFetches],
       ["unflushed keys", unwritten.size],
     ] as const
   ).filter(([, count]) => count > 0);
@@ -229,7 +230,7 @@ function describe(state: CacheState): NodeDescription {
       ["reads", `${reads}: ${ratio}`],
       ["fetched", String(callerOf(state).readsSent)],
       ["evicted", String(evicted)],
-      ...more.map(([label, count]) => [label, String(count)] as const),
+      ...extraRows.map(([label, count]) => [label, String(count)] as const),
     ],
   };
 }

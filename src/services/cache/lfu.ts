@@ -17,11 +17,11 @@ import { findSlot, keyAt, NONE, allocateSlot, type CacheKey, type Slots } from "
 interface Groups {
   readonly queue: SlotQueue;
   /** The access count and the newest slot of each group. */
-  readonly requests: number[];
+  readonly accessCounts: number[];
   readonly newest: number[];
-  readonly empty: number[];
+  readonly freeGroups: number[];
   /** The access counts of removed keys, restored if they return. Null except for perfect LFU. */
-  readonly past: Map<CacheKey, number> | null;
+  readonly retainedCounts: Map<CacheKey, number> | null;
 }
 
 /** Evicts the key with the fewest accesses since it was stored, breaking ties by LRU. */
@@ -37,29 +37,35 @@ function createLfu(retainsCounts: boolean): EvictionPolicy<Groups> {
   const policy: EvictionPolicy<Groups> = {
     create: () => ({
       queue: createQueue(),
-      requests: [],
+      accessCounts: [],
       newest: [],
-      empty: [],
-      past: retainsCounts ? new Map() : null,
+      freeGroups: [],
+      retainedCounts: retainsCounts ? new Map() : null,
     }),
 
     request(cache, key) {
-      const { own, slots } = cache;
+      const { policyState, slots } = cache;
       const slot = findSlot(slots, key);
       if (slot !== NONE) {
-        recordAccess(own, slots, slot);
+        recordAccess(policyState, slots, slot);
         return true;
       }
-      if (isFull(cache)) evict(policy, cache, own.queue.oldest);
-      const requests = (own.past?.get(key) ?? 0) + 1;
-      joinGroup(own, slots, allocateSlot(slots, key), requests, lastBelow(own, slots, requests));
+      if (isFull(cache)) evict(policy, cache, policyState.queue.oldest);
+      const accessCount = (policyState.retainedCounts?.get(key) ?? 0) + 1;
+      joinGroup(
+        policyState,
+        slots,
+        allocateSlot(slots, key),
+        accessCount,
+        lastBelow(policyState, slots, accessCount),
+      );
       return false;
     },
 
-    remove({ own, slots }, slot) {
-      own.past?.set(keyAt(slots, slot), own.requests[slots.notes[slot]!]!);
-      leaveGroup(own, slots, slot);
-      removeFromQueue(own.queue, slots, slot);
+    remove({ policyState, slots }, slot) {
+      policyState.retainedCounts?.set(keyAt(slots, slot), policyState.accessCounts[slots.meta[slot]!]!);
+      leaveGroup(policyState, slots, slot);
+      removeFromQueue(policyState.queue, slots, slot);
     },
   };
   return policy;
@@ -69,45 +75,51 @@ function createLfu(retainsCounts: boolean): EvictionPolicy<Groups> {
  * Returns the last slot in the queue whose access count is below `accessCount`, or `NONE`. The scan is short, because a
  * key that returns to the cache had a low count when it was evicted.
  */
-function lastBelow(own: Groups, slots: Slots<CacheKey>, requests: number): number {
+function lastBelow(policyState: Groups, slots: Slots<CacheKey>, accessCount: number): number {
   let older = NONE;
-  let next = own.queue.oldest;
-  while (next !== NONE && own.requests[slots.notes[next]!]! < requests) {
-    older = own.newest[slots.notes[next]!]!;
+  let next = policyState.queue.oldest;
+  while (next !== NONE && policyState.accessCounts[slots.meta[next]!]! < accessCount) {
+    older = policyState.newest[slots.meta[next]!]!;
     next = newerSlot(slots, older);
   }
   return older;
 }
 
-function recordAccess(own: Groups, slots: Slots<CacheKey>, slot: number): void {
-  const group = slots.notes[slot]!;
-  const requests = own.requests[group]! + 1;
-  const isNewest = own.newest[group] === slot;
-  const older = isNewest ? olderSlot(slots, slot) : own.newest[group]!;
-  leaveGroup(own, slots, slot);
-  removeFromQueue(own.queue, slots, slot);
-  joinGroup(own, slots, slot, requests, older);
+function recordAccess(policyState: Groups, slots: Slots<CacheKey>, slot: number): void {
+  const group = slots.meta[slot]!;
+  const accessCount = policyState.accessCounts[group]! + 1;
+  const isNewest = policyState.newest[group] === slot;
+  const older = isNewest ? olderSlot(slots, slot) : policyState.newest[group]!;
+  leaveGroup(policyState, slots, slot);
+  removeFromQueue(policyState.queue, slots, slot);
+  joinGroup(policyState, slots, slot, accessCount, older);
 }
 
 /**
  * Adds a slot to the group with the given access count, creating the group if necessary. `older` is the queue slot just
  * before that group, or `NONE` if the group comes first.
  */
-function joinGroup(own: Groups, slots: Slots<CacheKey>, slot: number, requests: number, older: number): void {
-  const next = older === NONE ? own.queue.oldest : newerSlot(slots, older);
-  const found = next === NONE ? NONE : slots.notes[next]!;
-  const groupExists = found !== NONE && own.requests[found] === requests;
-  const group = groupExists ? found : (own.empty.pop() ?? own.requests.length);
-  addToQueue(own.queue, slots, slot, groupExists ? own.newest[group] : older);
-  own.requests[group] = requests;
-  own.newest[group] = slot;
-  slots.notes[slot] = group;
+function joinGroup(
+  policyState: Groups,
+  slots: Slots<CacheKey>,
+  slot: number,
+  accessCount: number,
+  older: number,
+): void {
+  const next = older === NONE ? policyState.queue.oldest : newerSlot(slots, older);
+  const found = next === NONE ? NONE : slots.meta[next]!;
+  const groupExists = found !== NONE && policyState.accessCounts[found] === accessCount;
+  const group = groupExists ? found : (policyState.freeGroups.pop() ?? policyState.accessCounts.length);
+  addToQueue(policyState.queue, slots, slot, groupExists ? policyState.newest[group] : older);
+  policyState.accessCounts[group] = accessCount;
+  policyState.newest[group] = slot;
+  slots.meta[slot] = group;
 }
 
-function leaveGroup(own: Groups, slots: Slots<CacheKey>, slot: number): void {
-  const group = slots.notes[slot]!;
-  if (own.newest[group] !== slot) return;
+function leaveGroup(policyState: Groups, slots: Slots<CacheKey>, slot: number): void {
+  const group = slots.meta[slot]!;
+  if (policyState.newest[group] !== slot) return;
   const older = olderSlot(slots, slot);
-  if (older !== NONE && slots.notes[older] === group) own.newest[group] = older;
-  else own.empty.push(group);
+  if (older !== NONE && slots.meta[older] === group) policyState.newest[group] = older;
+  else policyState.freeGroups.push(group);
 }

@@ -32,13 +32,13 @@ export const cacheMeasures = {
   unflushed: {
     ...counter(
       "keys whose latest write was lost in a crash before its flush",
-      ({ crashed }) => crashed.unflushed,
+      ({ crashLosses }) => crashLosses.unflushed,
     ),
-    fate: "unflushed",
+    outcome: "unflushed",
   },
   "unconfirmed flushes": {
-    ...gauge("keys whose flush had not succeeded at a crash", ({ crashed }) => crashed.unconfirmed),
-    fate: "unconfirmed",
+    ...gauge("keys whose flush had not succeeded at a crash", ({ crashLosses }) => crashLosses.unconfirmed),
+    outcome: "unconfirmed",
   },
   "rejected flushes": {
     ...counter("flushes that ended with an error", ({ rejectedFlushes }) => rejectedFlushes),
@@ -63,11 +63,11 @@ export function measureCache(state: CacheState, nowUs: number): readonly number[
   return all.map(({ of }) => of(state, nowUs));
 }
 
-export function countCrashLosses({ unwritten, overdue, crashed }: CacheState): CrashLosses {
-  const unconfirmed = Array.from(unwritten).filter(([key, { version, sent }]) =>
-    sent === undefined ? overdue.has(key) : sent === version,
+export function countCrashLosses({ unwritten, overdue, crashLosses }: CacheState): CrashLosses {
+  const unconfirmed = Array.from(unwritten).filter(([key, { version, flushingVersion }]) =>
+    flushingVersion === undefined ? overdue.has(key) : flushingVersion === version,
   ).length;
-  return { unflushed: unwritten.size - unconfirmed, unconfirmed: crashed.unconfirmed + unconfirmed };
+  return { unflushed: unwritten.size - unconfirmed, unconfirmed: crashLosses.unconfirmed + unconfirmed };
 }
 
 export function measureDownCache({ unflushed, unconfirmed }: CrashLosses): readonly number[] {

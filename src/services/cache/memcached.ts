@@ -40,7 +40,7 @@ export const memcached: EvictionPolicy<Segments> = {
   create: () => [createQueue(), createQueue(), createQueue()],
 
   request(cache, key, ctx) {
-    const { own, slots } = cache;
+    const { policyState, slots } = cache;
     const now = secondsOf(ctx);
     const slot = findSlot(slots, key);
     if (slot !== NONE) {
@@ -48,18 +48,18 @@ export const memcached: EvictionPolicy<Segments> = {
       return true;
     }
     if (isFull(cache)) {
-      while (own[COLD].size === 0 && (pullHot(cache, now, 0, 0) || pullWarm(cache, now, 0, 0)));
-      evict(memcached, cache, own[COLD].oldest);
+      while (policyState[COLD].size === 0 && (pullHot(cache, now, 0, 0) || pullWarm(cache, now, 0, 0)));
+      evict(memcached, cache, policyState[COLD].oldest);
     }
-    const taken = allocateSlot(slots, key);
-    slots.notes[taken] = (now << AGE_SHIFT) | HOT;
-    addToQueue(own[HOT], slots, taken);
+    const newSlot = allocateSlot(slots, key);
+    slots.meta[newSlot] = (now << AGE_SHIFT) | HOT;
+    addToQueue(policyState[HOT], slots, newSlot);
     balance(cache, now);
     return false;
   },
 
-  remove({ own, slots }, slot) {
-    removeFromQueue(own[segmentOf(slots.notes[slot]!)], slots, slot);
+  remove({ policyState, slots }, slot) {
+    removeFromQueue(policyState[segmentOf(slots.meta[slot]!)], slots, slot);
   },
 };
 
@@ -67,39 +67,39 @@ export const memcached: EvictionPolicy<Segments> = {
 export const memcachedFlat: EvictionPolicy<SlotQueue> = {
   create: createQueue,
   request(cache, key, ctx) {
-    const { own, slots } = cache;
+    const { policyState, slots } = cache;
     const now = secondsOf(ctx);
     const slot = findSlot(slots, key);
     const isStored = slot !== NONE;
-    if (isStored && slots.notes[slot]! >= now - UPDATE_SECONDS) return true;
-    if (isStored) removeFromQueue(own, slots, slot);
-    else if (isFull(cache)) evict(memcachedFlat, cache, own.oldest);
+    if (isStored && slots.meta[slot]! >= now - UPDATE_SECONDS) return true;
+    if (isStored) removeFromQueue(policyState, slots, slot);
+    else if (isFull(cache)) evict(memcachedFlat, cache, policyState.oldest);
     const renewed = isStored ? slot : allocateSlot(slots, key);
-    slots.notes[renewed] = now;
-    addToQueue(own, slots, renewed);
+    slots.meta[renewed] = now;
+    addToQueue(policyState, slots, renewed);
     return isStored;
   },
-  remove({ own, slots }, slot) {
-    removeFromQueue(own, slots, slot);
+  remove({ policyState, slots }, slot) {
+    removeFromQueue(policyState, slots, slot);
   },
 };
 
 function recordHit(cache: Cache, slot: number, now: number): void {
-  const { notes } = cache.slots;
-  const metadata = notes[slot]!;
+  const { meta } = cache.slots;
+  const metadata = meta[slot]!;
   if ((metadata & ACTIVE) !== 0) return;
-  if ((metadata & FETCHED) === 0) notes[slot] = metadata | FETCHED;
+  if ((metadata & FETCHED) === 0) meta[slot] = metadata | FETCHED;
   else {
-    notes[slot] = (now << AGE_SHIFT) | segmentOf(metadata) | FETCHED | ACTIVE;
+    meta[slot] = (now << AGE_SHIFT) | segmentOf(metadata) | FETCHED | ACTIVE;
     if (segmentOf(metadata) === COLD) move(cache, slot, WARM);
   }
 }
 
 /** Moves keys between segments until each is within its bounds. */
 function balance(cache: Cache, now: number): void {
-  const { own, slots } = cache;
-  const coldest = own[COLD].oldest;
-  const age = coldest === NONE ? 0 : ageOf(slots.notes[coldest]!, now);
+  const { policyState, slots } = cache;
+  const coldest = policyState[COLD].oldest;
+  const age = coldest === NONE ? 0 : ageOf(slots.meta[coldest]!, now);
   const hotAge = Math.floor(age * HOT_AGE);
   const maxHot = Math.floor(slots.size * HOT_FRACTION);
   const maxWarm = Math.floor(slots.size * WARM_FRACTION);
@@ -111,10 +111,10 @@ function balance(cache: Cache, now: number): void {
  * age limit is exceeded. Returns whether the key moved.
  */
 function pullHot(cache: Cache, now: number, maxSize: number, maxAge: number): boolean {
-  const hot = cache.own[HOT];
+  const hot = cache.policyState[HOT];
   const slot = hot.oldest;
   if (slot === NONE) return false;
-  const metadata = cache.slots.notes[slot]!;
+  const metadata = cache.slots.meta[slot]!;
   if ((metadata & ACTIVE) !== 0) move(cache, slot, WARM);
   else if (hot.size > maxSize || ageOf(metadata, now) > maxAge) move(cache, slot, COLD);
   else return false;
@@ -126,12 +126,12 @@ function pullHot(cache: Cache, now: number, maxSize: number, maxAge: number): bo
  * segment if a size or age limit is exceeded. Returns whether any key moved.
  */
 function pullWarm(cache: Cache, now: number, maxSize: number, maxAge: number): boolean {
-  const { own, slots } = cache;
-  const warm = own[WARM];
+  const { policyState, slots } = cache;
+  const warm = policyState[WARM];
   let slot = warm.oldest;
   let tries = 0;
   for (; tries < MAX_SCAN && slot !== NONE; tries++) {
-    const metadata = slots.notes[slot]!;
+    const metadata = slots.meta[slot]!;
     const newer = newerSlot(slots, slot);
     if ((metadata & ACTIVE) === 0) {
       if (warm.size <= maxSize && ageOf(metadata, now) <= maxAge) break;
@@ -144,11 +144,11 @@ function pullWarm(cache: Cache, now: number, maxSize: number, maxAge: number): b
   return tries > 0;
 }
 
-function move({ own, slots }: Cache, slot: number, segment: typeof WARM | typeof COLD): void {
-  const metadata = slots.notes[slot]!;
-  removeFromQueue(own[segmentOf(metadata)], slots, slot);
-  addToQueue(own[segment], slots, slot);
-  slots.notes[slot] = (metadata & ~(SEGMENT | ACTIVE)) | segment;
+function move({ policyState, slots }: Cache, slot: number, segment: typeof WARM | typeof COLD): void {
+  const metadata = slots.meta[slot]!;
+  removeFromQueue(policyState[segmentOf(metadata)], slots, slot);
+  addToQueue(policyState[segment], slots, slot);
+  slots.meta[slot] = (metadata & ~(SEGMENT | ACTIVE)) | segment;
 }
 
 function segmentOf(metadata: number): typeof HOT | typeof WARM | typeof COLD {

@@ -12,7 +12,7 @@ const random: EvictionPolicy<null> = {
   request(cache, key, ctx) {
     if (findSlot(cache.slots, key) !== NONE) return true;
     // A full cache has a key in every slot.
-    if (isFull(cache)) evict(random, cache, Math.floor(ctx.random() * cache.entries));
+    if (isFull(cache)) evict(random, cache, Math.floor(ctx.random() * cache.capacity));
     allocateSlot(cache.slots, key);
     return false;
   },

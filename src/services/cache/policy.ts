@@ -5,10 +5,10 @@ import { releaseSlot, type CacheKey, type Slots } from "./slots.ts";
 export interface Replacement<K extends CacheKey = CacheKey, Own = unknown> {
   readonly policy: string;
   /** The capacity in keys. */
-  readonly entries: number;
+  readonly capacity: number;
   readonly slots: Slots<K>;
   /** The policy-specific state. */
-  readonly own: Own;
+  readonly policyState: Own;
   /** The key evicted by the last request, or undefined if there was no eviction. */
   evicted: K | undefined;
 }
@@ -25,8 +25,8 @@ export interface EvictionPolicy<Own> {
   remove(cache: Replacement<CacheKey, Own>, slot: number): void;
 }
 
-export function isFull({ slots, entries }: Replacement): boolean {
-  return slots.size === entries;
+export function isFull({ slots, capacity }: Replacement): boolean {
+  return slots.size === capacity;
 }
 
 /** Evicts the key in a slot to free it for a new key. */

@@ -17,16 +17,16 @@ interface QueuePolicyState {
 
 /** The hit handler and victim selection of a single-queue policy. */
 interface Rules {
-  use(own: QueuePolicyState, slots: Slots<CacheKey>, slot: number): void;
+  onHit(own: QueuePolicyState, slots: Slots<CacheKey>, slot: number): void;
   victim(own: QueuePolicyState, slots: Slots<CacheKey>): number;
 }
 
 /** Evicts the oldest key, regardless of accesses. */
-export const fifo = createQueuePolicy({ use() {}, victim: oldest });
+export const fifo = createQueuePolicy({ onHit() {}, victim: oldest });
 
 /** Evicts the least recently used key. */
 export const lru = createQueuePolicy({
-  use({ queue }, slots, slot) {
+  onHit({ queue }, slots, slot) {
     moveToNewest(queue, slots, slot);
   },
   victim: oldest,
@@ -34,10 +34,10 @@ export const lru = createQueuePolicy({
 
 /** CLOCK (Corbató 1968): FIFO with a second chance for keys accessed since they were last examined. */
 export const clock = createQueuePolicy({
-  use: mark,
+  onHit: mark,
   victim({ queue }, slots) {
-    while (slots.notes[queue.oldest] === 1) {
-      slots.notes[queue.oldest] = 0;
+    while (slots.meta[queue.oldest] === 1) {
+      slots.meta[queue.oldest] = 0;
       moveToNewest(queue, slots, queue.oldest);
     }
     return queue.oldest;
@@ -49,36 +49,36 @@ export const clock = createQueuePolicy({
  * keys to new ones.
  */
 export const sieve = createQueuePolicy({
-  use: mark,
-  victim(own, slots) {
-    let slot = own.hand === NONE ? own.queue.oldest : own.hand;
-    while (slots.notes[slot] === 1) {
-      slots.notes[slot] = 0;
+  onHit: mark,
+  victim(policyState, slots) {
+    let slot = policyState.hand === NONE ? policyState.queue.oldest : policyState.hand;
+    while (slots.meta[slot] === 1) {
+      slots.meta[slot] = 0;
       const newer = newerSlot(slots, slot);
-      slot = newer === NONE ? own.queue.oldest : newer;
+      slot = newer === NONE ? policyState.queue.oldest : newer;
     }
-    own.hand = slot;
+    policyState.hand = slot;
     return slot;
   },
 });
 
-function createQueuePolicy({ use, victim }: Rules): EvictionPolicy<QueuePolicyState> {
+function createQueuePolicy({ onHit, victim }: Rules): EvictionPolicy<QueuePolicyState> {
   return {
     create: () => ({ queue: createQueue(), hand: NONE }),
     request(cache, key) {
-      const { own, slots } = cache;
+      const { policyState, slots } = cache;
       const slot = findSlot(slots, key);
       if (slot !== NONE) {
-        use(own, slots, slot);
+        onHit(policyState, slots, slot);
         return true;
       }
-      if (isFull(cache)) replace(cache, victim(own, slots), key);
-      else addToQueue(own.queue, slots, allocateSlot(slots, key));
+      if (isFull(cache)) replace(cache, victim(policyState, slots), key);
+      else addToQueue(policyState.queue, slots, allocateSlot(slots, key));
       return false;
     },
-    remove({ own, slots }, slot) {
-      if (slot === own.hand) own.hand = newerSlot(slots, slot);
-      removeFromQueue(own.queue, slots, slot);
+    remove({ policyState, slots }, slot) {
+      if (slot === policyState.hand) policyState.hand = newerSlot(slots, slot);
+      removeFromQueue(policyState.queue, slots, slot);
     },
   };
 }
@@ -88,13 +88,13 @@ function oldest({ queue }: QueuePolicyState): number {
 }
 
 function mark(_: QueuePolicyState, slots: Slots<CacheKey>, slot: number): void {
-  slots.notes[slot] = 1;
+  slots.meta[slot] = 1;
 }
 
 /** Evicts the key in a slot and reuses the slot as the newest for `key`. */
 function replace<K extends CacheKey>(cache: Replacement<K, QueuePolicyState>, slot: number, key: K): void {
-  const { own, slots } = cache;
-  if (slot === own.hand) own.hand = newerSlot(slots, slot);
+  const { policyState, slots } = cache;
+  if (slot === policyState.hand) policyState.hand = newerSlot(slots, slot);
   cache.evicted = replaceKey(slots, slot, key);
-  moveToNewest(own.queue, slots, slot);
+  moveToNewest(policyState.queue, slots, slot);
 }

@@ -32,7 +32,7 @@ export function onRead(state: CacheState, pending: PendingRequest, ctx: Context)
       lifetimeOption(options, entry.value) === "negativeTtl" &&
       nowUs >= entry.storedUs + (options.ttl ?? Infinity)
     )
-      state.hasLateAbsentHit = true;
+      state.hasLateNegativeHit = true;
     if (nowUs >= entry.refreshFromUs && fetchAhead(state, pending, ctx))
       state.refreshed[lifetimeOption(state.options, entry.value)]++;
     if (entry.ttlUs !== undefined) startTtl(state, key, entry, entry.ttlUs, nowUs);
@@ -48,7 +48,7 @@ export function onRead(state: CacheState, pending: PendingRequest, ctx: Context)
       fetch(state, pending, [pending], ctx);
     } else {
       state.joined++;
-      (state.tasks.at[inFlight] as Fetch).askers.push(pending);
+      (state.tasks.items[inFlight] as Fetch).callers.push(pending);
     }
   }
 }
@@ -60,9 +60,14 @@ function fetchAhead(state: CacheState, pending: PendingRequest, ctx: Context): b
   return true;
 }
 
-function fetch(state: CacheState, { request }: PendingRequest, askers: PendingRequest[], ctx: Context): void {
+function fetch(
+  state: CacheState,
+  { request }: PendingRequest,
+  callers: PendingRequest[],
+  ctx: Context,
+): void {
   const { key } = request;
-  const handle = slabInsert<Task>(state.tasks, { kind: "fetch", key, askers, isVoid: false });
+  const handle = slabInsert<Task>(state.tasks, { kind: "fetch", key, callers, isInvalidated: false });
   const others = state.fetches.get(key);
   if (others === undefined) state.fetches.set(key, [handle]);
   else others.push(handle);
@@ -78,24 +83,24 @@ export function onFetched(
   state: CacheState,
   handle: number,
   fetched: Fetch,
-  ended: CallResult,
+  callResult: CallResult,
   ctx: Context,
 ): void {
-  const { key, askers, isVoid } = fetched;
+  const { key, callers, isInvalidated } = fetched;
   const nowUs = ctx.monotonicTime();
-  const fetchedValue = ended.call.isStateless ? undefined : ended.value;
-  if (ended.type === "ok") state.refreshedUs = nowUs;
-  if (!isVoid) endFetch(state, key, handle);
-  if (ended.type === "ok" && isVoid) state.voided++;
-  else if (ended.type === "ok" && !hasNewer(state, key, ended.call.sinceUs, nowUs))
+  const fetchedValue = callResult.call.isStateless ? undefined : callResult.value;
+  if (callResult.type === "ok") state.refreshedUs = nowUs;
+  if (!isInvalidated) endFetch(state, key, handle);
+  if (callResult.type === "ok" && isInvalidated) state.discardedFetches++;
+  else if (callResult.type === "ok" && !hasNewer(state, key, callResult.call.sinceUs, nowUs))
     storeEntry(state, key, fetchedValue, ctx);
-  askers.forEach((pending, index) => {
+  callers.forEach((pending, index) => {
     const { client, request, readyUs } = pending;
     const time = cacheLatency(pending);
-    if (index === 0 && readyUs === ended.call.sinceUs) addCallLatency(time, ended.call, nowUs);
+    if (index === 0 && readyUs === callResult.call.sinceUs) addCallLatency(time, callResult.call, nowUs);
     // A request that joined a fetch already in flight, including a background refresh, counts its wait as queue time.
     else time[LATENCY_COMPONENT.queue] = nowUs - readyUs;
-    const { type: outcome, error } = ended;
+    const { type: outcome, error } = callResult;
     const result =
       outcome === "ok" ? readResponse(fetchedValue) : { outcome, ...(error !== undefined && { error }) };
     respond(client, request, result, ctx, time);

@@ -13,9 +13,9 @@ interface Pool {
 /** The encoding and scoring of per-slot metadata. */
 interface Rules {
   /** Returns the metadata of a new key. */
-  first(around: EvictionContext): number;
+  onInsert(around: EvictionContext): number;
   /** Returns the metadata after a hit. */
-  next(note: number, around: EvictionContext): number;
+  onHit(note: number, around: EvictionContext): number;
   /** Returns the eviction score. Higher scores are evicted first. */
   score(note: number, around: EvictionContext): number;
 }
@@ -31,8 +31,8 @@ const MINUTE_US = 60 * SECOND_US;
  * keys accessed in the same second tie.
  */
 export const redis = createSampled({
-  first: secondsOf,
-  next: (_, ctx) => secondsOf(ctx),
+  onInsert: secondsOf,
+  onHit: (_, ctx) => secondsOf(ctx),
   score: (metadata, ctx) => secondsOf(ctx) - metadata,
 });
 
@@ -45,8 +45,8 @@ const LOG_FACTOR = 10;
  * increments it. It decays by one per minute. The metadata packs the minute and the counter.
  */
 export const redisLfu = createSampled({
-  first: (ctx) => packMetadata(minutesOf(ctx), INITIAL_COUNTER),
-  next(metadata, ctx) {
+  onInsert: (ctx) => packMetadata(minutesOf(ctx), INITIAL_COUNTER),
+  onHit(metadata, ctx) {
     const counter = decayedCounter(metadata, ctx);
     const isCounted = ctx.random() * (Math.max(0, counter - INITIAL_COUNTER) * LOG_FACTOR + 1) < 1;
     return packMetadata(minutesOf(ctx), isCounted ? Math.min(MAX_COUNTER, counter + 1) : counter);
@@ -61,11 +61,11 @@ function createSampled(rules: Rules): EvictionPolicy<Pool> {
       const { slots } = cache;
       const slot = findSlot(slots, key);
       if (slot !== NONE) {
-        slots.notes[slot] = rules.next(slots.notes[slot]!, ctx);
+        slots.meta[slot] = rules.onHit(slots.meta[slot]!, ctx);
         return true;
       }
       if (isFull(cache)) evict(policy, cache, victim(cache, rules, ctx));
-      slots.notes[allocateSlot(slots, key)] = rules.first(ctx);
+      slots.meta[allocateSlot(slots, key)] = rules.onInsert(ctx);
       return false;
     },
     remove() {},
@@ -74,16 +74,16 @@ function createSampled(rules: Rules): EvictionPolicy<Pool> {
 }
 
 function victim(cache: Replacement<CacheKey, Pool>, rules: Rules, ctx: EvictionContext): number {
-  const { own, slots, entries } = cache;
+  const { policyState, slots, capacity } = cache;
   for (;;) {
     for (let sample = 0; sample < SAMPLES; sample++) {
       // A full cache has a key in every slot.
-      const slot = Math.floor(ctx.random() * entries);
-      offer(own, keyAt(slots, slot), rules.score(slots.notes[slot]!, ctx));
+      const slot = Math.floor(ctx.random() * capacity);
+      offer(policyState, keyAt(slots, slot), rules.score(slots.meta[slot]!, ctx));
     }
-    while (own.keys.length > 0) {
-      own.scores.pop();
-      const slot = findSlot(slots, own.keys.pop()!);
+    while (policyState.keys.length > 0) {
+      policyState.scores.pop();
+      const slot = findSlot(slots, policyState.keys.pop()!);
       if (slot !== NONE) return slot;
     }
   }

@@ -3,12 +3,12 @@ import type { EvictionPolicy, Replacement, EvictionContext } from "./policy.ts";
 import { createSlots, findSlot, NONE, releaseSlot, type CacheKey } from "./slots.ts";
 
 /** Creates an empty cache with a capacity of at least one key. Memory is allocated as keys are added. */
-export function createReplacement<K extends CacheKey>(policy: PolicyName, entries: number): Replacement<K> {
+export function createReplacement<K extends CacheKey>(policy: PolicyName, capacity: number): Replacement<K> {
   return {
     policy,
-    entries,
-    slots: createSlots(entries),
-    own: policies[policy].create(entries),
+    capacity,
+    slots: createSlots(capacity),
+    policyState: policies[policy].create(capacity),
     evicted: undefined,
   };
 }

@@ -32,66 +32,66 @@ interface Queues {
  * return.
  */
 export const s3Fifo: EvictionPolicy<Queues> = {
-  create: (entries) => ({
+  create: (capacity) => ({
     small: createQueue(),
     main: createQueue(),
     // One extra slot, because a new ghost is added before the oldest is removed.
-    ghosts: createSlots(ghostCapacity(entries) + 1),
+    ghosts: createSlots(ghostCapacity(capacity) + 1),
     ghostQueue: createQueue(),
   }),
 
   request(cache, key) {
-    const { own, slots } = cache;
+    const { policyState, slots } = cache;
     const slot = findSlot(slots, key);
     if (slot !== NONE) {
-      if ((slots.notes[slot]! & MAX_HITS) < MAX_HITS) slots.notes[slot]!++;
+      if ((slots.meta[slot]! & MAX_HITS) < MAX_HITS) slots.meta[slot]!++;
       return true;
     }
-    const isGhost = removeGhost(own, findSlot(own.ghosts, key));
+    const isGhost = removeGhost(policyState, findSlot(policyState.ghosts, key));
     if (isFull(cache)) evict(s3Fifo, cache, victim(cache));
-    const taken = allocateSlot(slots, key);
-    if (isGhost) slots.notes[taken] = IN_MAIN;
-    addToQueue(isGhost ? own.main : own.small, slots, taken);
+    const newSlot = allocateSlot(slots, key);
+    if (isGhost) slots.meta[newSlot] = IN_MAIN;
+    addToQueue(isGhost ? policyState.main : policyState.small, slots, newSlot);
     return false;
   },
 
-  remove({ own, slots }, slot) {
-    removeFromQueue(slots.notes[slot]! >= IN_MAIN ? own.main : own.small, slots, slot);
+  remove({ policyState, slots }, slot) {
+    removeFromQueue(slots.meta[slot]! >= IN_MAIN ? policyState.main : policyState.small, slots, slot);
   },
 };
 
-function victim({ own, slots, entries }: Replacement<CacheKey, Queues>): number {
-  const smallEntries = Math.floor(entries * SMALL_FRACTION);
-  const hasLargeMain = own.main.size > entries - smallEntries;
-  const slot = hasLargeMain ? NONE : victimOfSmall(own, slots);
-  if (slot === NONE) return victimOfMain(own, slots);
-  addGhost(own, keyAt(slots, slot), ghostCapacity(entries));
+function victim({ policyState, slots, capacity }: Replacement<CacheKey, Queues>): number {
+  const smallEntries = Math.floor(capacity * SMALL_FRACTION);
+  const hasLargeMain = policyState.main.size > capacity - smallEntries;
+  const slot = hasLargeMain ? NONE : victimOfSmall(policyState, slots);
+  if (slot === NONE) return victimOfMain(policyState, slots);
+  addGhost(policyState, keyAt(slots, slot), ghostCapacity(capacity));
   return slot;
 }
 
 /** Promotes keys until it finds one to evict. Returns `NONE` if the small queue becomes empty. */
 function victimOfSmall({ small, main }: Queues, slots: Slots<CacheKey>): number {
-  while (small.size > 0 && slots.notes[small.oldest]! >= PROMOTION_HITS) {
+  while (small.size > 0 && slots.meta[small.oldest]! >= PROMOTION_HITS) {
     const slot = small.oldest;
     removeFromQueue(small, slots, slot);
-    slots.notes[slot] = IN_MAIN;
+    slots.meta[slot] = IN_MAIN;
     addToQueue(main, slots, slot);
   }
   return small.oldest;
 }
 
 function victimOfMain({ main }: Queues, slots: Slots<CacheKey>): number {
-  while (slots.notes[main.oldest] !== IN_MAIN) {
+  while (slots.meta[main.oldest] !== IN_MAIN) {
     const slot = main.oldest;
-    slots.notes[slot]!--;
+    slots.meta[slot]!--;
     removeFromQueue(main, slots, slot);
     addToQueue(main, slots, slot);
   }
   return main.oldest;
 }
 
-function ghostCapacity(entries: number): number {
-  return Math.floor(entries * (1 - SMALL_FRACTION));
+function ghostCapacity(capacity: number): number {
+  return Math.floor(capacity * (1 - SMALL_FRACTION));
 }
 
 function addGhost({ ghosts, ghostQueue }: Queues, key: CacheKey, maxGhosts: number): void {

@@ -9,7 +9,7 @@ export type CacheKey = number | string;
  */
 export interface Slots<K extends CacheKey> {
   /** The maximum number of keys. */
-  readonly most: number;
+  readonly capacity: number;
   /**
    * Four numbers per slot:
    *
@@ -22,21 +22,21 @@ export interface Slots<K extends CacheKey> {
    */
   records: Int32Array;
   /** Policy metadata for each slot, initially 0. */
-  notes: Int32Array;
+  meta: Int32Array;
   /**
    * The first slot of each hash chain, indexed by the upper bits of the hash. There are twice as many chains as slots,
    * so most have at most one entry.
    */
   chains: Int32Array;
   /** String keys, by slot. */
-  readonly texts: K[];
+  readonly stringKeys: K[];
   /**
    * `size` is the number of stored keys, `used` the number of slots ever used, and `firstFree` the head of the free
    * list.
    */
   size: number;
   used: number;
-  empty: number;
+  firstFree: number;
 }
 
 export const NONE = -1;
@@ -48,26 +48,26 @@ export const OLDER = 2;
 export const NEWER = 3;
 const INITIAL_SLOTS = 16;
 
-export function createSlots<K extends CacheKey>(most: number): Slots<K> {
-  const slots = Math.min(most, INITIAL_SLOTS);
+export function createSlots<K extends CacheKey>(capacity: number): Slots<K> {
+  const slots = Math.min(capacity, INITIAL_SLOTS);
   return {
-    most,
+    capacity,
     records: new Int32Array(slots * WIDTH),
-    notes: new Int32Array(slots),
+    meta: new Int32Array(slots),
     chains: new Int32Array(2 * INITIAL_SLOTS).fill(NONE),
-    texts: [],
+    stringKeys: [],
     size: 0,
     used: 0,
-    empty: NONE,
+    firstFree: NONE,
   };
 }
 
 /** Returns the key's slot, or `NONE`. */
-export function findSlot<K extends CacheKey>({ records, chains, texts }: Slots<K>, key: K): number {
+export function findSlot<K extends CacheKey>({ records, chains, stringKeys }: Slots<K>, key: K): number {
   const code = codeOf(key);
   let slot = chains[chainOf(code, chains)]!;
   while (slot !== NONE) {
-    if (records[slot * WIDTH] === code && (typeof key === "number" || texts[slot] === key)) return slot;
+    if (records[slot * WIDTH] === code && (typeof key === "number" || stringKeys[slot] === key)) return slot;
     slot = records[slot * WIDTH + NEXT]!;
   }
   return NONE;
@@ -85,8 +85,8 @@ export function allocateSlot<K extends CacheKey>(slots: Slots<K>, key: K): numbe
 export function releaseSlot<K extends CacheKey>(slots: Slots<K>, slot: number): K {
   const key = keyAt(slots, slot);
   unchain(slots, slot);
-  slots.records[slot * WIDTH + NEXT] = slots.empty;
-  slots.empty = slot;
+  slots.records[slot * WIDTH + NEXT] = slots.firstFree;
+  slots.firstFree = slot;
   slots.size--;
   return key;
 }
@@ -99,8 +99,8 @@ export function replaceKey<K extends CacheKey>(slots: Slots<K>, slot: number, ke
   return replaced;
 }
 
-export function keyAt<K extends CacheKey>({ records, texts }: Slots<K>, slot: number): K {
-  return texts.length > 0 ? texts[slot]! : (records[slot * WIDTH] as K);
+export function keyAt<K extends CacheKey>({ records, stringKeys }: Slots<K>, slot: number): K {
+  return stringKeys.length > 0 ? stringKeys[slot]! : (records[slot * WIDTH] as K);
 }
 
 function codeOf(key: CacheKey): number {
@@ -113,31 +113,31 @@ function chainOf(code: number, chains: Int32Array): number {
 }
 
 function nextSlot(slots: Slots<CacheKey>): number {
-  const { empty } = slots;
-  if (empty !== NONE) {
-    slots.empty = slots.records[empty * WIDTH + NEXT]!;
-    return empty;
+  const { firstFree } = slots;
+  if (firstFree !== NONE) {
+    slots.firstFree = slots.records[firstFree * WIDTH + NEXT]!;
+    return firstFree;
   }
-  if (slots.used === slots.notes.length) grow(slots);
+  if (slots.used === slots.meta.length) grow(slots);
   return slots.used++;
 }
 
 /** Doubles the number of slots, up to the maximum. Every slot must be occupied. */
 function grow(slots: Slots<CacheKey>): void {
-  const { most, records, notes, chains, used } = slots;
-  const grown = Math.min(most, 2 * used);
+  const { capacity, records, meta, chains, used } = slots;
+  const grown = Math.min(capacity, 2 * used);
   slots.records = new Int32Array(grown * WIDTH);
   slots.records.set(records);
-  slots.notes = new Int32Array(grown);
-  slots.notes.set(notes);
+  slots.meta = new Int32Array(grown);
+  slots.meta.set(meta);
   slots.chains = new Int32Array(2 * chains.length).fill(NONE);
   for (let slot = 0; slot < used; slot++) chain(slots, slot);
 }
 
 function assignKey<K extends CacheKey>(slots: Slots<K>, slot: number, key: K): void {
   slots.records[slot * WIDTH] = codeOf(key);
-  slots.notes[slot] = 0;
-  if (typeof key === "string") slots.texts[slot] = key;
+  slots.meta[slot] = 0;
+  if (typeof key === "string") slots.stringKeys[slot] = key;
   chain(slots, slot);
 }
 

@@ -41,9 +41,9 @@ export interface CacheState {
    * Whether `negativeTtl` has had an effect: a read hit a negative entry (a cached "key not found") that was older than
    * `ttl`.
    */
-  hasLateAbsentHit: boolean;
+  hasLateNegativeHit: boolean;
   /** With `leases`: the writes in flight, by key. */
-  readonly writing: Map<string, WritesInFlight>;
+  readonly writesInFlight: Map<string, WritesInFlight>;
   /** Acknowledged writes that have not been flushed to the store. */
   readonly unwritten: PersistentMap<string, DirtyEntry>;
   /**
@@ -63,9 +63,9 @@ export interface CacheState {
   readonly expired: { ttl: number; negativeTtl: number };
   /** Fetches started by `refreshAhead`, by the option that set the entry's lifetime. */
   readonly refreshed: { ttl: number; negativeTtl: number };
-  voided: number;
+  discardedFetches: number;
   writes: number;
-  readonly crashed: CrashLosses;
+  readonly crashLosses: CrashLosses;
 }
 
 /** Counts of the keys that were in `unwritten` at a crash. */
@@ -99,31 +99,31 @@ export interface PendingRequest {
 }
 
 export type Task =
-  | { readonly kind: "request"; readonly asker: Omit<PendingRequest, "readyUs"> }
+  | { readonly kind: "request"; readonly caller: Omit<PendingRequest, "readyUs"> }
   | {
       readonly kind: "fetch";
       readonly key: string;
       /** The requests waiting for this fetch. Initially empty for a background refresh. */
-      readonly askers: PendingRequest[];
+      readonly callers: PendingRequest[];
       /** Whether the key was written during the fetch. */
-      isVoid: boolean;
+      isInvalidated: boolean;
     }
-  | { readonly kind: "write"; readonly asker: PendingRequest }
+  | { readonly kind: "write"; readonly caller: PendingRequest }
   | { readonly kind: "write-behind"; readonly key: string; readonly version: number };
 
 export interface WritesInFlight {
   count: number;
   /** Whether writes have overlapped, so that their order at the store is unknown. */
-  areSeveral: boolean;
+  hasOverlap: boolean;
 }
 
 export interface DirtyEntry extends WrittenValue {
   /** The sequence number of the write. */
   readonly version: number;
   /** The version being flushed, or undefined if no flush is in flight. */
-  readonly sent?: number;
+  readonly flushingVersion?: number;
   /** The version that the last finished flush sent. Flushing the same version again counts as a retry. */
-  readonly previous?: number;
+  readonly lastFlushVersion?: number;
 }
 
 /** Returns a latency breakdown that holds the cache's own service time for a request. */
@@ -136,7 +136,7 @@ export function cacheLatency({ arrivedUs, readyUs }: PendingRequest): LatencyBre
 export function createCache(
   options: CacheOptions,
   ctx: Context,
-  crashed: CrashLosses = { unflushed: 0, unconfirmed: 0 },
+  crashLosses: CrashLosses = { unflushed: 0, unconfirmed: 0 },
 ): CacheState {
   const { calls, policy, eviction, capacity } = options;
   return {
@@ -146,7 +146,7 @@ export function createCache(
     downstream: [createDownstream({ to: calls, index: 0, policy }, undefined, ctx)],
     tasks: createSlab(),
     fetches: new Map(),
-    writing: new Map(),
+    writesInFlight: new Map(),
     unwritten: new PersistentMap(),
     overdue: new Map(),
     refreshedUs: undefined,
@@ -155,15 +155,15 @@ export function createCache(
     joined: 0,
     hasLeaseConflict: false,
     hasRenewedHit: false,
-    hasLateAbsentHit: false,
+    hasLateNegativeHit: false,
     stale: 0,
     evicted: 0,
     rejectedFlushes: 0,
     expired: { ttl: 0, negativeTtl: 0 },
     refreshed: { ttl: 0, negativeTtl: 0 },
-    voided: 0,
+    discardedFetches: 0,
     writes: 0,
-    crashed,
+    crashLosses,
   };
 }
 

@@ -6,45 +6,50 @@ import { deleteEntry, storeEntry } from "./entries.ts";
 import { requestContextOf } from "./reads.ts";
 import { cacheLatency, type PendingRequest, type CacheState, type Task } from "./state.ts";
 
-export function onWrite(state: CacheState, asker: PendingRequest, ctx: Context): void {
-  const { request } = asker;
+export function onWrite(state: CacheState, caller: PendingRequest, ctx: Context): void {
+  const { request } = caller;
   state.writes++;
   if (state.options.writePolicy === "write-behind") {
-    writeBehind(state, asker, ctx);
+    writeBehind(state, caller, ctx);
     return;
   }
   if (state.options.leases) beginWriting(state, request.key);
-  const handle = slabInsert<Task>(state.tasks, { kind: "write", asker });
+  const handle = slabInsert<Task>(state.tasks, { kind: "write", caller });
   callDownstream(state.downstream, { index: 0 }, handle, request, requestContextOf(request), ctx);
 }
 
 /** Handles the result of a write to the store: success, failure or an indeterminate outcome. */
-export function onWritten(state: CacheState, pending: PendingRequest, ended: CallResult, ctx: Context): void {
+export function onWritten(
+  state: CacheState,
+  pending: PendingRequest,
+  callResult: CallResult,
+  ctx: Context,
+): void {
   const { client, request } = pending;
   const { key } = request;
-  const { type, value, error } = ended;
+  const { type, value, error } = callResult;
   const isUnchanged = type === "fail" && error === undefined;
-  const isSole = !state.options.leases || endWriting(state, key);
+  const hadNoOverlap = !state.options.leases || endWriting(state, key);
   if (!isUnchanged && state.options.writePolicy !== "write-around") {
     const updates = type === "ok" && state.options.writePolicy === "write-through";
-    state.hasLeaseConflict ||= updates && !isSole;
-    if (updates && isSole) storeEntry(state, key, writtenValue(request), ctx);
+    state.hasLeaseConflict ||= updates && !hadNoOverlap;
+    if (updates && hadNoOverlap) storeEntry(state, key, writtenValue(request), ctx);
     else deleteEntry(state, key);
   }
   const time = cacheLatency(pending);
-  addCallLatency(time, ended.call, ctx.monotonicTime());
+  addCallLatency(time, callResult.call, ctx.monotonicTime());
   const isStateless =
-    type === "ok" && ended.call.isStateless && state.options.writePolicy !== "write-through";
+    type === "ok" && callResult.call.isStateless && state.options.writePolicy !== "write-through";
   const result = { outcome: type, value, ...(error !== undefined && { error }) };
   respond(client, request, isStateless ? { outcome: type, isStateless } : result, ctx, time);
 }
 
-function beginWriting({ writing }: CacheState, key: string): void {
-  const inFlight = writing.get(key);
-  if (inFlight === undefined) writing.set(key, { count: 1, areSeveral: false });
+function beginWriting({ writesInFlight }: CacheState, key: string): void {
+  const inFlight = writesInFlight.get(key);
+  if (inFlight === undefined) writesInFlight.set(key, { count: 1, hasOverlap: false });
   else {
     inFlight.count++;
-    inFlight.areSeveral = true;
+    inFlight.hasOverlap = true;
   }
 }
 
@@ -53,8 +58,8 @@ function beginWriting({ writing }: CacheState, key: string): void {
  * "Scaling Memcache at Facebook", NSDI 2013, §3.2.1). Returns true if no other write overlapped this one.
  */
 function endWriting(state: CacheState, key: string): boolean {
-  const { writing } = state;
-  const inFlight = writing.get(key)!;
+  const { writesInFlight } = state;
+  const inFlight = writesInFlight.get(key)!;
   // Record whether `leases` made a difference. With any of these options, later reads would have reused the fetch in
   // flight, so invalidating it changes the run. Without them, the only effect is that the fetched value is discarded,
   // which `discardedFetches` counts when the fetch succeeds.
@@ -63,13 +68,13 @@ function endWriting(state: CacheState, key: string): boolean {
     state.fetches.has(key) && (singleFlight || staleWhileRevalidate > 0 || refreshAhead !== undefined);
   invalidateFetches(state, key);
   inFlight.count--;
-  if (inFlight.count === 0) writing.delete(key);
-  return !inFlight.areSeveral;
+  if (inFlight.count === 0) writesInFlight.delete(key);
+  return !inFlight.hasOverlap;
 }
 
 function invalidateFetches({ fetches, tasks }: CacheState, key: string): void {
   for (const handle of fetches.get(key) ?? [])
-    (tasks.at[handle] as Extract<Task, { kind: "fetch" }>).isVoid = true;
+    (tasks.items[handle] as Extract<Task, { kind: "fetch" }>).isInvalidated = true;
   fetches.delete(key);
 }
 
@@ -97,20 +102,22 @@ function writeBehind(state: CacheState, pending: PendingRequest, ctx: Context): 
 
 /** Flushes the latest value of each dirty key to the store, with at most one write in flight per key. */
 export function onWriteBehind(state: CacheState, ctx: Context): void {
-  for (const [key, { value, operationId, version, sent, previous }] of Array.from(state.unwritten)) {
-    if (sent !== undefined) {
+  for (const [key, { value, operationId, version, flushingVersion, lastFlushVersion }] of Array.from(
+    state.unwritten,
+  )) {
+    if (flushingVersion !== undefined) {
       markOverdue(state, key, ctx);
       continue;
     }
-    state.unwritten.set(key, { value, operationId, version, sent: version });
+    state.unwritten.set(key, { value, operationId, version, flushingVersion: version });
     const handle = slabInsert<Task>(state.tasks, { kind: "write-behind", key, version });
-    const origin = previous === version ? RETRY_CONTEXT : undefined;
+    const requestContext = lastFlushVersion === version ? RETRY_CONTEXT : undefined;
     callDownstream(
       state.downstream,
       { index: 0 },
       handle,
       { f: "write", key, value, operationId },
-      origin,
+      requestContext,
       ctx,
     );
   }
@@ -134,7 +141,7 @@ export function onFlushResult(
   if (type === "ok") state.overdue.delete(key);
   else markOverdue(state, key, ctx);
   if (type === "ok" && version === sent) state.unwritten.delete(key);
-  else state.unwritten.set(key, { value, operationId, version, previous: sent });
+  else state.unwritten.set(key, { value, operationId, version, lastFlushVersion: sent });
 }
 
 function markOverdue({ overdue }: CacheState, key: string, ctx: Context): void {

@@ -9,11 +9,11 @@ export function chooseBackend(state: BalancerState, pending: Pending, ctx: Conte
   const { servers, options } = state;
   const { key } = pending.request;
   const shard = shardFor(state, pending, ctx);
-  if (shard === undefined && pending.failedAt.length === 0) return choose(servers, options, key, ctx);
+  if (shard === undefined && pending.failedBackends.length === 0) return choose(servers, options, key, ctx);
   const rotation = shard ?? servers;
   const candidates = { ...servers, alive: candidatesFor(state, pending, ctx), turn: rotation.turn };
   // As in HAProxy's redispatch, a retry returns to the backend where it just failed only if no other is available.
-  const avoided = options.algorithm === "hash" ? undefined : pending.failedAt.at(-1);
+  const avoided = options.algorithm === "hash" ? undefined : pending.failedBackends.at(-1);
   if (
     avoided !== undefined &&
     candidates.alive.some((server) => server !== avoided && !isFull(state, server))
@@ -29,8 +29,8 @@ export function chooseBackend(state: BalancerState, pending: Pending, ctx: Conte
  * `retries.to: another`, excludes the backends at which the request has failed.
  */
 export function candidatesFor(state: BalancerState, pending: Pending, ctx: Context): number[] {
-  const shardBackends = shardFor(state, pending, ctx)?.places;
-  const except = state.options.retries.to === "another" ? pending.failedAt : [];
+  const shardBackends = shardFor(state, pending, ctx)?.backends;
+  const except = state.options.retries.to === "another" ? pending.failedBackends : [];
   return state.servers.alive.filter(
     (index) => shardBackends?.includes(index) !== false && !except.includes(index),
   );

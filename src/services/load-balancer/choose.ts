@@ -37,25 +37,25 @@ export function choose(
   }
   // Weights matter only if they differ, either as configured or because of slow start.
   const nowUs = slowStart === 0 ? 0 : ctx.monotonicTime();
-  const areEqual =
-    servers.areEqual &&
+  const weightsAreEqual =
+    servers.hasEqualWeights &&
     (slowStart === 0 || alive.every((backend) => isWarm(all[backend]!, slowStart, nowUs)));
-  if (algorithm === "least-connections" && areEqual) return leastConnections(servers, alive);
+  if (algorithm === "least-connections" && weightsAreEqual) return leastConnections(servers, alive);
   const ramp: SlowStartContext = { slowStart, nowUs };
   if (algorithm === "least-connections") return weightedRoundRobin(all, leastLoaded(all, alive, ramp), ramp);
   if (algorithm === "round-robin")
-    return areEqual ? roundRobin(servers, alive) : weightedRoundRobin(all, alive, ramp);
-  let chosen = areEqual ? draw(alive, NONE, ctx) : drawWeighted(all, alive, NONE, ramp, ctx);
+    return weightsAreEqual ? roundRobin(servers, alive) : weightedRoundRobin(all, alive, ramp);
+  let chosen = weightsAreEqual ? draw(alive, NONE, ctx) : drawWeighted(all, alive, NONE, ramp, ctx);
   if (algorithm === "random" || alive.length === 1) return chosen;
   // Power of two choices. The backend sampled first wins a tie, so idle backends get requests in proportion to their
   // weights.
   const drawn = withReplacement ? [] : [chosen];
   for (
-    let left = (withReplacement ? choiceCount : Math.min(choiceCount, alive.length)) - 1;
-    left > 0;
-    left--
+    let remaining = (withReplacement ? choiceCount : Math.min(choiceCount, alive.length)) - 1;
+    remaining > 0;
+    remaining--
   ) {
-    const other = areEqual ? draw(alive, drawn, ctx) : drawWeighted(all, alive, drawn, ramp, ctx);
+    const other = weightsAreEqual ? draw(alive, drawn, ctx) : drawWeighted(all, alive, drawn, ramp, ctx);
     if (!withReplacement) drawn.splice(lowerBound(drawn, other), 0, other);
     if (loadOf(all[other]!, ramp) < loadOf(all[chosen]!, ramp)) chosen = other;
   }
@@ -121,7 +121,7 @@ function leastConnections(servers: Servers, alive: readonly number[]): number {
   let at = lowerBound(alive, servers.turn) % alive.length;
   let chosen = at;
   let minLoad = Infinity;
-  for (let left = alive.length; left > 0; left--) {
+  for (let remaining = alive.length; remaining > 0; remaining--) {
     const { inFlight } = all[alive[at]!]!;
     if (inFlight < minLoad) {
       minLoad = inFlight;
@@ -149,8 +149,8 @@ function drawWeighted(
 ): number {
   const backends = alive.filter((backend) => !except.includes(backend));
   const weights = backends.map((backend) => effectiveWeight(all[backend]!, ramp));
-  let left = ctx.random() * weights.reduce((sum, weight) => sum + weight, 0);
-  return backends.find((_, at) => (left -= weights[at]!) < 0) ?? backends.at(-1)!;
+  let remaining = ctx.random() * weights.reduce((sum, weight) => sum + weight, 0);
+  return backends.find((_, at) => (remaining -= weights[at]!) < 0) ?? backends.at(-1)!;
 }
 
 /** Returns the first backend in rotation at or after `point` on the hash ring. */
@@ -162,14 +162,17 @@ function lookupRing({ ring, alive }: Servers, point: number): number {
   }
 }
 
-function isWarm({ sinceUs }: Server, slowStartUs: number, nowUs: number): boolean {
-  return nowUs - sinceUs >= slowStartUs;
+function isWarm({ inRotationSinceUs }: Server, slowStartUs: number, nowUs: number): boolean {
+  return nowUs - inRotationSinceUs >= slowStartUs;
 }
 
 /**
  * Returns a backend's effective weight, which grows linearly during slow start. The 1% floor keeps the weight positive.
  */
-function effectiveWeight({ weight, sinceUs }: Server, { slowStart, nowUs }: SlowStartContext): number {
+function effectiveWeight(
+  { weight, inRotationSinceUs }: Server,
+  { slowStart, nowUs }: SlowStartContext,
+): number {
   if (slowStart === 0) return weight;
-  return weight * Math.min(1, Math.max(0.01, (nowUs - sinceUs) / slowStart));
+  return weight * Math.min(1, Math.max(0.01, (nowUs - inRotationSinceUs) / slowStart));
 }

@@ -33,7 +33,7 @@ export function onHealthCheckResult(
   triggered[server.isDown ? "slowStart" : "healthCheck"] = true;
   server.isDown = !server.isDown;
   if (server.isDown) state.ejections++;
-  server.sinceUs = ctx.monotonicTime();
+  server.inRotationSinceUs = ctx.monotonicTime();
   updateRotation(servers);
   ctx.annotate(
     "health",
@@ -50,7 +50,7 @@ export function onFailure(state: BalancerState, index: number, failure: Failure,
   const { passiveHealthCheck } = options;
   const server = servers.all[index]!;
   if (passiveHealthCheck === undefined || !passiveHealthCheck.on.includes(failure)) return;
-  if (server.outUntilUs > 0 || servers.all.length === 1) return;
+  if (server.ejectedUntilUs > 0 || servers.all.length === 1) return;
   const nowUs = ctx.monotonicTime();
   server.failures.push(nowUs);
   if (nowUs - server.failures[0]! > passiveHealthCheck.window) triggered["passiveHealthCheck.window"] = true;
@@ -63,7 +63,7 @@ export function onFailure(state: BalancerState, index: number, failure: Failure,
   triggered.passiveHealthCheck = true;
   state.ejections++;
   server.failures = [];
-  server.outUntilUs = nowUs + passiveHealthCheck.ejectionDuration;
+  server.ejectedUntilUs = nowUs + passiveHealthCheck.ejectionDuration;
   updateRotation(servers);
   ctx.setTimer("return", passiveHealthCheck.ejectionDuration, index);
   ctx.annotate("health", `${ctx.nameOf(server.node)} is ejected`);
@@ -73,8 +73,8 @@ export function onFailure(state: BalancerState, index: number, failure: Failure,
 export function onEjectionEnd({ servers, triggered }: BalancerState, index: number, ctx: Context): void {
   const server = servers.all[index]!;
   triggered.slowStart = true;
-  server.outUntilUs = 0;
-  server.sinceUs = ctx.monotonicTime();
+  server.ejectedUntilUs = 0;
+  server.inRotationSinceUs = ctx.monotonicTime();
   updateRotation(servers);
   ctx.annotate("health", `${ctx.nameOf(server.node)} is back in rotation`);
 }
@@ -93,7 +93,7 @@ export function drain(
   server.isDraining = isDraining;
   if (!isDraining) {
     triggered.slowStart = true;
-    server.sinceUs = ctx.monotonicTime();
+    server.inRotationSinceUs = ctx.monotonicTime();
   }
   updateRotation(servers);
   ctx.annotate("health", `${ctx.nameOf(server.node)} ${isDraining ? "is draining" : "is back in rotation"}`);
@@ -106,7 +106,7 @@ export function drain(
  */
 export function healthCountdowns({ servers, options }: BalancerState, nowUs: number): Countdown[] {
   const { passiveHealthCheck, healthCheck, slowStart } = options;
-  return servers.all.flatMap(({ failures, streak, isDown, sinceUs }) => [
+  return servers.all.flatMap(({ failures, streak, isDown, inRotationSinceUs }) => [
     {
       name: "ejection threshold",
       remaining: (passiveHealthCheck?.maxFailures ?? 0) - failures.length,
@@ -118,7 +118,7 @@ export function healthCountdowns({ servers, options }: BalancerState, nowUs: num
     },
     {
       name: "end of the slow start",
-      elapsedUs: !isDown && nowUs - sinceUs < slowStart ? nowUs - sinceUs : 0,
+      elapsedUs: !isDown && nowUs - inRotationSinceUs < slowStart ? nowUs - inRotationSinceUs : 0,
     },
   ]);
 }

@@ -65,8 +65,8 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
     commands: ["drain", "ready"],
     undoCommands: { drain: "ready" },
     commandTargets: "many",
-    onCommand(state, request, about, ctx) {
-      const reason = drain(state, about, request === "drain", ctx);
+    onCommand(state, command, target, ctx) {
+      const reason = drain(state, target, command === "drain", ctx);
       if (state.waiting > 0) admit(state, ctx);
       return reason;
     },
@@ -212,8 +212,8 @@ function describe(
   };
 }
 
-function formatBackendStatus({ inFlight, isDown, isDraining, outUntilUs }: Server): string {
+function formatBackendStatus({ inFlight, isDown, isDraining, ejectedUntilUs }: Server): string {
   if (isDown) return "unhealthy: health checks failed";
-  if (outUntilUs > 0) return "ejected: requests failed";
+  if (ejectedUntilUs > 0) return "ejected: requests failed";
   return isDraining ? `draining: ${inFlight} in flight` : `${inFlight} in flight`;
 }

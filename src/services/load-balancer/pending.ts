@@ -19,25 +19,25 @@ export interface Pending {
   retries: number;
   redirects: number;
   /** The indices of the backends at which the request has failed. */
-  failedAt: readonly number[];
+  failedBackends: readonly number[];
   /** Whether a backend in `failedAt` may have executed the request. */
   isUncertain: boolean;
   /** The reason for which the request is waiting, if any. */
-  waits: "connection" | "retry" | undefined;
+  waitingFor: "connection" | "retry" | undefined;
   /** The latency breakdown up to `recordedUntilUs`. */
-  readonly time: LatencyBreakdown;
-  toldUs: number;
+  readonly latency: LatencyBreakdown;
+  recordedUntilUs: number;
 }
 
 const NO_BACKENDS: readonly number[] = [];
 
 export function addPending(
-  { pending, free, places }: BalancerState,
+  { pending, freeHandles, handleByAttempt }: BalancerState,
   client: NodeId | undefined,
   request: ClientRequest,
   ctx: Context,
 ): number {
-  const handle = free.pop() ?? pending.length;
+  const handle = freeHandles.pop() ?? pending.length;
   const nowUs = ctx.monotonicTime();
   pending[handle] = {
     client,
@@ -47,29 +47,29 @@ export function addPending(
     server: -1,
     retries: 0,
     redirects: 0,
-    failedAt: NO_BACKENDS,
+    failedBackends: NO_BACKENDS,
     isUncertain: false,
-    waits: undefined,
-    time: createLatencyBreakdown(),
-    toldUs: nowUs,
+    waitingFor: undefined,
+    latency: createLatencyBreakdown(),
+    recordedUntilUs: nowUs,
   };
-  if (client !== undefined) places?.set(attemptKey(request), handle);
+  if (client !== undefined) handleByAttempt?.set(attemptKey(request), handle);
   return handle;
 }
 
 /** Attributes the time since `recordedUntilUs` to one `LATENCY_COMPONENT` of the request's latency breakdown. */
-export function recordLatency(pending: Pending, part: number, ctx: Context): void {
+export function recordLatency(pending: Pending, component: number, ctx: Context): void {
   const nowUs = ctx.monotonicTime();
-  pending.time[part]! += nowUs - pending.toldUs;
-  pending.toldUs = nowUs;
+  pending.latency[component]! += nowUs - pending.recordedUntilUs;
+  pending.recordedUntilUs = nowUs;
 }
 
 export function removePending(state: BalancerState, handle: number, ctx: Context): Pending {
   const pending = state.pending[handle]!;
   state.pending[handle] = undefined;
-  state.free.push(handle);
-  if (pending.client !== undefined) state.places?.delete(attemptKey(pending.request));
-  if (pending.waits === "connection") changeWaiting(state, pending, -1);
+  state.freeHandles.push(handle);
+  if (pending.client !== undefined) state.handleByAttempt?.delete(attemptKey(pending.request));
+  if (pending.waitingFor === "connection") changeWaiting(state, pending, -1);
   else if (pending.client !== undefined && pending.server >= 0) state.servers.all[pending.server]!.inFlight--;
   ctx.cancelTimer("timeout", handle);
   return pending;

@@ -50,8 +50,8 @@ export const BALANCER_PRESETS: Readonly<Record<string, BalancerPreset>> = {
 const presetOptions = z.strictObject(balancerPresetFields);
 
 /** Resolves a preset name such as `haproxy` or `haproxy@2.6` to its settings. */
-export const balancerPresetSchema = z.string().transform((wanted, context) => {
-  const preset = findPreset(BALANCER_PRESETS, wanted);
+export const balancerPresetSchema = z.string().transform((presetName, context) => {
+  const preset = findPreset(BALANCER_PRESETS, presetName);
   if ("options" in preset) return presetOptions.parse(preset.options);
   const { problem, found, accepted } = preset;
   context.addIssue({ code: "custom", message: problem, params: { found, accepted, names: accepted } });

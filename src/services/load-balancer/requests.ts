@@ -52,11 +52,11 @@ export function onRequest(state: BalancerState, client: NodeId, request: ClientR
 
 /** Drops a request that its caller has canceled, and propagates the cancellation to the backend. */
 export function onCancel(state: BalancerState, message: Cancel, ctx: Context): void {
-  const handle = state.places?.get(attemptKey(message));
+  const handle = state.handleByAttempt?.get(attemptKey(message));
   if (handle === undefined || state.pending[handle]!.request.id !== message.id) return;
-  const { server, id, request, waits } = removePending(state, handle, ctx);
+  const { server, id, request, waitingFor } = removePending(state, handle, ctx);
   ctx.cancelTimer("work", handle);
-  if (server < 0 || waits !== undefined) return;
+  if (server < 0 || waitingFor !== undefined) return;
   const { node } = state.servers.all[server]!;
   ctx.send<Cancel>(node, {
     ...message,
@@ -83,7 +83,7 @@ function forward(state: BalancerState, handle: number, ctx: Context): void {
   } else if (server === "full" || isFull(state, server)) {
     // A retry that must avoid the backend where it failed waits in that backend's queue. At the head of the shared
     // queue, it would block later requests that could use that backend.
-    const excluded = state.options.retries.to === "another" ? pending.failedAt.at(-1) : undefined;
+    const excluded = state.options.retries.to === "another" ? pending.failedBackends.at(-1) : undefined;
     queueForConnection(
       state,
       handle,
@@ -115,15 +115,15 @@ function avoidsFullBackend(state: BalancerState): boolean {
   return servers.alive.some((server) => isFull(state, server));
 }
 
-function queueForConnection(state: BalancerState, place: number, queue: number, ctx: Context): void {
-  const pending = state.pending[place]!;
-  pending.id = ++state.sent;
+function queueForConnection(state: BalancerState, handle: number, queue: number, ctx: Context): void {
+  const pending = state.pending[handle]!;
+  pending.id = ++state.lastRequestId;
   pending.server = -1;
-  pending.waits = "connection";
+  pending.waitingFor = "connection";
   changeWaiting(state, pending, 1);
   state.triggered.connections = true;
-  enqueue(state.queues[queue]!, { place, id: pending.id });
-  ctx.setTimer("timeout", state.options.connections!.queueTimeout, place);
+  enqueue(state.queues[queue]!, { handle, id: pending.id });
+  ctx.setTimer("timeout", state.options.connections!.queueTimeout, handle);
 }
 
 /** Dispatches queued requests while connections are free. Must be called after any event that may free a connection. */
@@ -131,15 +131,15 @@ export function admit(state: BalancerState, ctx: Context): void {
   for (const queue of state.queues) {
     if (state.waiting === 0) return;
     while (fifoLength(queue) > 0) {
-      const { place, id } = queue.items[queue.head]!;
-      const pending = state.pending[place];
-      if (pending?.id === id && pending.waits === "connection") {
+      const { handle, id } = queue.items[queue.head]!;
+      const pending = state.pending[handle];
+      if (pending?.id === id && pending.waitingFor === "connection") {
         const server = chooseBackend(state, pending, ctx);
         if (typeof server !== "number" || isFull(state, server)) break;
         changeWaiting(state, pending, -1);
-        pending.waits = undefined;
+        pending.waitingFor = undefined;
         recordLatency(pending, LATENCY_COMPONENT["pool-wait"], ctx);
-        sendTo(state, place, server, ctx);
+        sendTo(state, handle, server, ctx);
       }
       dequeue(queue);
     }
@@ -152,7 +152,13 @@ export function sendHealthCheck(state: BalancerState, server: number, ctx: Conte
   sendTo(state, addPending(state, undefined, request, ctx), server, ctx);
 }
 
-function sendTo(state: BalancerState, handle: number, server: number, ctx: Context, id = ++state.sent): void {
+function sendTo(
+  state: BalancerState,
+  handle: number,
+  server: number,
+  ctx: Context,
+  id = ++state.lastRequestId,
+): void {
   const pending = state.pending[handle]!;
   const { attempt, tenant, priority, token, deadlineUs, isResent } = pending.request;
   const { node } = state.servers.all[server]!;
@@ -202,8 +208,8 @@ export function onResponse(state: BalancerState, reply: ClientReply, ctx: Contex
   if (isLoad(pending.request)) state.answered++;
   // This backend did not execute the request, but an earlier one may have.
   const isUnknown = pending.isUncertain && reply.outcome === "fail";
-  addRoundTrip(pending.time, ctx.monotonicTime() - pending.toldUs, reply);
-  respond(client, pending.request, isUnknown ? { ...reply, outcome: "info" } : reply, ctx, pending.time);
+  addRoundTrip(pending.latency, ctx.monotonicTime() - pending.recordedUntilUs, reply);
+  respond(client, pending.request, isUnknown ? { ...reply, outcome: "info" } : reply, ctx, pending.latency);
 }
 
 /**
@@ -254,7 +260,7 @@ export function onDisconnect(
 ): void {
   const failure = reason === "refused" ? "unreachable" : "disconnected";
   state.pending.forEach((pending, handle) => {
-    if (pending === undefined || pending.waits !== undefined) return;
+    if (pending === undefined || pending.waitingFor !== undefined) return;
     if (state.servers.all[pending.server]?.node === peer) onNoResponse(state, handle, failure, ctx);
   });
 }
@@ -264,16 +270,16 @@ export function onTimeout(state: BalancerState, handle: number, ctx: Context): v
   const pending = state.pending[handle]!;
   // A connection queue timeout also marks the `timeout` option as triggered, because `connections.queueTimeout`
   // defaults to `timeout`.
-  if (pending.waits !== "retry")
+  if (pending.waitingFor !== "retry")
     state.triggered[pending.client === undefined ? "healthCheck.timeout" : "timeout"] = true;
-  if (pending.waits === undefined) {
+  if (pending.waitingFor === undefined) {
     onNoResponse(state, handle, "timeout", ctx);
-  } else if (pending.waits === "connection") {
+  } else if (pending.waitingFor === "connection") {
     state.triggered["connections.queueTimeout"] = true;
     state.saturation.heldBack++;
     failRequest(state, handle, "rejected", ctx);
   } else {
-    pending.waits = undefined;
+    pending.waitingFor = undefined;
     recordLatency(pending, LATENCY_COMPONENT.backoff, ctx);
     state.servers.all[pending.server]!.inFlight--;
     sendTo(state, handle, pending.server, ctx);
@@ -312,7 +318,7 @@ function retry(state: BalancerState, handle: number, failure: Failure, ctx: Cont
     state.triggered["retries.onlyIdempotent"] = true;
     return false;
   }
-  pending.failedAt = [...pending.failedAt, pending.server];
+  pending.failedBackends = [...pending.failedBackends, pending.server];
   if (to === "another" && candidatesFor(state, pending, ctx).length === 0) return false;
   pending.retries++;
   state.triggered.retries = true;
@@ -322,8 +328,8 @@ function retry(state: BalancerState, handle: number, failure: Failure, ctx: Cont
   if (to === "same" || (to === "same-then-algorithm" && pending.retries < most)) {
     // As in HAProxy, the request still counts against its backend. Otherwise, a dead backend would always be the least
     // loaded.
-    pending.id = ++state.sent;
-    pending.waits = "retry";
+    pending.id = ++state.lastRequestId;
+    pending.waitingFor = "retry";
     state.triggered["retries.wait"] = true;
     ctx.setTimer("timeout", wait, handle);
   } else {

@@ -13,7 +13,7 @@ export interface Servers {
    */
   turn: number;
   /** Whether all backends in rotation have the same weight, which allows selection without a scan. */
-  areEqual: boolean;
+  hasEqualWeights: boolean;
   /** The consistent hash ring: points in ascending order, each with its backend index. */
   readonly ring: readonly (readonly [point: number, place: number])[];
 }
@@ -29,11 +29,11 @@ export interface Server {
   /** Whether an operator is draining the backend. Requests in flight continue, but it gets no new ones. */
   isDraining: boolean;
   /** The end of the current ejection, in microseconds, or 0 if the backend is not ejected. */
-  outUntilUs: number;
+  ejectedUntilUs: number;
   /** The times of recent request failures, in microseconds, oldest first. */
   failures: number[];
   /** The time at which the backend entered rotation, in microseconds. Initially -Infinity. */
-  sinceUs: number;
+  inRotationSinceUs: number;
   /** The credit for smooth weighted round robin. */
   credit: number;
 }
@@ -56,9 +56,9 @@ export function createServers(
       streak: 0,
       isDown: isDown(node),
       isDraining: false,
-      outUntilUs: 0,
+      ejectedUntilUs: 0,
       failures: [],
-      sinceUs: -Infinity,
+      inRotationSinceUs: -Infinity,
       credit: 0,
     };
   });
@@ -72,7 +72,7 @@ export function createServers(
     all,
     alive: [],
     turn: 0,
-    areEqual: true,
+    hasEqualWeights: true,
     ring: points.sort(([a, one], [b, other]) => a - b || one - other),
   };
   updateRotation(servers);
@@ -84,9 +84,9 @@ export function updateRotation(servers: Servers): void {
   const { all } = servers;
   servers.alive = Array.from(all.keys()).filter((index) => isInRotation(all[index]!));
   const [first] = servers.alive;
-  servers.areEqual = servers.alive.every((index) => all[index]!.weight === all[first!]!.weight);
+  servers.hasEqualWeights = servers.alive.every((index) => all[index]!.weight === all[first!]!.weight);
 }
 
-function isInRotation({ weight, isDown, isDraining, outUntilUs }: Server): boolean {
-  return weight > 0 && !isDown && !isDraining && outUntilUs === 0;
+function isInRotation({ weight, isDown, isDraining, ejectedUntilUs }: Server): boolean {
+  return weight > 0 && !isDown && !isDraining && ejectedUntilUs === 0;
 }

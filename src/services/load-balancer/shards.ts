@@ -8,7 +8,7 @@ import { hashText } from "../../base/index.ts";
  */
 export interface Shard {
   /** The indices of the shard's backends. */
-  readonly places: readonly number[];
+  readonly backends: readonly number[];
   /** The shard's round-robin position. */
   turn: number;
 }
@@ -23,7 +23,7 @@ export type Shards = Map<string, Shard>;
 export function shardOf(shards: Shards, tenant: string, size: number, nodes: readonly Weighted[]): Shard {
   let shard = shards.get(tenant);
   if (shard === undefined)
-    shards.set(tenant, (shard = { places: selectBackends(tenant, size, nodes), turn: 0 }));
+    shards.set(tenant, (shard = { backends: selectBackends(tenant, size, nodes), turn: 0 }));
   return shard;
 }
 

@@ -30,9 +30,9 @@ export interface BalancerState {
   readonly servers: Servers;
   /** Requests by handle. Undefined for a free handle. */
   readonly pending: (Pending | undefined)[];
-  readonly free: number[];
+  readonly freeHandles: number[];
   /** Handles by the caller's attempt key, for cancellation. Undefined if the backends do not support cancellation. */
-  readonly places: Map<number, number> | undefined;
+  readonly handleByAttempt: Map<number, number> | undefined;
   /**
    * The queues of requests waiting for a connection: one per backend, then a shared one.
    *
@@ -51,7 +51,7 @@ export interface BalancerState {
   readonly limiter: RateLimiter;
   readonly shards: Shards;
   /** The last request id assigned. */
-  sent: number;
+  lastRequestId: number;
   arrived: number;
   repeated: number;
   throttled: number;
@@ -74,7 +74,7 @@ export interface BalancerState {
 }
 
 export interface Waiter {
-  readonly place: number;
+  readonly handle: number;
   readonly id: number;
 }
 
@@ -94,15 +94,15 @@ export function createBalancer(config: BalancerConfig, ctx: Context): BalancerSt
       startsDown,
     ),
     pending: [],
-    free: [],
-    places: ctx.cancels(options.calls) ? new Map() : undefined,
+    freeHandles: [],
+    handleByAttempt: ctx.cancels(options.calls) ? new Map() : undefined,
     queues: Array.from({ length: nodes.length + 1 }, () => createFifo()),
     waiting: 0,
     waitingLoad: 0,
     saturation: { requests: 0, heldBack: 0 },
     limiter: new Map(),
     shards: new Map(),
-    sent: initialCallId(ctx.monotonicTime()),
+    lastRequestId: initialCallId(ctx.monotonicTime()),
     arrived: 0,
     repeated: 0,
     throttled: 0,

@@ -13,7 +13,7 @@ export interface QueueAccounting {
   /** The ids of the messages that have never been delivered. */
   readonly undelivered: readonly number[];
   /** The enqueue times of the messages that a restart will restore, in ascending order, in microseconds. */
-  readonly storedUs: readonly number[];
+  readonly enqueueTimesUs: readonly number[];
   /** The ids of the messages that were acknowledged or dropped, but are still on disk because their removal was not synced. */
   readonly removed: readonly number[];
   /** The entries of `enqueueTimesUs` that belong to the messages in `removed`. */
@@ -31,26 +31,26 @@ export interface QueueAccounting {
 }
 
 export function saveAccounting(state: QueueState, durable: Durable): QueueAccounting {
-  const { options, messages, dead, unsynced, syncing } = state;
+  const { options, messages, deadLetterQueue, unsynced, syncing } = state;
   const onDisk = messagesOnDisk(durable);
   const ids = new Set(onDisk.map(({ id }) => id));
   const unacknowledged = new Set([...unsynced, ...syncing].map(({ request }) => request.operationId));
-  const held = messages.at.filter((message) => message !== undefined);
+  const held = messages.items.filter((message) => message !== undefined);
   const deadLetters = deadLettersOnDisk(durable);
   // A redrive returns dead letters to the queue. A crash undoes a redrive that is not on disk yet, so its messages
   // become dead letters again.
   const deadOnDisk = new Set(deadLetters.map(({ operationId }) => operationId));
-  const gone = held
+  const notOnDisk = held
     .filter((one) => one.where !== "done" && !ids.has(one.id) && !unacknowledged.has(one.operationId))
     .filter((one) => !(one.isRedriven && deadOnDisk.has(one.operationId)));
   // A message in flight does not count as lost, because its consumer may still process it.
-  const lost = gone.filter(({ where }) => where !== "out");
+  const lost = notOnDisk.filter(({ where }) => where !== "out");
   const pending = new Set(
     held.filter((one) => one.where !== "done" && one.wasRemoved !== true).map(({ id }) => id),
   );
   // If a message's move to the dead-letter queue is not on disk yet, the restart returns it to the queue, so it does
   // not count as removed.
-  const deadLettered = new Set(dead.map(({ operationId }) => operationId));
+  const deadLettered = new Set(deadLetterQueue.map(({ operationId }) => operationId));
   const removed = new Set(
     onDisk.filter((one) => !pending.has(one.id) && !deadLettered.has(one.operationId)).map(({ id }) => id),
   );
@@ -60,11 +60,11 @@ export function saveAccounting(state: QueueState, durable: Durable): QueueAccoun
     removed: Array.from(removed),
     removedUs: timesOf(restored.filter(({ id }) => removed.has(id))),
     undelivered: held.filter(({ deliveries }) => deliveries === 0).map(({ id }) => id),
-    storedUs: timesOf(restored),
+    enqueueTimesUs: timesOf(restored),
     deadLetters: deadLetters.length,
-    lost: lost.length + (options.durable ? 0 : dead.length),
+    lost: lost.length + (options.durable ? 0 : deadLetterQueue.length),
     unconfirmed: queueMeasures.unconfirmed.of(state, 0) + atMostOnceDeliveries(state).length,
-    interrupted: gone.length - lost.length,
+    interrupted: notOnDisk.length - lost.length,
   };
 }
 
@@ -77,22 +77,22 @@ function timesOf(messages: readonly Message[]): number[] {
  * first.
  */
 export function measureDownQueue(accounting: QueueAccounting, nowUs: number): readonly number[] {
-  const { options, storedUs, removedUs, deadLetters, lost, unconfirmed, interrupted } = accounting;
+  const { options, enqueueTimesUs, removedUs, deadLetters, lost, unconfirmed, interrupted } = accounting;
   const expiredOf = (timesUs: readonly number[]): number =>
     countLeading(timesUs.length, (index) => nowUs - timesUs[index]! > options.ttl);
-  const dropped = expiredOf(storedUs);
+  const dropped = expiredOf(enqueueTimesUs);
   const pastDelay = countLeading(
-    storedUs.length,
-    (index) => nowUs - storedUs[index]! >= options.deliveryDelay,
+    enqueueTimesUs.length,
+    (index) => nowUs - enqueueTimesUs[index]! >= options.deliveryDelay,
   );
   const due = Math.max(0, pastDelay - dropped);
-  const age = dropped === storedUs.length ? 0 : nowUs - storedUs[dropped]!;
+  const age = dropped === enqueueTimesUs.length ? 0 : nowUs - enqueueTimesUs[dropped]!;
   const values: Partial<Record<string, number>> = {
     dropped: dropped - expiredOf(removedUs),
     lost,
     unconfirmed,
     interrupted,
-    "queue-length": storedUs.length - dropped,
+    "queue-length": enqueueTimesUs.length - dropped,
     due,
     limit: options.maxLength === Infinity ? 0 : options.maxLength,
     "dead-letters": deadLetters,

@@ -30,7 +30,7 @@ function acceptMessage(state: QueueState, sender: Sender, ctx: Context): void {
   if (state.waiting < maxLength) {
     storeNew(state, sender, ctx);
   } else if (overflow === "drop-oldest") {
-    drop(state, state.byAge[0]!.place, "overflow", ctx);
+    drop(state, state.waitingByAge[0]!.handle, "overflow", ctx);
     storeNew(state, sender, ctx);
   } else if (overflow === "block") {
     state.triggered.backpressure = true;

@@ -20,8 +20,8 @@ export function isHeartbeatReply({ id }: ClientReply): boolean {
  */
 export function sendInitialHeartbeats(state: QueueState, ctx: Context): void {
   state.consumers.forEach((consumer, index) => {
-    consumer.isSilent = !ctx.hasRoles(state.options.consumer) && ctx.isStoppedSpare(consumer.node);
-    if (consumer.isSilent) suspect(state, index, ctx);
+    consumer.isUnresponsive = !ctx.hasRoles(state.options.consumer) && ctx.isStoppedSpare(consumer.node);
+    if (consumer.isUnresponsive) suspect(state, index, ctx);
     else sendHeartbeat(state, index, ctx);
   });
 }
@@ -41,9 +41,9 @@ function sendHeartbeat({ consumers, options }: QueueState, index: number, ctx: C
 /** Suspends deliveries to a consumer until it responds to a heartbeat, canceling any backoff. */
 export function suspect(state: QueueState, index: number, ctx: Context): void {
   const consumer = state.consumers[index]!;
-  if (consumer.isDoubted) return;
+  if (consumer.isSuspected) return;
   ctx.cancelTimer("backoff", index);
-  consumer.isDoubted = true;
+  consumer.isSuspected = true;
   consumer.isSuspended = true;
   sendHeartbeat(state, index, ctx);
   ctx.setTimer("check", HEARTBEAT_INTERVAL_US, index);
@@ -52,16 +52,16 @@ export function suspect(state: QueueState, index: number, ctx: Context): void {
 /** Marks a consumer that missed a heartbeat as unresponsive, and sends another. */
 export function onHeartbeatTimeout(state: QueueState, index: number, ctx: Context): void {
   const consumer = state.consumers[index]!;
-  if (!consumer.isSilent && ctx.traced)
+  if (!consumer.isUnresponsive && ctx.traced)
     ctx.annotate("consumer", `gets no response from ${ctx.nameOf(consumer.node)}`);
-  consumer.isSilent = true;
+  consumer.isUnresponsive = true;
   sendHeartbeat(state, index, ctx);
   ctx.setTimer("check", HEARTBEAT_INTERVAL_US, index);
 }
 
 /** Handles a delivery that has had no response for `HEARTBEAT_INTERVAL_US`. One timer per consumer serves all its slow deliveries. */
 export function onSlowDelivery(state: QueueState, handle: number, ctx: Context): void {
-  const delivery = state.deliveries.at[handle]!;
+  const delivery = state.deliveries.items[handle]!;
   if (delivery.isOrphaned || delivery.isOverdue) return;
   const consumer = state.consumers[delivery.consumer]!;
   consumer.slowDeliveries.add(handle);
@@ -98,10 +98,10 @@ export function orphan(state: QueueState, delivery: Delivery, handle: number): v
  */
 function orphanDeliveries(state: QueueState, index: number, beforeUs: number, ctx: Context): void {
   let inDoubt: ReadonlySet<number> | undefined;
-  state.deliveries.at.forEach((delivery, handle) => {
+  state.deliveries.items.forEach((delivery, handle) => {
     if (delivery?.consumer !== index || delivery.isOrphaned || delivery.sentUs >= beforeUs) return;
     orphan(state, delivery, handle);
-    if (!delivery.hasEnded) return;
+    if (!delivery.isDetached) return;
     expire(state, delivery, ctx);
     if (
       state.options.delivery === "at-most-once" &&
@@ -109,7 +109,7 @@ function orphanDeliveries(state: QueueState, index: number, beforeUs: number, ct
         delivery.id,
       )
     ) {
-      state.unanswered.delete(delivery.id);
+      state.expiredDeliveries.delete(delivery.id);
       state.counts.lost++;
     }
     endDelivery(state, handle, ctx);
@@ -136,10 +136,10 @@ export function onHeartbeatReply(state: QueueState, { session, value }: ClientRe
 export function clearSuspicion(state: QueueState, index: number, ctx: Context): void {
   const consumer = state.consumers[index]!;
   ctx.cancelTimer("check", index);
-  if (consumer.isSilent && ctx.traced)
+  if (consumer.isUnresponsive && ctx.traced)
     ctx.annotate("consumer", `gets a response from ${ctx.nameOf(consumer.node)} again`);
-  consumer.isDoubted = false;
-  consumer.isSilent = false;
+  consumer.isSuspected = false;
+  consumer.isUnresponsive = false;
   resume(state, index);
 }
 
@@ -153,7 +153,7 @@ export function resume(state: QueueState, index: number): void {
 
 /** Expires all deliveries to a consumer and frees their slots. */
 export function expireAllDeliveries(state: QueueState, index: number, ctx: Context): void {
-  state.deliveries.at.forEach((delivery, handle) => {
+  state.deliveries.items.forEach((delivery, handle) => {
     if (delivery?.consumer !== index) return;
     expire(state, delivery, ctx);
     endDelivery(state, handle, ctx);

@@ -7,20 +7,20 @@ const CELL_PREFIX = "dead letter ";
 
 /** Moves a message to the dead-letter queue, where it stays until a redrive. */
 export function deadLetter(state: QueueState, handle: number, ctx: Context): void {
-  const { f, key, value, operationId, tenant, priority } = state.messages.at[handle]!;
+  const { f, key, value, operationId, tenant, priority } = state.messages.items[handle]!;
   const letter: StoredMessage = { f, key, value, operationId, tenant, priority };
-  if (state.options.durable) ctx.disk.write(CELL_PREFIX + state.dead.length, letter);
-  state.dead.push(letter);
+  if (state.options.durable) ctx.disk.write(CELL_PREFIX + state.deadLetterQueue.length, letter);
+  state.deadLetterQueue.push(letter);
   if (ctx.traced) ctx.annotate("dead-letter", `dead-letters a message with key ${key}`);
   remove(state, handle, ctx);
 }
 
 /** Returns the dead letters to the tail of the queue and resets their age and delivery count. */
 export function redrive(state: QueueState, ctx: Context): void {
-  state.dead.forEach((_, index) => {
+  state.deadLetterQueue.forEach((_, index) => {
     if (state.options.durable) ctx.disk.write(CELL_PREFIX + index, null);
   });
-  for (const letter of state.dead.splice(0)) store(state, { ...letter, isRedriven: true }, ctx);
+  for (const letter of state.deadLetterQueue.splice(0)) store(state, { ...letter, isRedriven: true }, ctx);
   scheduleFlush(state, ctx);
 }
 

@@ -32,10 +32,10 @@ export function deliver(state: QueueState, ctx: Context): void {
 }
 
 function send(state: QueueState, handle: number, consumer: number, ctx: Context): void {
-  const message = state.messages.at[handle]!;
+  const message = state.messages.items[handle]!;
   const { tenant, priority } = message;
   const { node } = state.consumers[consumer]!;
-  const id = ++state.sent;
+  const id = ++state.lastId;
   const isAtMostOnce = state.options.delivery === "at-most-once";
   message.deliveries++;
   if (message.deliveries > 1 || message.isRedriven) state.counts.redelivered++;
@@ -45,7 +45,7 @@ function send(state: QueueState, handle: number, consumer: number, ctx: Context)
     consumer,
     node,
     id,
-    hasEnded: isAtMostOnce,
+    isDetached: isAtMostOnce,
     isOverdue: false,
     sentUs: message.sentUs,
     isOrphaned: false,
@@ -60,7 +60,7 @@ function send(state: QueueState, handle: number, consumer: number, ctx: Context)
   ctx.setTimer("lease", state.options.visibilityTimeout, delivery);
   ctx.setTimer("probe", HEARTBEAT_INTERVAL_US, delivery);
   if (!isAtMostOnce) return;
-  state.awaited.set(id, message.sentUs);
+  state.awaitingResponse.set(id, message.sentUs);
   acknowledge(state, handle, ctx);
 }
 
@@ -73,24 +73,25 @@ function acknowledge(state: QueueState, handle: number, ctx: Context): void {
 export function onDeliveryResponse(state: QueueState, reply: ClientReply, ctx: Context): void {
   const { session, id, outcome, leader } = reply;
   const handle = sessionSlot(session, ctx.self, 0);
-  const delivery = state.deliveries.at[handle]?.id === id ? state.deliveries.at[handle] : undefined;
-  const lateFor = state.unanswered.get(id);
-  if (delivery === undefined && lateFor === undefined) return;
-  state.unanswered.delete(id);
+  const delivery = state.deliveries.items[handle]?.id === id ? state.deliveries.items[handle] : undefined;
+  const expiredMessage = state.expiredDeliveries.get(id);
+  if (delivery === undefined && expiredMessage === undefined) return;
+  state.expiredDeliveries.delete(id);
   if (outcome === "ok") state.counts.processed++;
   if (state.options.delivery === "at-most-once") {
-    if (!isFinalResponse(state.failedCopies, reply)) state.unanswered.set(id, lateFor ?? delivery!.message);
+    if (!isFinalResponse(state.failedCopies, reply))
+      state.expiredDeliveries.set(id, expiredMessage ?? delivery!.message);
     else if (outcome !== "ok") state.counts.lost++;
   }
-  if (outcome === "ok" && lateFor !== undefined) onLateAck(state, lateFor, id, ctx);
+  if (outcome === "ok" && expiredMessage !== undefined) onLateAck(state, expiredMessage, id, ctx);
   if (delivery === undefined) return;
   endDelivery(state, handle, ctx);
   const consumer = state.consumers[delivery.consumer]!;
   consumer.hasRedirected ||= outcome === "redirect";
-  if (outcome !== "redirect") consumer.misses = 0;
+  if (outcome !== "redirect") consumer.consecutiveRedirects = 0;
   else if (!delivery.isOrphaned) findLeader(state, delivery.consumer, leader, ctx);
-  if (delivery.hasEnded) return;
-  const message = state.messages.at[delivery.message]!;
+  if (delivery.isDetached) return;
+  const message = state.messages.items[delivery.message]!;
   if (outcome === "ok") {
     acknowledge(state, delivery.message, ctx);
   } else if (outcome === "redirect") {
@@ -109,14 +110,14 @@ export function onDeliveryResponse(state: QueueState, reply: ClientReply, ctx: C
  * message even if it has been redelivered.
  */
 function onLateAck(state: QueueState, handle: number, deliveryId: number, ctx: Context): void {
-  const message = state.messages.at[handle];
+  const message = state.messages.items[handle];
   // Message ids and delivery ids come from one counter. If the message's id is greater than the delivery's, the
   // original message is gone and a newer one has reused its handle.
   if (message === undefined || message.id > deliveryId || message.where === "done") return;
   state.triggered.late = true;
   if (state.options.lateAck === "rejected") return;
   if (message.where === "out") {
-    state.deliveries.at[message.delivery]!.hasEnded = true;
+    state.deliveries.items[message.delivery]!.isDetached = true;
     acknowledge(state, handle, ctx);
   } else {
     state.counts.acknowledged++;
@@ -129,7 +130,7 @@ function onLateAck(state: QueueState, handle: number, deliveryId: number, ctx: C
  * it.
  */
 export function onVisibilityTimeout(state: QueueState, handle: number, ctx: Context): void {
-  const delivery = state.deliveries.at[handle]!;
+  const delivery = state.deliveries.items[handle]!;
   const { consumer } = delivery;
   if (delivery.isOrphaned) expire(state, delivery, ctx);
   if (delivery.isOrphaned || (delivery.isOverdue && !state.consumers[consumer]!.isSuspended)) {
@@ -138,7 +139,7 @@ export function onVisibilityTimeout(state: QueueState, handle: number, ctx: Cont
   }
   if (!delivery.isOverdue) state.overdue++;
   delivery.isOverdue = true;
-  state.awaited.delete(delivery.id);
+  state.awaitingResponse.delete(delivery.id);
   state.consumers[consumer]!.slowDeliveries.delete(handle);
   ctx.setTimer("lease", OVERDUE_TIMEOUTS * state.options.visibilityTimeout, handle);
   expire(state, delivery, ctx);
@@ -149,9 +150,9 @@ export function onVisibilityTimeout(state: QueueState, handle: number, ctx: Cont
 }
 
 /** Returns the at-most-once deliveries that are waiting for a response and count as neither lost nor unconfirmed. */
-export function atMostOnceDeliveries({ options, deliveries, unanswered }: QueueState): Delivery[] {
+export function atMostOnceDeliveries({ options, deliveries, expiredDeliveries }: QueueState): Delivery[] {
   if (options.delivery !== "at-most-once") return [];
-  return deliveries.at.filter((one) => one !== undefined).filter(({ id }) => !unanswered.has(id));
+  return deliveries.items.filter((one) => one !== undefined).filter(({ id }) => !expiredDeliveries.has(id));
 }
 
 /**
@@ -159,7 +160,7 @@ export function atMostOnceDeliveries({ options, deliveries, unanswered }: QueueS
  * past their visibility timeout.
  */
 export function overdueCooldowns({ deliveries, overdue, options }: QueueState): Cooldown[] {
-  const isStalled = 2 * overdue > deliveries.at.length - deliveries.free.length;
+  const isStalled = 2 * overdue > deliveries.items.length - deliveries.free.length;
   return isStalled
     ? [{ name: "wait for overdue deliveries", durationUs: OVERDUE_TIMEOUTS * options.visibilityTimeout }]
     : [];
@@ -174,6 +175,7 @@ export function onConsumerDisconnect(state: QueueState, node: NodeId, ctx: Conte
     suspectStore(state, ctx);
     return;
   }
-  for (const delivery of state.deliveries.at) if (delivery?.consumer === index) expire(state, delivery, ctx);
+  for (const delivery of state.deliveries.items)
+    if (delivery?.consumer === index) expire(state, delivery, ctx);
   suspect(state, index, ctx);
 }

@@ -19,17 +19,17 @@ export function findLeader(state: QueueState, index: number, hint: NodeId | unde
   consumer.node = hint ?? nodeAfter(state, consumer.node, ctx);
   if (hint !== undefined && hint !== consumer.leader?.node) consumer.isLeaderReplaced = true;
   consumer.pendingHeartbeats = 0;
-  const misses = consumer.misses++;
-  if (hint !== undefined && misses === 0) return;
+  const priorRedirects = consumer.consecutiveRedirects++;
+  if (hint !== undefined && priorRedirects === 0) return;
   consumer.isSuspended = true;
-  ctx.setTimer("backoff", Math.min(INITIAL_BACKOFF_US << Math.min(misses, 8), MAX_BACKOFF_US), index);
+  ctx.setTimer("backoff", Math.min(INITIAL_BACKOFF_US << Math.min(priorRedirects, 8), MAX_BACKOFF_US), index);
 }
 
 /** Suspends deliveries until a node that accepts writes responds to a heartbeat. */
 export function suspectStore(state: QueueState, ctx: Context): void {
   const consumer = state.consumers[0]!;
   // Try the next node, because the current one may respond to heartbeats even though it is partitioned from its peers.
-  if (!consumer.isDoubted && isLeaderless(consumer)) consumer.node = nodeAfter(state, consumer.node, ctx);
+  if (!consumer.isSuspected && isLeaderless(consumer)) consumer.node = nodeAfter(state, consumer.node, ctx);
   suspect(state, 0, ctx);
 }
 
@@ -41,7 +41,7 @@ export function onStoreHeartbeat(
   ctx: Context,
 ): void {
   const consumer = state.consumers[0]!;
-  const { leader, isSilent } = consumer;
+  const { leader, isUnresponsive } = consumer;
   const anyNodeWrites = isLeaderless(consumer);
   orphanWhere(state, ({ node, sentUs }) => (anyNodeWrites || node === from) && sentUs < (value as number));
   if (from === consumer.node) consumer.pendingHeartbeats = 0;
@@ -49,8 +49,8 @@ export function onStoreHeartbeat(
     // A response without a term is not from a leader. Switch to its sender only if the store is leaderless, because a
     // follower would just redirect the next message to the unresponsive leader.
     if (!anyNodeWrites) return;
-    if (isSilent || consumer.pendingHeartbeats > 1) switchTo(state, from);
-  } else if (leader === undefined || term > leader.term || from === leader.node || isSilent) {
+    if (isUnresponsive || consumer.pendingHeartbeats > 1) switchTo(state, from);
+  } else if (leader === undefined || term > leader.term || from === leader.node || isUnresponsive) {
     // Responses can be lost in a new term even if the leader is unchanged, as when a chain loses its tail.
     if (from !== consumer.node || term !== (leader?.term ?? term)) {
       // If the previous leader is back in the same term and no redirect has named another leader, there was no
@@ -62,7 +62,7 @@ export function onStoreHeartbeat(
     consumer.leader = { node: from, term };
     consumer.isLeaderReplaced = false;
   }
-  if (consumer.isDoubted && from === consumer.node) clearSuspicion(state, 0, ctx);
+  if (consumer.isSuspected && from === consumer.node) clearSuspicion(state, 0, ctx);
 }
 
 /** Whether the store appears to be leaderless, so that every node accepts writes and may forward them to any other. */
@@ -87,7 +87,7 @@ function switchTo(state: QueueState, node: NodeId): void {
  * messages, so they do not count as lost.
  */
 function orphanWhere(state: QueueState, matches: (delivery: Delivery) => boolean): void {
-  state.deliveries.at.forEach((delivery, handle) => {
+  state.deliveries.items.forEach((delivery, handle) => {
     if (delivery?.isOrphaned === false && matches(delivery)) orphan(state, delivery, handle);
   });
 }

@@ -7,22 +7,22 @@ import type { Delivery, QueueState } from "./state.ts";
 
 /** Removes a delivery and frees its prefetch slot. */
 export function endDelivery(state: QueueState, handle: number, ctx: Context): void {
-  if (state.deliveries.at[handle]!.isOverdue) state.overdue--;
+  if (state.deliveries.items[handle]!.isOverdue) state.overdue--;
   ctx.cancelTimer("lease", handle);
   ctx.cancelTimer("probe", handle);
   const { id, consumer, isOrphaned } = slabRemove(state.deliveries, handle);
-  state.awaited.delete(id);
+  state.awaitingResponse.delete(id);
   state.consumers[consumer]!.slowDeliveries.delete(handle);
   if (!isOrphaned) releaseSlots(state, consumer, 1);
 }
 
 /** Expires a delivery that timed out or lost its consumer, and requeues or dead-letters its message. */
 export function expire(state: QueueState, delivery: Delivery, ctx: Context): void {
-  state.unanswered.set(delivery.id, delivery.message);
-  if (delivery.hasEnded) return;
-  delivery.hasEnded = true;
+  state.expiredDeliveries.set(delivery.id, delivery.message);
+  if (delivery.isDetached) return;
+  delivery.isDetached = true;
   state.counts.expired++;
-  state.messages.at[delivery.message]!.expiries++;
+  state.messages.items[delivery.message]!.expiries++;
   requeueOrDeadLetter(state, delivery.message, "expired", ctx);
 }
 
@@ -34,7 +34,7 @@ export function requeueOrDeadLetter(
   ctx: Context,
 ): void {
   const { requeue, maxDeliveries, maxStalledCount: maxExpiries } = state.options;
-  const { rejections, expiries } = state.messages.at[handle]!;
+  const { rejections, expiries } = state.messages.items[handle]!;
   const failures = maxExpiries === Infinity ? rejections + expiries : rejections;
   state.triggered.deliveries ||= failures >= maxDeliveries;
   // `maxStalledCount` also has an effect if it keeps a message alive: without it, expired deliveries would count toward
@@ -54,7 +54,7 @@ export function requeueOrDeadLetter(
  * Returns whether a message is certainly at the head of the queue: it is the oldest, and no redelivery has reordered
  * the queue.
  */
-function isFirst({ held, messages, triggered }: QueueState, handle: number): boolean {
+function isFirst({ enqueuedUsById, messages, triggered }: QueueState, handle: number): boolean {
   const mayBeReordered = triggered["requeue.rejected"] === true || triggered["requeue.expired"] === true;
-  return !mayBeReordered && held.keys().next().value === messages.at[handle]!.id;
+  return !mayBeReordered && enqueuedUsById.keys().next().value === messages.items[handle]!.id;
 }

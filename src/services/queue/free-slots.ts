@@ -10,30 +10,30 @@ export interface FreeSlots {
    * The number of slots that have been used at least once. Slots that have never been used are taken before released
    * ones, in round-robin order across consumers.
    */
-  taken: number;
+  everUsed: number;
   readonly released: Fifo<{ readonly consumer: number; count: number }>;
 }
 
 export function createFreeSlots(): FreeSlots {
-  return { taken: 0, released: createFifo() };
+  return { everUsed: 0, released: createFifo() };
 }
 
-export function releaseSlots({ free }: QueueState, consumer: number, count: number): void {
-  if (count > 0) enqueue(free.released, { consumer, count });
+export function releaseSlots({ freeSlots }: QueueState, consumer: number, count: number): void {
+  if (count > 0) enqueue(freeSlots.released, { consumer, count });
 }
 
 /**
  * Returns the consumer of the first free slot, or undefined if there is none. The slots of suspended consumers are
  * skipped, and set aside in `withheld` until the consumer resumes.
  */
-export function nextConsumer({ free, consumers, options, triggered }: QueueState): number | undefined {
-  for (; free.taken < options.prefetch * consumers.length; free.taken++) {
-    const index = free.taken % consumers.length;
+export function nextConsumer({ freeSlots, consumers, options, triggered }: QueueState): number | undefined {
+  for (; freeSlots.everUsed < options.prefetch * consumers.length; freeSlots.everUsed++) {
+    const index = freeSlots.everUsed % consumers.length;
     if (!consumers[index]!.isSuspended) return index;
     consumers[index]!.withheld++;
     triggered.prefetch = true;
   }
-  const { released } = free;
+  const { released } = freeSlots;
   for (; released.head < released.items.length; dequeue(released)) {
     const { consumer, count } = released.items[released.head]!;
     if (!consumers[consumer]!.isSuspended) return consumer;
@@ -44,8 +44,8 @@ export function nextConsumer({ free, consumers, options, triggered }: QueueState
 }
 
 /** Takes the slot that `nextConsumer` found. */
-export function takeSlot({ free, consumers, options }: QueueState): void {
-  const { released } = free;
-  if (free.taken < options.prefetch * consumers.length) free.taken++;
+export function takeSlot({ freeSlots, consumers, options }: QueueState): void {
+  const { released } = freeSlots;
+  if (freeSlots.everUsed < options.prefetch * consumers.length) freeSlots.everUsed++;
   else if (--released.items[released.head]!.count === 0) dequeue(released);
 }

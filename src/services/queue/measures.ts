@@ -38,7 +38,7 @@ export const queueMeasures = {
   refused: {
     ...counter("messages rejected because the queue was full", ({ counts }) => counts.refused),
     role: "dropped",
-    fate: "refused",
+    outcome: "refused",
   },
   dropped: {
     ...counter(
@@ -46,7 +46,7 @@ export const queueMeasures = {
       ({ counts }) => counts.dropped,
     ),
     role: "dropped",
-    fate: "dropped",
+    outcome: "dropped",
   },
   lost: {
     ...counter(
@@ -54,22 +54,22 @@ export const queueMeasures = {
       ({ counts }) => counts.lost,
     ),
     role: "dropped",
-    fate: "lost",
+    outcome: "lost",
   },
   unconfirmed: {
     ...gauge(
       "messages acknowledged before delivery that had no response when their visibility timeout expired or the queue crashed",
-      ({ options, unanswered, counts }) =>
-        counts.unconfirmed + (options.delivery === "at-most-once" ? unanswered.size : 0),
+      ({ options, expiredDeliveries, counts }) =>
+        counts.unconfirmed + (options.delivery === "at-most-once" ? expiredDeliveries.size : 0),
     ),
-    fate: "unconfirmed",
+    outcome: "unconfirmed",
   },
   interrupted: {
     ...counter(
       "messages that a consumer had at a crash, and that were not on disk",
       ({ counts }) => counts.interrupted,
     ),
-    fate: "unconfirmed",
+    outcome: "unconfirmed",
   },
   deduplicated: counter("duplicate messages dropped", ({ counts }) => counts.deduplicated),
   "queue-length": {
@@ -86,13 +86,13 @@ export const queueMeasures = {
   ),
   out: gauge(
     "messages in flight at consumers",
-    ({ deliveries }) => deliveries.at.length - deliveries.free.length,
+    ({ deliveries }) => deliveries.items.length - deliveries.free.length,
   ),
   unacknowledged: {
     ...gauge(
       "delivered messages that have had no response and whose visibility timeout has not expired",
-      ({ options, held, waiting, awaited }) =>
-        options.delivery === "at-most-once" ? awaited.size : held.size - waiting,
+      ({ options, enqueuedUsById, waiting, awaitingResponse }) =>
+        options.delivery === "at-most-once" ? awaitingResponse.size : enqueuedUsById.size - waiting,
     ),
     role: "in-flight",
   },
@@ -101,18 +101,21 @@ export const queueMeasures = {
     role: "backlog",
   },
   "dead-letters": {
-    ...gauge("messages that were dead-lettered", ({ dead }) => dead.length),
+    ...gauge("messages that were dead-lettered", ({ deadLetterQueue }) => deadLetterQueue.length),
     role: "dropped",
-    fate: "dead-lettered",
+    outcome: "dead-lettered",
   },
-  age: gauge("age of the oldest message that is waiting or unacknowledged, µs", ({ held }, nowUs) =>
-    ageOfFirst(held, nowUs),
+  age: gauge("age of the oldest message that is waiting or unacknowledged, µs", ({ enqueuedUsById }, nowUs) =>
+    ageOfFirst(enqueuedUsById, nowUs),
   ),
   "unacknowledged age": {
     ...gauge(
       "time for which the oldest message, waiting or delivered, has been due, µs",
-      ({ held, awaited, options }, nowUs) =>
-        Math.max(ageOfFirst(held, nowUs) - options.deliveryDelay, ageOfFirst(awaited, nowUs)),
+      ({ enqueuedUsById, awaitingResponse, options }, nowUs) =>
+        Math.max(
+          ageOfFirst(enqueuedUsById, nowUs) - options.deliveryDelay,
+          ageOfFirst(awaitingResponse, nowUs),
+        ),
     ),
     role: "lag",
   },

@@ -33,7 +33,7 @@ export function store(
   const { orderByKey, deliveryDelay, durable } = state.options;
   const delayUs = storedUs + deliveryDelay - ctx.monotonicTime();
   const message: Message = {
-    id: restored?.id ?? ++state.sent,
+    id: restored?.id ?? ++state.lastId,
     f,
     key,
     value,
@@ -43,7 +43,7 @@ export function store(
     isRedriven: stored.isRedriven === true,
     ...(restored?.wasRemoved && { wasRemoved: true }),
     storedUs,
-    position: ++state.last,
+    position: ++state.tailPosition,
     deliveries: restored?.deliveries ?? 0,
     rejections: 0,
     expiries: 0,
@@ -53,42 +53,42 @@ export function store(
     sentUs: 0,
   };
   const handle = slabInsert(state.messages, message);
-  state.held.set(message.id, storedUs);
+  state.enqueuedUsById.set(message.id, storedUs);
   if (durable) ctx.disk.write(CELL_PREFIX + handle, { ...message });
   startWaiting(state, handle, ctx);
   if (message.isDelayed) {
     state.delayed++;
     ctx.setTimer("due", delayUs, handle);
   }
-  const behind = orderByKey ? state.behind.get(message.key) : undefined;
-  if (behind !== undefined) {
+  const keyQueue = orderByKey ? state.waitingByKey.get(message.key) : undefined;
+  if (keyQueue !== undefined) {
     state.triggered.perKey = true;
     message.where = "behind";
-    enqueue(behind, handle);
+    enqueue(keyQueue, handle);
     return;
   }
-  if (orderByKey) state.behind.set(message.key, createFifo());
+  if (orderByKey) state.waitingByKey.set(message.key, createFifo());
   makeReady(state, handle);
 }
 
 /** Counts a message as waiting and starts its TTL timer. */
-function startWaiting(state: QueueState, place: number, ctx: Context): void {
-  const { id, storedUs } = state.messages.at[place]!;
+function startWaiting(state: QueueState, handle: number, ctx: Context): void {
+  const { id, storedUs } = state.messages.items[handle]!;
   const { ttl } = state.options;
   state.waiting++;
-  pushOnHeap(state.byAge, { id, place }, isOlder);
-  if (ttl !== Infinity) ctx.setTimer("ttl", Math.max(0, storedUs + ttl + 1 - ctx.monotonicTime()), place);
+  pushOnHeap(state.waitingByAge, { id, handle }, isOlder);
+  if (ttl !== Infinity) ctx.setTimer("ttl", Math.max(0, storedUs + ttl + 1 - ctx.monotonicTime()), handle);
 }
 
 function stopWaiting(state: QueueState, handle: number, where: "out" | "done", ctx: Context): void {
-  const { byAge, messages, options } = state;
-  messages.at[handle]!.where = where;
+  const { waitingByAge, messages, options } = state;
+  messages.items[handle]!.where = where;
   state.waiting--;
   if (options.ttl !== Infinity) ctx.cancelTimer("ttl", handle);
-  while (byAge.length > 0) {
-    const oldest = messages.at[byAge[0]!.place];
-    if (oldest?.id === byAge[0]!.id && oldest.where !== "out" && oldest.where !== "done") return;
-    popFromHeap(byAge, isOlder);
+  while (waitingByAge.length > 0) {
+    const oldest = messages.items[waitingByAge[0]!.handle];
+    if (oldest?.id === waitingByAge[0]!.id && oldest.where !== "out" && oldest.where !== "done") return;
+    popFromHeap(waitingByAge, isOlder);
   }
 }
 
@@ -99,13 +99,13 @@ function isOlder(one: Pick<Message, "id">, other: Pick<Message, "id">): boolean 
 /** Drops a waiting message because its TTL expired or the queue is full. */
 export function drop(state: QueueState, handle: number, cause: "ttl" | "overflow", ctx: Context): void {
   state.triggered[cause] = true;
-  if (state.messages.at[handle]!.wasRemoved !== true) state.counts.dropped++;
+  if (state.messages.items[handle]!.wasRemoved !== true) state.counts.dropped++;
   removeWaiting(state, handle, ctx);
 }
 
 /** Makes a message deliverable. If it is still delayed, `onDue` does so later. */
 function makeReady(state: QueueState, handle: number): void {
-  const message = state.messages.at[handle]!;
+  const message = state.messages.items[handle]!;
   message.where = message.isDelayed ? "later" : "ready";
   if (message.isDelayed) return;
   // Count the ready messages as held back by `prefetch` only if a delivery is in flight. Otherwise, they are waiting
@@ -116,7 +116,7 @@ function makeReady(state: QueueState, handle: number): void {
 
 /** Handles the end of a message's `deliveryDelay` or `redeliveryDelay`. */
 export function onDue(state: QueueState, handle: number): void {
-  const message = state.messages.at[handle]!;
+  const message = state.messages.items[handle]!;
   if (message.isDelayed) state.delayed--;
   message.isDelayed = false;
   if (message.where === "later") makeReady(state, handle);
@@ -127,7 +127,7 @@ export function takeReady(state: QueueState, ctx: Context): number | undefined {
   const { ready, messages, options } = state;
   while (ready.length > 0) {
     const handle = ready[0]!;
-    const { where, storedUs } = messages.at[handle]!;
+    const { where, storedUs } = messages.items[handle]!;
     if (where === "done") discardDone(state);
     else if (ctx.monotonicTime() - storedUs > options.ttl) drop(state, handle, "ttl", ctx);
     else {
@@ -143,18 +143,18 @@ export function takeReady(state: QueueState, ctx: Context): number | undefined {
 /** Pops finished messages from the top of the ready heap. */
 function discardDone(state: QueueState): void {
   const { ready, messages } = state;
-  while (ready.length > 0 && messages.at[ready[0]!]!.where === "done")
+  while (ready.length > 0 && messages.items[ready[0]!]!.where === "done")
     slabRemove(messages, popFromHeap(ready, deliveryOrder(state))!);
 }
 
 /** Returns a comparator that reports whether one message is delivered before another. */
 function deliveryOrder({
-  messages: { at },
+  messages: { items },
   options: { order },
 }: QueueState): (one: number, other: number) => boolean {
   const byPriority = order === "priority";
   return (one, other) => {
-    const [a, b] = [at[one]!, at[other]!];
+    const [a, b] = [items[one]!, items[other]!];
     return byPriority && a.priority !== b.priority ? a.priority < b.priority : a.position < b.position;
   };
 }
@@ -162,15 +162,15 @@ function deliveryOrder({
 /** Permanently removes a message that is in flight. */
 export function remove(state: QueueState, handle: number, ctx: Context): void {
   const { id, key } = slabRemove(state.messages, handle);
-  state.held.delete(id);
+  state.enqueuedUsById.delete(id);
   erase(state, handle, ctx);
   releaseNextForKey(state, key);
 }
 
 /** Permanently removes a waiting message. */
 export function removeWaiting(state: QueueState, handle: number, ctx: Context): void {
-  const { id, where, key, isDelayed } = state.messages.at[handle]!;
-  state.held.delete(id);
+  const { id, where, key, isDelayed } = state.messages.items[handle]!;
+  state.enqueuedUsById.delete(id);
   stopWaiting(state, handle, "done", ctx);
   erase(state, handle, ctx);
   if (isDelayed) state.delayed--;
@@ -190,37 +190,37 @@ function erase(state: QueueState, handle: number, ctx: Context): void {
 
 /** Schedules a sync within `FLUSH_INTERVAL_US` for writes that no producer is waiting for. */
 export function scheduleFlush(state: QueueState, ctx: Context): void {
-  if (!state.options.durable || state.isFlushing) return;
-  state.isFlushing = true;
+  if (!state.options.durable || state.isFlushScheduled) return;
+  state.isFlushScheduled = true;
   ctx.setTimer("flush", FLUSH_INTERVAL_US);
 }
 
 /** With `orderByKey`, releases the next message for a key after its predecessor is removed. */
 function releaseNextForKey(state: QueueState, key: string): void {
-  const behind = state.behind.get(key);
-  if (behind === undefined) return;
-  const handle = nextBehind(state, behind);
-  if (handle === undefined) state.behind.delete(key);
+  const keyQueue = state.waitingByKey.get(key);
+  if (keyQueue === undefined) return;
+  const handle = nextBehind(state, keyQueue);
+  if (handle === undefined) state.waitingByKey.delete(key);
   else makeReady(state, handle);
 }
 
-function nextBehind({ messages }: QueueState, behind: Fifo<number>): number | undefined {
+function nextBehind({ messages }: QueueState, keyQueue: Fifo<number>): number | undefined {
   for (;;) {
-    const handle = dequeue(behind);
-    if (handle === undefined || messages.at[handle]!.where !== "done") return handle;
+    const handle = dequeue(keyQueue);
+    if (handle === undefined || messages.items[handle]!.where !== "done") return handle;
     slabRemove(messages, handle);
   }
 }
 
 /** Returns a message to the queue. With `orderByKey`, it remains the first for its key. */
 export function requeueMessage(state: QueueState, handle: number, to: RequeuePosition, ctx: Context): void {
-  const message = state.messages.at[handle]!;
+  const message = state.messages.items[handle]!;
   // Requeuing does not count as a redelivery if the message has outlived its TTL, because it is then dropped
   // immediately.
   state.triggered.redelivery ||= ctx.monotonicTime() - message.storedUs <= state.options.ttl;
   startWaiting(state, handle, ctx);
-  if (to === "head") message.position = --state.first;
-  else if (to === "tail") message.position = ++state.last;
+  if (to === "head") message.position = --state.headPosition;
+  else if (to === "tail") message.position = ++state.tailPosition;
   // With zero network latency, a message that is rejected immediately would be redelivered forever without time
   // advancing.
   const minDelayUs = message.sentUs === ctx.monotonicTime() ? MIN_REDELIVERY_DELAY_US : 0;
@@ -259,7 +259,7 @@ export function restore(
     state.triggered.order = state.triggered["requeue.rejected"] = state.triggered["requeue.expired"] = true;
   // Fill `enqueuedUsById` in order of age, which can differ from the queue order after a redelivery.
   for (const { id, storedUs } of messages.toSorted((one, other) => one.id - other.id))
-    state.held.set(id, storedUs);
+    state.enqueuedUsById.set(id, storedUs);
   for (const message of messages)
     store(state, message, ctx, {
       ...message,

@@ -46,8 +46,8 @@ export const QUEUE_PRESETS: Readonly<Record<string, QueuePreset>> = {
 const presetOptions = z.strictObject(queuePresetFields);
 
 /** Resolves a preset name such as `rabbitmq` or `rabbitmq@3.10` to its settings. */
-export const queuePresetSchema = z.string().transform((wanted, context) => {
-  const preset = findPreset(QUEUE_PRESETS, wanted);
+export const queuePresetSchema = z.string().transform((presetName, context) => {
+  const preset = findPreset(QUEUE_PRESETS, presetName);
   if ("options" in preset) return presetOptions.parse(preset.options);
   const { problem, found, accepted } = preset;
   context.addIssue({ code: "custom", message: problem, params: { found, accepted, names: accepted } });

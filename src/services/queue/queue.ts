@@ -58,7 +58,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
     state.counts.lost = accounting?.lost ?? 0;
     state.counts.unconfirmed = accounting?.unconfirmed ?? 0;
     state.counts.interrupted = accounting?.interrupted ?? 0;
-    for (const letter of deadLettersOnDisk(durable)) state.dead.push(letter);
+    for (const letter of deadLettersOnDisk(durable)) state.deadLetterQueue.push(letter);
     restore(state, durable, new Set(accounting?.undelivered), new Set(accounting?.removed), ctx);
     deliver(state, ctx);
     return state;
@@ -97,8 +97,8 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
   timing: { ignoresWallClock: true },
   admin: {
     commands: ["redrive"],
-    onCommand(state, _request, _about, ctx) {
-      if (state.dead.length === 0) return "the dead-letter queue is empty";
+    onCommand(state, _command, _target, ctx) {
+      if (state.deadLetterQueue.length === 0) return "the dead-letter queue is empty";
       redrive(state, ctx);
       deliver(state, ctx);
       return undefined;
@@ -151,7 +151,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
     atMostOnceDeliveries: (state) => atMostOnceDeliveries(state).map(({ node, id }) => ({ node, id })),
     undelivered(state, _nowUs, missing) {
       const dueUs = [
-        ...state.messages.at.flatMap((one) =>
+        ...state.messages.items.flatMap((one) =>
           one === undefined || one.where === "done" ? [] : one.storedUs + state.options.deliveryDelay,
         ),
         ...atMostOnceDeliveries(state).flatMap(({ id, sentUs }) => (missing?.has(id) ? [] : sentUs)),
@@ -174,7 +174,7 @@ export const queue: Program<QueueState, ClientRequest | ClientReply, QueueConfig
     },
     // A suspended consumer receives no messages, so its overdue deliveries hold no usable capacity.
     outstanding: ({ deliveries, consumers }) =>
-      deliveries.at.flatMap((one) =>
+      deliveries.items.flatMap((one) =>
         one === undefined || (one.isOverdue && consumers[one.consumer]!.isSuspended) ? [] : one.sentUs,
       ),
     isAdaptive: () => true,
@@ -217,7 +217,7 @@ export const entry = createProgramEntry({
 const FLUSH_TOKEN = 2;
 
 function flush(state: QueueState, ctx: Context): void {
-  state.isFlushing = false;
+  state.isFlushScheduled = false;
   ctx.disk.sync(FLUSH_TOKEN);
 }
 
@@ -230,30 +230,30 @@ function dispatch(state: QueueState, ctx: Context): void {
   }
 }
 
-function pendingOperations({ messages, dead, blocked }: QueueState): readonly Operation[] {
+function pendingOperations({ messages, deadLetterQueue, blocked }: QueueState): readonly Operation[] {
   return [
-    ...messages.at.filter((message) => message !== undefined && message.where !== "done"),
-    ...dead,
+    ...messages.items.filter((message) => message !== undefined && message.where !== "done"),
+    ...deadLetterQueue,
     ...blocked.items.slice(blocked.head).map(({ request }) => request),
   ] as Operation[];
 }
 
 function describe(state: QueueState, names: NodeNames): NodeDescription {
-  const { waiting, consumers, deliveries, messages, dead, counts, blocked } = state;
-  const out = deliveries.at.length - deliveries.free.length;
+  const { waiting, consumers, deliveries, messages, deadLetterQueue, counts, blocked } = state;
+  const inFlight = deliveries.items.length - deliveries.free.length;
   const next = state.ready
-    .map((handle) => messages.at[handle]!)
+    .map((handle) => messages.items[handle]!)
     .filter(({ where }) => where === "ready")
     .sort((one, other) => one.position - other.position);
-  const more = [
-    ["dead-lettered", dead.length],
+  const extraRows = [
+    ["dead-lettered", deadLetterQueue.length],
     ["dropped", counts.dropped],
     ["rejected", counts.refused],
     ["deduplicated", counts.deduplicated],
     ["blocked producers", fifoLength(blocked)],
   ] as const;
   return {
-    brief: waiting > 0 ? `${waiting} queued, ${out} in flight` : `${out} in flight`,
+    brief: waiting > 0 ? `${waiting} queued, ${inFlight} in flight` : `${inFlight} in flight`,
     rows: [
       ["waiting", String(waiting)],
       [
@@ -263,16 +263,16 @@ function describe(state: QueueState, names: NodeNames): NodeDescription {
           .map(({ key, value }) => `${key} ${toCanonicalJson(value)}`)
           .join(", ") || "–",
       ],
-      ["unacknowledged", String(out)],
+      ["unacknowledged", String(inFlight)],
       ["acknowledged", String(counts.acknowledged)],
       ["redelivered", String(counts.redelivered)],
-      ...more.filter(([, count]) => count > 0).map(([label, count]) => [label, String(count)] as const),
+      ...extraRows.filter(([, count]) => count > 0).map(([label, count]) => [label, String(count)] as const),
       ...consumers
         .filter(({ isSuspended }) => isSuspended)
         .slice(0, 8)
         .map(
-          ({ node, isDoubted }) =>
-            [names(node), isDoubted ? "suspected unavailable" : "next to try after a backoff"] as const,
+          ({ node, isSuspected }) =>
+            [names(node), isSuspected ? "suspected unavailable" : "next to try after a backoff"] as const,
         ),
     ],
   };

@@ -24,18 +24,18 @@ export interface QueueState extends SyncedSteps<Sender> {
   /** A heap of deliverable messages. Finished messages are removed lazily. */
   readonly ready: number[];
   /** With `orderByKey`: the messages waiting behind the first unfinished message of each key. */
-  readonly behind: Map<string, Fifo<number>>;
+  readonly waitingByKey: Map<string, Fifo<number>>;
   /** The number of messages that are neither in flight nor finished. */
   waiting: number;
   /** A min-heap of waiting messages by id. Stale entries are removed when they reach the top. */
-  readonly byAge: { readonly id: number; readonly place: number }[];
+  readonly waitingByAge: { readonly id: number; readonly handle: number }[];
   /** The enqueue time of each message, including those in flight, by id. Oldest first. */
-  readonly held: Map<number, number>;
+  readonly enqueuedUsById: Map<number, number>;
   /**
    * With `delivery: at-most-once`: the send time of each delivery, by id, oldest first. An entry is removed when the
    * delivery ends or its visibility timeout expires.
    */
-  readonly awaited: Map<number, number>;
+  readonly awaitingResponse: Map<number, number>;
   /** The number of waiting messages whose first delivery is not due yet. */
   delayed: number;
   readonly deliveries: Slab<Delivery>;
@@ -45,14 +45,14 @@ export interface QueueState extends SyncedSteps<Sender> {
    * The message handle of each delivery that expired without a response, by delivery id. A late response may still
    * acknowledge the message.
    */
-  readonly unanswered: Map<number, number>;
+  readonly expiredDeliveries: Map<number, number>;
   /**
    * For each delivery that the network duplicated, by id, the copy number of the request that has failed so far. See
    * `isFinalResponse`.
    */
   readonly failedCopies: Map<number, number>;
   readonly consumers: readonly Consumer[];
-  readonly free: FreeSlots;
+  readonly freeSlots: FreeSlots;
   /** Producers blocked until the queue has capacity. */
   readonly blocked: Fifo<Sender>;
   /**
@@ -62,17 +62,17 @@ export interface QueueState extends SyncedSteps<Sender> {
   readonly blockedCopies: Map<number | undefined, { count: number; isStored: boolean }>;
   /** Undefined without `deduplicationWindow`. */
   readonly window: DeduplicationWindow | undefined;
-  readonly dead: StoredMessage[];
+  readonly deadLetterQueue: StoredMessage[];
   /** Whether a sync of recent acknowledgments is scheduled. */
-  isFlushing: boolean;
+  isFlushScheduled: boolean;
   /**
    * The lowest and highest `Message.position` assigned so far. Requeuing at the head decrements `headPosition`, and
    * adding at the tail increments `tailPosition`.
    */
-  first: number;
-  last: number;
+  headPosition: number;
+  tailPosition: number;
   /** The last id assigned to a message or a delivery. Ids increase monotonically, even across restarts. */
-  sent: number;
+  lastId: number;
   readonly counts: QueueCounts;
   /** The saturation of the `prefetch` limit. */
   readonly saturation: Saturation;
@@ -159,7 +159,7 @@ export interface Delivery {
    * Whether the message is no longer tied to this delivery, for example because it was requeued or removed. The
    * consumer may still be processing it.
    */
-  hasEnded: boolean;
+  isDetached: boolean;
   /** Whether the first visibility timeout has expired. */
   isOverdue: boolean;
   readonly sentUs: number;
@@ -193,13 +193,13 @@ export interface Consumer {
    * still stopped when the queue starts. A heartbeat response clears it. If the consumer is a store with roles, that
    * response must come from `node` and show that it accepts writes.
    */
-  isDoubted: boolean;
+  isSuspected: boolean;
   /**
    * Whether the consumer has been suspected for a full `HEARTBEAT_INTERVAL_US`, or was `initiallyDown` and still
    * stopped when the queue started. If the consumer is a store, the queue then switches to any node that accepts
    * writes, even a leader with an older term. Implies `isSuspected` and is cleared with it.
    */
-  isSilent: boolean;
+  isUnresponsive: boolean;
   /**
    * The handles of the deliveries that have had no response for `HEARTBEAT_INTERVAL_US`. While there are any, the queue
    * sends heartbeats, and `isProbing` says whether that timer is set.
@@ -209,7 +209,7 @@ export interface Consumer {
   /** The number of free prefetch slots skipped while the consumer was suspended. */
   withheld: number;
   /** The number of consecutive redirects that have changed `node`. Any other response to a delivery resets it. */
-  misses: number;
+  consecutiveRedirects: number;
   /** For a store with roles: the leader with the highest term that has responded to a heartbeat. */
   leader: { readonly node: NodeId; readonly term: number } | undefined;
   /**
@@ -233,27 +233,27 @@ export function createQueueState(config: QueueConfig, ctx: Context, durable?: Du
     syncing: [],
     messages: createSlab(),
     ready: [],
-    behind: new Map(),
+    waitingByKey: new Map(),
     waiting: 0,
-    byAge: [],
-    held: new Map(),
-    awaited: new Map(),
+    waitingByAge: [],
+    enqueuedUsById: new Map(),
+    awaitingResponse: new Map(),
     delayed: 0,
     deliveries: createSlab(),
     overdue: 0,
-    unanswered: new Map(),
+    expiredDeliveries: new Map(),
     failedCopies: new Map(),
     consumers,
-    free: createFreeSlots(),
+    freeSlots: createFreeSlots(),
     blocked: createFifo(),
     blockedCopies: new Map(),
     window:
       options.deduplicationWindow === 0 ? undefined : createWindow(options.deduplicationWindow, durable),
-    dead: [],
-    isFlushing: false,
-    first: 0,
-    last: 0,
-    sent: initialCallId(ctx.monotonicTime()),
+    deadLetterQueue: [],
+    isFlushScheduled: false,
+    headPosition: 0,
+    tailPosition: 0,
+    lastId: initialCallId(ctx.monotonicTime()),
     saturation: { requests: 0, heldBack: 0 },
     triggered: {},
     counts: {
@@ -279,12 +279,12 @@ function createConsumer(node: NodeId): Consumer {
     node,
     startedUs: undefined,
     isSuspended: false,
-    isDoubted: false,
-    isSilent: false,
+    isSuspected: false,
+    isUnresponsive: false,
     slowDeliveries: new Set(),
     isProbing: false,
     withheld: 0,
-    misses: 0,
+    consecutiveRedirects: 0,
     leader: undefined,
     isLeaderReplaced: false,
     hasRedirected: false,

@@ -25,8 +25,8 @@ export interface AdaptiveLimit {
    * `averageLatencyUs` is the exponential moving average of latency, in microseconds. `sampleCount` stops increasing
    * after the warm-up.
    */
-  usualUs: number;
-  seen: number;
+  averageLatencyUs: number;
+  sampleCount: number;
   /** Which of `minLimit`, `maxLimit` and `latencyThreshold` have affected `size`. */
   readonly triggered: Partial<Record<"least" | "most" | "timeout", true>>;
 }
@@ -65,7 +65,7 @@ const WARM_UP_SAMPLES = 10;
 const AVERAGE_WINDOW = 600;
 
 export function createAdaptiveLimit({ initialLimit }: AdaptiveLimitPolicy): AdaptiveLimit {
-  return { size: initialLimit, usualUs: 0, seen: 0, triggered: {} };
+  return { size: initialLimit, averageLatencyUs: 0, sampleCount: 0, triggered: {} };
 }
 
 /** Updates the limit when a request completes, given its latency and the number of requests in flight. */
@@ -98,18 +98,18 @@ function aimdLimit(
 }
 
 function gradientLimit(limit: AdaptiveLimit, latencyUs: number, inFlight: number): number {
-  const usualUs = updateAverageLatency(limit, latencyUs);
+  const averageUs = updateAverageLatency(limit, latencyUs);
   // Speed up the average's decay, which would otherwise be slow after an overload.
-  if (usualUs > 2 * latencyUs) limit.usualUs *= 0.95;
+  if (averageUs > 2 * latencyUs) limit.averageLatencyUs *= 0.95;
   if (inFlight < limit.size / 2) return limit.size;
-  const gradient = Math.max(0.5, Math.min(1, (1.5 * usualUs) / latencyUs));
-  const QUEUE = 4;
-  return limit.size * 0.8 + (limit.size * gradient + QUEUE) * 0.2;
+  const gradient = Math.max(0.5, Math.min(1, (1.5 * averageUs) / latencyUs));
+  const QUEUE_HEADROOM = 4;
+  return limit.size * 0.8 + (limit.size * gradient + QUEUE_HEADROOM) * 0.2;
 }
 
 function updateAverageLatency(limit: AdaptiveLimit, latencyUs: number): number {
-  if (limit.seen <= WARM_UP_SAMPLES) limit.seen++;
-  const alpha = limit.seen <= WARM_UP_SAMPLES ? 1 / limit.seen : 2 / (AVERAGE_WINDOW + 1);
-  limit.usualUs += (latencyUs - limit.usualUs) * alpha;
-  return limit.usualUs;
+  if (limit.sampleCount <= WARM_UP_SAMPLES) limit.sampleCount++;
+  const alpha = limit.sampleCount <= WARM_UP_SAMPLES ? 1 / limit.sampleCount : 2 / (AVERAGE_WINDOW + 1);
+  limit.averageLatencyUs += (latencyUs - limit.averageLatencyUs) * alpha;
+  return limit.averageLatencyUs;
 }

@@ -15,22 +15,29 @@ export interface Codel {
    * The time at which the delay will have exceeded the target for an interval, or Infinity while it is below the target
    * (`first_above_time_`).
    */
-  tooLongUs: number;
+  firstAboveUs: number;
   isShedding: boolean;
   /** The unrounded time of the next drop, in microseconds (`drop_next_`). */
-  nextUs: number;
+  nextDropUs: number;
   /** The drop count in the current dropping state, and its initial value (`count_`, `lastcount_`). */
   count: number;
-  firstCount: number;
+  initialCount: number;
   /**
    * Whether a request was just shed. If so, the next dequeue either leaves the dropping state or schedules the next
    * drop.
    */
-  isUndecided: boolean;
+  hasJustShed: boolean;
 }
 
 export function createCodel(): Codel {
-  return { tooLongUs: Infinity, isShedding: false, nextUs: 0, count: 0, firstCount: 0, isUndecided: false };
+  return {
+    firstAboveUs: Infinity,
+    isShedding: false,
+    nextDropUs: 0,
+    count: 0,
+    initialCount: 0,
+    hasJustShed: false,
+  };
 }
 
 /**
@@ -41,29 +48,29 @@ export function shouldShed(
   codel: Codel,
   policy: CodelPolicy,
   waitedUs: number,
-  behind: number,
+  queueLength: number,
   nowUs: number,
 ): boolean {
-  if (!isTooLong(codel, policy, waitedUs, behind, nowUs)) {
+  if (!isTooLong(codel, policy, waitedUs, queueLength, nowUs)) {
     codel.isShedding = false;
-    codel.isUndecided = false;
+    codel.hasJustShed = false;
     return false;
   }
   if (!codel.isShedding) {
     startShedding(codel, policy, nowUs);
     return true;
   }
-  if (codel.isUndecided) codel.nextUs += dropIntervalUs(codel, policy);
-  codel.isUndecided = nowUs >= codel.nextUs;
-  if (codel.isUndecided) codel.count++;
-  return codel.isUndecided;
+  if (codel.hasJustShed) codel.nextDropUs += dropIntervalUs(codel, policy);
+  codel.hasJustShed = nowUs >= codel.nextDropUs;
+  if (codel.hasJustShed) codel.count++;
+  return codel.hasJustShed;
 }
 
 /** Resets CoDel when a slot is free and the queue is empty. */
 export function onEmptyQueue(codel: Codel): void {
-  codel.tooLongUs = Infinity;
+  codel.firstAboveUs = Infinity;
   codel.isShedding = false;
-  codel.isUndecided = false;
+  codel.hasJustShed = false;
 }
 
 /** Whether the delay has been continuously above the target for an interval (§5.6, `dodequeue`). */
@@ -71,23 +78,23 @@ function isTooLong(
   codel: Codel,
   { targetUs, intervalUs }: CodelPolicy,
   waitedUs: number,
-  behind: number,
+  queueLength: number,
   nowUs: number,
 ): boolean {
-  if (waitedUs < targetUs || behind <= 1) codel.tooLongUs = Infinity;
-  else if (codel.tooLongUs === Infinity) codel.tooLongUs = nowUs + intervalUs;
-  else return nowUs >= codel.tooLongUs;
+  if (waitedUs < targetUs || queueLength <= 1) codel.firstAboveUs = Infinity;
+  else if (codel.firstAboveUs === Infinity) codel.firstAboveUs = nowUs + intervalUs;
+  else return nowUs >= codel.firstAboveUs;
   return false;
 }
 
 /** Enters the dropping state. If it was left recently, resumes at nearly the previous drop rate (§5.5, `dequeue`). */
 function startShedding(codel: Codel, policy: CodelPolicy, nowUs: number): void {
-  const shed = codel.count - codel.firstCount;
-  const isRecent = nowUs - codel.nextUs < 16 * policy.intervalUs;
+  const shed = codel.count - codel.initialCount;
+  const isRecent = nowUs - codel.nextDropUs < 16 * policy.intervalUs;
   codel.isShedding = true;
   codel.count = shed > 1 && isRecent ? shed : 1;
-  codel.firstCount = codel.count;
-  codel.nextUs = nowUs + dropIntervalUs(codel, policy);
+  codel.initialCount = codel.count;
+  codel.nextDropUs = nowUs + dropIntervalUs(codel, policy);
 }
 
 /**

@@ -8,7 +8,7 @@ import type { ServiceState } from "./state.ts";
  */
 export interface LastRequest {
   readonly id: number;
-  answer: ServiceResponse | undefined;
+  response: ServiceResponse | undefined;
 }
 
 /**
@@ -16,7 +16,7 @@ export interface LastRequest {
  * this node, from before a restart. For a duplicate, resends the stored response if there is one.
  */
 export function handleDuplicate(
-  { taken, occupancy }: ServiceState,
+  { lastRequestBySession, occupancy }: ServiceState,
   client: NodeId,
   request: ClientRequest,
   ctx: Context,
@@ -24,27 +24,27 @@ export function handleDuplicate(
   const { session, id, process } = request;
   if (process === undefined) return false;
   if (process !== occupancy.startUs) return true;
-  const last = taken.get(session);
+  const last = lastRequestBySession.get(session);
   if (last === undefined || id > last.id) {
-    taken.set(session, { id, answer: undefined });
+    lastRequestBySession.set(session, { id, response: undefined });
     return false;
   }
-  if (id === last.id && last.answer !== undefined) respond(client, request, last.answer, ctx);
+  if (id === last.id && last.response !== undefined) respond(client, request, last.response, ctx);
   return true;
 }
 
 /** Sends a response, and stores it if the request may be retransmitted. */
 export function reply(
-  { taken }: ServiceState,
+  { lastRequestBySession }: ServiceState,
   client: NodeId,
   request: ClientRequest,
   result: ServiceResponse,
   ctx: Context,
-  spent?: readonly number[],
+  latency?: readonly number[],
 ): void {
   if (request.process !== undefined) {
-    const last = taken.get(request.session);
-    if (last?.id === request.id) last.answer = result;
+    const last = lastRequestBySession.get(request.session);
+    if (last?.id === request.id) last.response = result;
   }
-  respond(client, request, result, ctx, spent);
+  respond(client, request, result, ctx, latency);
 }

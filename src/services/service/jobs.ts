@@ -14,14 +14,14 @@ export interface Job {
   /** The current step of `calls`, or -1 until the request's own service time has ended. */
   step: number;
   /** The number of calls in flight in the current step. */
-  unanswered: number;
+  callsInFlight: number;
   /**
    * Whether the request has left the service. Its handle stays allocated until the queue and its calls no longer refer
    * to it.
    */
   hasLeft: boolean;
   /** The latency breakdown. Undefined until service starts. */
-  time: LatencyBreakdown | undefined;
+  latency: LatencyBreakdown | undefined;
   /** The longest wait that `queueTimeout` allows, in microseconds, or Infinity. */
   queueTimeoutUs: number;
   /** The longest wait that load shedding allows, in microseconds, or Infinity. */

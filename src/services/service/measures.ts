@@ -41,7 +41,7 @@ export const serviceMeasures = {
   checked: counter("health checks completed", ({ checks }) => checks.served),
   sent: counter("requests sent", ({ downstream }) =>
     downstream.reduce(
-      (sum, { caller }) => sum + (caller.layers?.counts.attempts ?? caller.begun + caller.resent),
+      (sum, { caller }) => sum + (caller.layers?.counts.attempts ?? caller.started + caller.resent),
       0,
     ),
   ),
@@ -59,15 +59,15 @@ export const serviceMeasures = {
   "in flight": {
     ...gauge(
       "requests in the service: queued, running, or waiting for a call",
-      ({ occupancy }) => occupancy.present,
+      ({ occupancy }) => occupancy.inSystem,
     ),
     role: "in-flight",
     whilePaused: "requests",
   },
   "waiting for cpu": {
-    ...gauge("running requests beyond the number of cores", ({ progress, options, checks }) => {
-      const running = (progress?.shares ?? []).reduce((sum, { count }) => sum + count, 0);
-      return Math.max(0, running - Math.max(options.cores ?? Infinity, checks.inUse.present));
+    ...gauge("running requests beyond the number of cores", ({ processorSharing, options, checks }) => {
+      const running = (processorSharing?.weightClasses ?? []).reduce((sum, { count }) => sum + count, 0);
+      return Math.max(0, running - Math.max(options.cores ?? Infinity, checks.inUse.inSystem));
     }),
     role: "backlog",
   },
@@ -88,8 +88,8 @@ export const serviceMeasures = {
     ),
     role: "burst",
   },
-  active: gauge("slots in use", ({ inUse }) => inUse.present),
-  slots: gauge("slots", ({ capacity }) => capacity.present),
+  active: gauge("slots in use", ({ inUse }) => inUse.inSystem),
+  slots: gauge("slots", ({ capacity }) => capacity.inSystem),
   limit: gauge("limit on requests in flight, or 0 if unbounded", (state) => inFlightLimit(state) ?? 0),
   "time inside": {
     ...counter("total time that requests have spent in the service, µs", ({ occupancy }, nowUs) =>

@@ -158,7 +158,7 @@ export const serviceOptions = z.strictObject({
     .strictObject({
       duration: positiveDuration.describe("Time from process start until full speed."),
       initialSpeed: probabilitySchema
-        .refine((share) => share > 0, "`initialSpeed` must be greater than 0")
+        .refine((fraction) => fraction > 0, "`initialSpeed` must be greater than 0")
         .prefault("10%")
         .describe("Initial speed, as a fraction of full speed. It increases linearly."),
     })

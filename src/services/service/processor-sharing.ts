@@ -11,7 +11,7 @@ import type { ServiceOptions } from "./options.ts";
  */
 export interface ProcessorSharing {
   /** Weight classes, heaviest first. */
-  readonly shares: readonly WeightClass[];
+  readonly weightClasses: readonly WeightClass[];
   sinceUs: number;
   /** The end of the current pause or cold start. No work is done before this time. */
   stalledUntilUs: number;
@@ -20,7 +20,7 @@ export interface ProcessorSharing {
   /** The number of requests added so far. */
   added: number;
   /** The sequence number and weight class of each request in service, by handle. Undefined for other handles. */
-  readonly active: ({ readonly number: number; readonly share: number } | undefined)[];
+  readonly active: ({ readonly sequence: number; readonly classIndex: number } | undefined)[];
 }
 
 /** The requests that have the same weight. */
@@ -30,17 +30,17 @@ interface WeightClass {
    * The work that a request of this class would have received up to `sinceUs` if it had been in service all along
    * (virtual time), in microseconds of a dedicated CPU.
    */
-  given: number;
+  virtualTimeUs: number;
   /** The number of requests in service. */
   count: number;
   /** The requests in service, as a min-heap by `doneAt`. Canceled requests are removed when they reach the top. */
-  readonly inWork: RunningJob[];
+  readonly inService: RunningJob[];
 }
 
 interface RunningJob {
-  readonly place: number;
+  readonly handle: number;
   /** The sequence number, in order of addition. */
-  readonly number: number;
+  readonly sequence: number;
   /** The value of `virtualTimeUs` at which the request completes. */
   readonly doneAt: number;
 }
@@ -58,7 +58,9 @@ export function needsProcessorSharing({
 export function createProcessorSharing({ tenantWeights }: ServiceOptions, ctx: Context): ProcessorSharing {
   const all = new Set([1, ...Object.values(tenantWeights)]);
   return {
-    shares: [...all].sort((a, b) => b - a).map((weight) => ({ weight, given: 0, count: 0, inWork: [] })),
+    weightClasses: [...all]
+      .sort((a, b) => b - a)
+      .map((weight) => ({ weight, virtualTimeUs: 0, count: 0, inService: [] })),
     sinceUs: ctx.workTime(),
     stalledUntilUs: 0,
     warmUp: undefined,
@@ -71,18 +73,18 @@ export function createProcessorSharing({ tenantWeights }: ServiceOptions, ctx: C
 export function addWork(
   sharing: ProcessorSharing,
   options: ServiceOptions,
-  place: number,
+  handle: number,
   weight: number,
   workUs: number,
   ctx: Context,
 ): void {
   const nowUs = advance(sharing, options, ctx);
-  const index = sharing.shares.findIndex((weightClass) => weightClass.weight === weight);
-  const share = sharing.shares[index]!;
-  const number = ++sharing.added;
-  sharing.active[place] = { number, share: index };
+  const index = sharing.weightClasses.findIndex((weightClass) => weightClass.weight === weight);
+  const share = sharing.weightClasses[index]!;
+  const sequence = ++sharing.added;
+  sharing.active[handle] = { sequence, classIndex: index };
   share.count++;
-  pushOnHeap(share.inWork, { place, number, doneAt: share.given + workUs }, isSooner);
+  pushOnHeap(share.inService, { handle, sequence, doneAt: share.virtualTimeUs + workUs }, isSooner);
   armTimer(sharing, options, nowUs, ctx);
 }
 
@@ -117,11 +119,11 @@ export function takeCompleted(
   ctx: Context,
 ): number | undefined {
   const nowUs = advance(sharing, options, ctx);
-  for (const { inWork, given } of sharing.shares) {
-    const [first] = inWork;
-    if (first === undefined || first.doneAt > given + TOLERANCE_US) continue;
-    remove(sharing, first.place);
-    return first.place;
+  for (const { inService, virtualTimeUs } of sharing.weightClasses) {
+    const [first] = inService;
+    if (first === undefined || first.doneAt > virtualTimeUs + TOLERANCE_US) continue;
+    remove(sharing, first.handle);
+    return first.handle;
   }
   armTimer(sharing, options, nowUs, ctx);
   return undefined;
@@ -130,15 +132,15 @@ export function takeCompleted(
 /** The tolerance for accumulated floating-point error, in microseconds. */
 const TOLERANCE_US = 1e-3;
 
-function remove({ shares, active }: ProcessorSharing, handle: number): void {
-  const weightClass = shares[active[handle]!.share]!;
-  const { inWork } = weightClass;
+function remove({ weightClasses, active }: ProcessorSharing, handle: number): void {
+  const weightClass = weightClasses[active[handle]!.classIndex]!;
+  const { inService } = weightClass;
   active[handle] = undefined;
   weightClass.count--;
-  while (inWork.length > 0 && active[inWork[0]!.place]?.number !== inWork[0]!.number)
-    popFromHeap(inWork, isSooner);
+  while (inService.length > 0 && active[inService[0]!.handle]?.sequence !== inService[0]!.sequence)
+    popFromHeap(inService, isSooner);
   // Reset the counter to preserve precision in long runs.
-  if (weightClass.count === 0) weightClass.given = 0;
+  if (weightClass.count === 0) weightClass.virtualTimeUs = 0;
 }
 
 function advance(sharing: ProcessorSharing, options: ServiceOptions, ctx: Context): number {
@@ -148,15 +150,15 @@ function advance(sharing: ProcessorSharing, options: ServiceOptions, ctx: Contex
   if (nowUs <= fromUs) return nowUs;
   const warmUs = sharing.warmUp === undefined ? nowUs - fromUs : countBetween(sharing.warmUp, fromUs, nowUs);
   forEachSpeed(sharing, options, (weightClass, speed) => {
-    weightClass.given += warmUs * speed;
+    weightClass.virtualTimeUs += warmUs * speed;
   });
   return nowUs;
 }
 
 function armTimer(sharing: ProcessorSharing, options: ServiceOptions, nowUs: number, ctx: Context): void {
   let remainingUs = Infinity;
-  forEachSpeed(sharing, options, ({ inWork, given }, speed) => {
-    remainingUs = Math.min(remainingUs, (inWork[0]!.doneAt - given) / speed);
+  forEachSpeed(sharing, options, ({ inService, virtualTimeUs }, speed) => {
+    remainingUs = Math.min(remainingUs, (inService[0]!.doneAt - virtualTimeUs) / speed);
   });
   if (remainingUs === Infinity) {
     ctx.cancelTimer("progress");
@@ -175,24 +177,24 @@ function armTimer(sharing: ProcessorSharing, options: ServiceOptions, nowUs: num
  * lower weights.
  */
 function forEachSpeed(
-  { shares }: ProcessorSharing,
+  { weightClasses }: ProcessorSharing,
   { cores = Infinity, contention }: ServiceOptions,
   visit: (share: WeightClass, speed: number) => void,
 ): void {
   let count = 0;
   let weights = 0;
-  for (const weightClass of shares) {
+  for (const weightClass of weightClasses) {
     count += weightClass.count;
     weights += weightClass.weight * weightClass.count;
   }
   const slowdown =
     contention === undefined ? 1 : 1 + power(count / contention.halfSpeedAt, contention.exponent);
-  let left = cores;
-  for (const share of shares) {
+  let freeCores = cores;
+  for (const share of weightClasses) {
     const { weight } = share;
     if (share.count === 0) continue;
-    const speed = Math.min(1, (left * weight) / weights);
-    left -= speed * share.count;
+    const speed = Math.min(1, (freeCores * weight) / weights);
+    freeCores -= speed * share.count;
     weights -= weight * share.count;
     visit(share, speed / slowdown);
   }
@@ -205,5 +207,5 @@ function power(base: number, exponent: number): number {
 }
 
 function isSooner(one: RunningJob, other: RunningJob): boolean {
-  return one.doneAt === other.doneAt ? one.number < other.number : one.doneAt < other.doneAt;
+  return one.doneAt === other.doneAt ? one.sequence < other.sequence : one.doneAt < other.doneAt;
 }

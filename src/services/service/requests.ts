@@ -71,16 +71,16 @@ export function onRequest(state: ServiceState, client: NodeId, request: ClientRe
     request,
     arrivedUs: nowUs,
     step: -1,
-    unanswered: 0,
+    callsInFlight: 0,
     hasLeft: false,
-    time: undefined,
+    latency: undefined,
     queueTimeoutUs: Infinity,
     maxWaitUs: Infinity,
     workEndUs: 0,
     results: undefined,
     lane: 0,
   };
-  const hasSlot = state.inUse.present < options.concurrency;
+  const hasSlot = state.inUse.inSystem < options.concurrency;
   if (!hasSlot || waitOf(job, nowUs) > 0) limitWait(state, job, nowUs, ctx);
   const reason = hasSlot ? dropReasonAtSlot(state, job, nowUs) : overdueReason(job, nowUs);
   if (reason !== undefined) {
@@ -88,15 +88,15 @@ export function onRequest(state: ServiceState, client: NodeId, request: ClientRe
     return;
   }
   const handle = slabInsert(state.jobs, job);
-  if (options.cancellable) state.places.set(attemptKey(request), handle);
-  const inside = inFlightCount(state);
-  if (inside > 0) state.hadOverlap = true;
-  if (inside >= options.concurrency) state.hadExcess = true;
+  if (options.cancellable) state.handleByAttempt.set(attemptKey(request), handle);
+  const inSystem = inFlightCount(state);
+  if (inSystem > 0) state.hadOverlap = true;
+  if (inSystem >= options.concurrency) state.hadExcess = true;
   if (isProbe(request)) {
-    state.checks.inside++;
+    state.checks.inSystem++;
   } else {
     changeOccupancy(occupancy, 1, nowUs);
-    state.arrivalsInsideUs = (state.arrivalsInsideUs + nowUs) | 0;
+    state.arrivalTimeSumUs = (state.arrivalTimeSumUs + nowUs) | 0;
   }
   if (hasSlot) {
     startService(state, handle, job, nowUs, ctx);
@@ -122,7 +122,7 @@ function limitWait(state: ServiceState, job: Job, nowUs: number, ctx: Context): 
 function hasStandingQueue(state: ServiceState, { intervalUs }: Shedding, nowUs: number): boolean {
   const { queue, cpuBacklog } = state;
   return (
-    (queue.length > 0 && nowUs - queue.emptyUs > intervalUs) ||
+    (queue.length > 0 && nowUs - queue.nonEmptySinceUs > intervalUs) ||
     (hasCpuBacklog(state, nowUs) && nowUs - cpuBacklog.sinceUs > intervalUs)
   );
 }
@@ -149,8 +149,10 @@ function dropReasonAtSlot(state: ServiceState, job: Job, nowUs: number): DropRea
   const { codel, options, queue } = state;
   const reason = overdueReason(job, nowUs);
   if (reason !== undefined || codel === undefined) return reason;
-  const behind = hasCpuBacklog(state, nowUs) ? Infinity : queue.length;
-  return shouldShed(codel, options.loadShedding!, waitOf(job, nowUs), behind, nowUs) ? "shed" : undefined;
+  const queueLength = hasCpuBacklog(state, nowUs) ? Infinity : queue.length;
+  return shouldShed(codel, options.loadShedding!, waitOf(job, nowUs), queueLength, nowUs)
+    ? "shed"
+    : undefined;
 }
 
 function drop(state: ServiceState, { client, request }: Job, reason: DropReason, ctx: Context): void {
@@ -160,7 +162,7 @@ function drop(state: ServiceState, { client, request }: Job, reason: DropReason,
 
 function isFull(state: ServiceState): boolean {
   const { concurrency, queueSize = Infinity } = state.options;
-  const isQueueFull = state.inUse.present >= concurrency && state.queue.length >= queueSize;
+  const isQueueFull = state.inUse.inSystem >= concurrency && state.queue.length >= queueSize;
   return isQueueFull || inFlightCount(state) >= (inFlightLimit(state) ?? Infinity);
 }
 
@@ -171,7 +173,7 @@ function hasQueueTimeout({ queueTimeout, loadShedding }: ServiceOptions): boolea
 
 /** Drops a request whose queue timeout has expired. */
 export function onQueueTimeout(state: ServiceState, handle: number, ctx: Context): void {
-  const job = state.jobs.at[handle]!;
+  const job = state.jobs.items[handle]!;
   leaveQueue(state.queue, state.jobs, handle);
   depart(state, job, ctx.monotonicTime());
   drop(state, job, timeoutReason(job), ctx);
@@ -182,14 +184,14 @@ export function onQueueTimeout(state: ServiceState, handle: number, ctx: Context
  * completion instead.
  */
 export function onCancel(state: ServiceState, message: Cancel, ctx: Context): void {
-  const handle = state.places.get(attemptKey(message));
+  const handle = state.handleByAttempt.get(attemptKey(message));
   if (handle === undefined) return;
-  const job = state.jobs.at[handle]!;
+  const job = state.jobs.items[handle]!;
   if (job.request.id !== message.id || job.step >= 0) return;
   countsOf(state, job.request).expired++;
   const nowUs = ctx.monotonicTime();
   depart(state, job, nowUs);
-  if (job.time === undefined) {
+  if (job.latency === undefined) {
     leaveQueue(state.queue, state.jobs, handle);
     if (hasQueueTimeout(state.options)) ctx.cancelTimer("wait-timeout", handle);
   } else {
@@ -202,9 +204,9 @@ export function onCancel(state: ServiceState, message: Cancel, ctx: Context): vo
 
 /** Starts a request's downstream calls after its service time ends. */
 export function onWorkDone(state: ServiceState, handle: number, ctx: Context): void {
-  const job = state.jobs.at[handle]!;
+  const job = state.jobs.items[handle]!;
   const { arrivedUs } = job;
-  const time = job.time!;
+  const time = job.latency!;
   const nowUs = ctx.monotonicTime();
   changeRunning(state, -1, nowUs);
   time[LATENCY_COMPONENT.service] = nowUs - arrivedUs - time[LATENCY_COMPONENT.queue]!;
@@ -215,17 +217,17 @@ export function onWorkDone(state: ServiceState, handle: number, ctx: Context): v
 /** Handles the result of a downstream call. */
 export function onCallEnded(
   state: ServiceState,
-  { place: tag, call: ended }: DownstreamResult,
+  { handle: tag, call: ended }: DownstreamResult,
   ctx: Context,
 ): void {
   // The call's tag encodes the request's handle and the call's index. See `nextStep`.
   const index = tag % MAX_DOWNSTREAM_SYSTEMS;
   const handle = (tag - index) / MAX_DOWNSTREAM_SYSTEMS;
-  const job = state.jobs.at[handle]!;
+  const job = state.jobs.items[handle]!;
   const nowUs = ctx.monotonicTime();
-  job.unanswered--;
+  job.callsInFlight--;
   if (job.hasLeft) {
-    if (job.unanswered === 0) slabRemove(state.jobs, handle);
+    if (job.callsInFlight === 0) slabRemove(state.jobs, handle);
     return;
   }
   const { type, value, error, call } = ended;
@@ -240,18 +242,18 @@ export function onCallEnded(
     results.valueIndex = index;
     results.value = value;
   }
-  if (job.unanswered > 0) return;
-  addCallLatency(job.time!, call, nowUs);
+  if (job.callsInFlight > 0) return;
+  addCallLatency(job.latency!, call, nowUs);
   nextStep(state, handle, job, nowUs, ctx);
 }
 
 function startService(state: ServiceState, handle: number, job: Job, nowUs: number, ctx: Context): void {
   const waitedUs = nowUs - job.arrivedUs;
   changeOccupancy(state.inUse, 1, nowUs);
-  if (state.inUse.present >= state.options.concurrency) state.hadAllSlotsInUse = true;
+  if (state.inUse.inSystem >= state.options.concurrency) state.hadAllSlotsInUse = true;
   if (isProbe(job.request)) changeOccupancy(state.checks.inUse, 1, nowUs);
   else recordValue(state.wait, waitedUs);
-  job.time = createLatencyBreakdown(waitedUs);
+  job.latency = createLatencyBreakdown(waitedUs);
   changeRunning(state, 1, nowUs);
   beginWork(state, handle, job, ctx);
 }
@@ -261,7 +263,7 @@ function changeRunning(state: ServiceState, by: 1 | -1, nowUs: number): void {
   state.running += by;
   changeOccupancy(
     busyCores,
-    Math.min(state.running, options.cores ?? state.running) - busyCores.present,
+    Math.min(state.running, options.cores ?? state.running) - busyCores.inSystem,
     nowUs,
   );
 }
@@ -292,15 +294,15 @@ function nextStep(state: ServiceState, handle: number, job: Job, nowUs: number, 
     );
     return;
   }
-  job.unanswered = needed.length;
-  const origin = requestContextOf(job);
+  job.callsInFlight = needed.length;
+  const requestContext = requestContextOf(job);
   for (const { index } of needed)
     callDownstream(
       state.downstream,
-      { index: state.callerOf[index]! },
+      { index: state.downstreamIndexByCall[index]! },
       handle * MAX_DOWNSTREAM_SYSTEMS + index,
       job.request,
-      origin,
+      requestContext,
       ctx,
     );
 }
@@ -309,8 +311,8 @@ function nextStep(state: ServiceState, handle: number, job: Job, nowUs: number, 
  * Returns whether a write may have taken effect, because one of its calls has succeeded or is still in flight. A
  * failure of the write is then indeterminate.
  */
-function mayHaveEffect({ request, unanswered, results }: Job): boolean {
-  return request.f !== "read" && (unanswered > 0 || results?.hasSuccess === true);
+function mayHaveEffect({ request, callsInFlight, results }: Job): boolean {
+  return request.f !== "read" && (callsInFlight > 0 || results?.hasSuccess === true);
 }
 
 /** Returns the response to a request whose calls have all ended without an error. */
@@ -362,13 +364,13 @@ function finish(
       result.error !== undefined,
     );
   depart(state, job, nowUs);
-  reply(state, job.client, job.request, result, ctx, result.error === undefined ? job.time : undefined);
+  reply(state, job.client, job.request, result, ctx, result.error === undefined ? job.latency : undefined);
   if (result.error === undefined) countsOf(state, job.request).served++;
   else if (result.error === "deadline-exceeded" && isPastDeadline(job, nowUs))
     countsOf(state, job.request).expired++;
   else countsOf(state, job.request).failed++;
   const hadSlot = state.options.blocking || state.options.calls.length === 0;
-  if (job.unanswered === 0) slabRemove(state.jobs, handle);
+  if (job.callsInFlight === 0) slabRemove(state.jobs, handle);
   else job.hasLeft = true;
   if (hadSlot) freeSlot(state, nowUs, ctx);
 }
@@ -376,13 +378,13 @@ function finish(
 /** Releases a slot and starts the next queued request that is neither expired nor shed. */
 function freeSlot(state: ServiceState, nowUs: number, ctx: Context): void {
   changeOccupancy(state.inUse, -1, nowUs);
-  if (state.capacity.present > state.options.concurrency) changeOccupancy(state.capacity, -1, nowUs);
-  if (state.inUse.present < state.options.concurrency) startNext(state, nowUs, ctx);
+  if (state.capacity.inSystem > state.options.concurrency) changeOccupancy(state.capacity, -1, nowUs);
+  if (state.inUse.inSystem < state.options.concurrency) startNext(state, nowUs, ctx);
 }
 
 /** Fills all free slots from the queue, for example after `concurrency` increases. */
 export function fillFreeSlots(state: ServiceState, ctx: Context): void {
-  while (state.queue.length > 0 && state.inUse.present < state.options.concurrency)
+  while (state.queue.length > 0 && state.inUse.inSystem < state.options.concurrency)
     startNext(state, ctx.monotonicTime(), ctx);
 }
 
@@ -393,14 +395,14 @@ function startNext(state: ServiceState, nowUs: number, ctx: Context): void {
     loadShedding?.adaptiveLifo === true &&
     options.queueDiscipline === "fifo" &&
     hasStandingQueue(state, loadShedding, nowUs);
-  state.hadNewestFirst ||= isNewestNext && queue.length > 1;
+  state.hadLifoOvertake ||= isNewestNext && queue.length > 1;
   const order = isNewestNext ? "lifo" : options.queueDiscipline;
   for (
     let handle = takeNext(queue, order, jobs);
     handle !== undefined;
     handle = takeNext(queue, order, jobs)
   ) {
-    const job = jobs.at[handle]!;
+    const job = jobs.items[handle]!;
     if (hasQueueTimeout(options)) ctx.cancelTimer("wait-timeout", handle);
     const reason = dropReasonAtSlot(state, job, nowUs);
     if (reason === undefined) {
@@ -419,17 +421,17 @@ function isPastDeadline({ request, arrivedUs }: Job, nowUs: number): boolean {
   return nowUs >= deadlineOf(request, arrivedUs);
 }
 
-function depart(state: ServiceState, { arrivedUs, request, time }: Job, nowUs: number): void {
-  if (state.options.cancellable) state.places.delete(attemptKey(request));
+function depart(state: ServiceState, { arrivedUs, request, latency }: Job, nowUs: number): void {
+  if (state.options.cancellable) state.handleByAttempt.delete(attemptKey(request));
   if (isProbe(request)) {
-    state.checks.inside--;
-    if (time !== undefined) changeOccupancy(state.checks.inUse, -1, nowUs);
+    state.checks.inSystem--;
+    if (latency !== undefined) changeOccupancy(state.checks.inUse, -1, nowUs);
   } else {
     const pausedUs = request.pausedUs ?? 0;
     recordValue(state.sojourn, nowUs - arrivedUs + pausedUs);
     state.pausedUs += pausedUs;
     changeOccupancy(state.occupancy, -1, nowUs);
-    state.arrivalsInsideUs = (state.arrivalsInsideUs - arrivedUs) | 0;
+    state.arrivalTimeSumUs = (state.arrivalTimeSumUs - arrivedUs) | 0;
   }
-  if (state.options.coldStart !== undefined && inFlightCount(state) === 0) state.isOff = true;
+  if (state.options.coldStart !== undefined && inFlightCount(state) === 0) state.isScaledToZero = true;
 }

@@ -63,7 +63,7 @@ function reconfigureService(state: ServiceState, to: Partial<ServiceOptions>, ct
   const nowUs = ctx.monotonicTime();
   const options = { ...before, ...to };
   state.options = options;
-  changeOccupancy(capacity, Math.max(options.concurrency, inUse.present) - capacity.present, nowUs);
+  changeOccupancy(capacity, Math.max(options.concurrency, inUse.inSystem) - capacity.inSystem, nowUs);
   if (needsProcessorSharing(options)) enableProcessorSharing(state, ctx);
   if (options.queueDiscipline !== before.queueDiscipline)
     state.queue = reorderQueue(state.queue, options.queueDiscipline, jobs);
@@ -71,7 +71,7 @@ function reconfigureService(state: ServiceState, to: Partial<ServiceOptions>, ct
   if (to.rateLimit !== undefined) state.limiter.clear();
   if (to.queueTimeout !== undefined) {
     for (const handle of waitingHandles(state.queue, jobs)) {
-      const job = jobs.at[handle]!;
+      const job = jobs.items[handle]!;
       job.queueTimeoutUs = ctx.sampleUs(to.queueTimeout);
       ctx.setTimer("wait-timeout", remainingWaitUs(job, nowUs), handle);
     }
@@ -93,16 +93,16 @@ const littlesLaw: Invariant<ServiceState> = {
   source: "Little 1961, A proof for the queuing formula L = λW",
   isSelfCheck: true,
   ghost: () => null,
-  check(_ghost, { occupancy, sojourn, pausedUs, arrived, arrivalsInsideUs }) {
-    const { areaUs, present, sinceUs } = occupancy;
+  check(_ghost, { occupancy, sojourn, pausedUs, arrived, arrivalTimeSumUs }) {
+    const { areaUs, inSystem, sinceUs } = occupancy;
     // The sum of arrival times is stored modulo 2^32, so the two sides are compared in 32-bit arithmetic.
     const errorUs =
-      (((sojourn.sum - pausedUs - areaUs) | 0) + Math.imul(present, sinceUs) - arrivalsInsideUs) | 0;
+      (((sojourn.sum - pausedUs - areaUs) | 0) + Math.imul(inSystem, sinceUs) - arrivalTimeSumUs) | 0;
     // Allow for floating-point error once the totals exceed 2^53 µs, where additions are no longer exact.
     const roundingUs = Number.isSafeInteger(areaUs + pausedUs)
       ? 0
       : 2 * arrived * (areaUs + pausedUs) * Number.EPSILON;
-    if (Math.abs(errorUs) <= roundingUs && present >= 0) return undefined;
+    if (Math.abs(errorUs) <= roundingUs && inSystem >= 0) return undefined;
     return `requests spent ${(areaUs + errorUs) / 1e6} s in the system, but the in-flight count integrates to ${areaUs / 1e6} s`;
   },
 };
@@ -198,8 +198,8 @@ export const service: Program<ServiceState, ClientRequest | ClientReply | Cancel
     countdowns: ({ downstream }) => downstream.flatMap(({ caller }) => countdownsOf(caller)),
     spentReserve: ({ downstream }) => downstream.map(({ caller }) => spentReserveOf(caller)).find(Boolean),
     outstanding: ({ downstream }) => downstream.flatMap(({ caller }) => outstandingOf(caller)),
-    saturation: ({ callerOf, downstream }) =>
-      callerOf.map((index) => saturationOf(downstream[index]!.caller)),
+    saturation: ({ downstreamIndexByCall, downstream }) =>
+      downstreamIndexByCall.map((index) => saturationOf(downstream[index]!.caller)),
   },
   safety: { invariants: [littlesLaw] },
   display: {
@@ -223,7 +223,7 @@ export const entry = createProgramEntry({
 });
 
 function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => string | false): Ineffective {
-  const { options, adaptiveLimit, checks, hadWork, downstream, callerOf } = state;
+  const { options, adaptiveLimit, checks, hadWork, downstream, downstreamIndexByCall } = state;
   const [refused, throttled] = [state.refused + checks.refused, state.throttled + checks.throttled];
   const [shed, expired] = [state.shed + checks.shed, state.expired + checks.expired];
   const calls = options.calls.flat();
@@ -231,7 +231,7 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
     policy === undefined ? "policy" : ["calls", ...at.slice(0, -1), "policy"].join("."),
   );
   const policies = Array.from(new Set(paths)).flatMap((path) => {
-    const layers = callerOf.flatMap(
+    const layers = downstreamIndexByCall.flatMap(
       (caller, index) => (paths[index] === path && downstream[caller]!.caller.layers) || [],
     );
     return layers.length === 0 ? [] : Object.entries(untriggeredLayers(path, layers));
@@ -250,13 +250,13 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
     blocking: !options.blocking && !state.hadExcess && "never more requests than slots",
     pauses: neverFired("pause") && "no pause began",
     rateLimit: throttled === 0 && "no request throttled",
-    loadShedding: shed === 0 && !state.hadNewestFirst && "no request shed",
+    loadShedding: shed === 0 && !state.hadLifoOvertake && "no request shed",
     "loadShedding.target":
       options.loadShedding?.algorithm === "timeout" &&
       !state.hadShortWait &&
       "no request joined a standing queue",
     "loadShedding.adaptiveLifo":
-      !state.hadNewestFirst && "no request overtook another while waiting for a slot",
+      !state.hadLifoOvertake && "no request overtook another while waiting for a slot",
     queueTimeout: shed + expired === 0 && "no queue timeout",
     queueDiscipline: !state.hadBacklog && "never more than one queued request",
     cores: (!state.hadSharedCore && "never more requests in service than cores") || noWork,
@@ -277,11 +277,11 @@ function untriggeredOptions(state: ServiceState, neverFired: (timer: string) => 
 
 /** Handles all requests whose service time ends now. */
 function onProgress(state: ServiceState, ctx: Context): void {
-  const { progress, options } = state;
+  const { processorSharing, options } = state;
   for (
-    let handle = takeCompleted(progress!, options, ctx);
+    let handle = takeCompleted(processorSharing!, options, ctx);
     handle !== undefined;
-    handle = takeCompleted(progress!, options, ctx)
+    handle = takeCompleted(processorSharing!, options, ctx)
   )
     onWorkDone(state, handle, ctx);
 }
@@ -297,8 +297,8 @@ function pendingCalls({ jobs, downstream, options: { calls } }: ServiceState): P
       .flat()
       .flatMap(({ to, only }) => (only === "reads" ? [] : to)),
   );
-  const requests = jobs.at
-    .filter((job): job is Job => job !== undefined && (!job.hasLeft || job.unanswered > 0))
+  const requests = jobs.items
+    .filter((job): job is Job => job !== undefined && (!job.hasLeft || job.callsInFlight > 0))
     .map(({ request: { session, id, f, key, value, operationId }, step, hasLeft }) => {
       const to = hasLeft ? [] : (calledFrom[step + 1] ?? []);
       return { session, id, f, key, value, operationId, to };
@@ -308,7 +308,7 @@ function pendingCalls({ jobs, downstream, options: { calls } }: ServiceState): P
 
 function describeService(state: ServiceState): NodeDescription {
   const { options, queue, sojourn, arrived, repeated, refused, throttled, shed, expired, failed } = state;
-  const busy = state.inUse.present;
+  const busy = state.inUse.inSystem;
   const waiting = queue.length - queue.checks;
   return {
     brief: waiting > 0 ? `${busy} busy, ${waiting} queued` : `${busy} of ${options.concurrency} busy`,
@@ -316,7 +316,9 @@ function describeService(state: ServiceState): NodeDescription {
       ["slots in use", `${busy} of ${options.concurrency}`],
       ["waiting", String(waiting)],
       ["in flight", formatInFlight(state)],
-      ...(state.checks.inside > 0 ? [["health checks in flight", String(state.checks.inside)] as const] : []),
+      ...(state.checks.inSystem > 0
+        ? [["health checks in flight", String(state.checks.inSystem)] as const]
+        : []),
       ["arrived", repeated > 0 ? `${arrived}, ${repeated} of them retries` : String(arrived)],
       ["rejected", String(refused)],
       ...(throttled > 0 ? [["over the rate limit", String(throttled)] as const] : []),
@@ -336,6 +338,6 @@ function formatMs(us: number): string {
 
 function formatInFlight({ occupancy, adaptiveLimit }: ServiceState): string {
   return adaptiveLimit === undefined
-    ? String(occupancy.present)
-    : `${occupancy.present} of ${Math.floor(adaptiveLimit.size)}`;
+    ? String(occupancy.inSystem)
+    : `${occupancy.inSystem} of ${Math.floor(adaptiveLimit.size)}`;
 }

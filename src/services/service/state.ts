@@ -18,9 +18,9 @@ export interface ServiceState {
   /** All requests in flight. */
   readonly jobs: Jobs;
   /** With `cancellable`: the handle of each request, by attempt key. */
-  readonly places: Map<number, number>;
+  readonly handleByAttempt: Map<number, number>;
   /** For each session whose requests are deduplicated, its latest request. */
-  readonly taken: Map<number, LastRequest>;
+  readonly lastRequestBySession: Map<number, LastRequest>;
   queue: WaitingQueue;
   /** The number of slots in use over time, in [0, `capacity`]. */
   readonly inUse: Occupancy;
@@ -34,7 +34,7 @@ export interface ServiceState {
    * The processor-sharing state. Set once requests in service can affect each other's speed. Until then, each request
    * has its own `work` timer.
    */
-  progress: ProcessorSharing | undefined;
+  processorSharing: ProcessorSharing | undefined;
   /**
    * The start time of the process, in microseconds on the node's work clock (see `Context.workTime`). -Infinity if the
    * process was already warm when the run began.
@@ -45,7 +45,7 @@ export interface ServiceState {
   /** The number of cold starts so far. */
   coldStarts: number;
   /** Whether the node is scaled to zero, so that the next request causes a cold start. */
-  isOff: boolean;
+  isScaledToZero: boolean;
   readonly limiter: RateLimiter;
   /** Set only if `loadShedding` uses `codel`. */
   readonly codel: Codel | undefined;
@@ -55,12 +55,12 @@ export interface ServiceState {
   /** The RPC clients for downstream calls, one for each combination of system and policy. */
   readonly downstream: readonly Downstream[];
   /** Maps a `DownstreamCall.index` to the index of its RPC client in `downstream`. */
-  readonly callerOf: readonly number[];
+  readonly downstreamIndexByCall: readonly number[];
   /**
    * Separate counters for health checks. Health checks use slots and count toward `maxInFlight` like other requests,
    * but are left out of the request counts.
    */
-  readonly checks: Counts & { inside: number; readonly inUse: Occupancy };
+  readonly checks: Counts & { inSystem: number; readonly inUse: Occupancy };
   /**
    * `arrived` counts all requests, `repeated` the retries among them, and `refused` those rejected because of
    * `maxInFlight` or `queueSize`.
@@ -90,7 +90,7 @@ export interface ServiceState {
   /** Whether a request has joined a standing queue and so could wait only for `loadShedding.target`. */
   hadShortWait: boolean;
   /** Whether `loadShedding.adaptiveLifo` has let a request overtake another. */
-  hadNewestFirst: boolean;
+  hadLifoOvertake: boolean;
   /** Whether any request has had a nonzero service time. */
   hadWork: boolean;
   /** Whether the requests in service have ever exceeded `cores`. */
@@ -110,7 +110,7 @@ export interface ServiceState {
    * The sum of the arrival times of requests in flight, in microseconds. Stored modulo 2^32, because the full sum can
    * exceed 2^53.
    */
-  arrivalsInsideUs: number;
+  arrivalTimeSumUs: number;
 }
 
 type Counts = Pick<
@@ -139,18 +139,18 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
   return {
     options,
     jobs: createSlab(),
-    places: new Map(),
-    taken: new Map(),
+    handleByAttempt: new Map(),
+    lastRequestBySession: new Map(),
     queue: createQueue(options.tenantWeights),
     inUse: createOccupancy(ctx.monotonicTime()),
-    capacity: { ...createOccupancy(ctx.monotonicTime()), present: options.concurrency },
+    capacity: { ...createOccupancy(ctx.monotonicTime()), inSystem: options.concurrency },
     running: 0,
     busyCores: createOccupancy(ctx.monotonicTime()),
-    progress: needsProcessorSharing(options) ? createProcessorSharing(options, ctx) : undefined,
+    processorSharing: needsProcessorSharing(options) ? createProcessorSharing(options, ctx) : undefined,
     startedUs: -Infinity,
     coldStartUs: 0,
     coldStarts: 0,
-    isOff: options.coldStart !== undefined,
+    isScaledToZero: options.coldStart !== undefined,
     limiter: new Map(),
     codel: options.loadShedding?.algorithm === "codel" ? createCodel() : undefined,
     cpuBacklog: { sinceUs: 0, untilUs: -Infinity },
@@ -159,15 +159,15 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
     downstream: distinct.map((name, index) =>
       createDownstream({ ...calls[names.indexOf(name)]!, index }, options.policy, ctx),
     ),
-    callerOf: names.map((name) => distinct.indexOf(name)),
-    checks: { ...NO_COUNTS, inside: 0, inUse: createOccupancy(ctx.monotonicTime()) },
+    downstreamIndexByCall: names.map((name) => distinct.indexOf(name)),
+    checks: { ...NO_COUNTS, inSystem: 0, inUse: createOccupancy(ctx.monotonicTime()) },
     ...NO_COUNTS,
     hadOverlap: false,
     hadAllSlotsInUse: false,
     hadExcess: false,
     hadBacklog: false,
     hadShortWait: false,
-    hadNewestFirst: false,
+    hadLifoOvertake: false,
     hadWork: false,
     hadSharedCore: false,
     hadWarmUpWork: false,
@@ -175,7 +175,7 @@ export function createService(options: ServiceOptions, ctx: Context): ServiceSta
     wait: createHistogram(),
     occupancy: createOccupancy(ctx.monotonicTime()),
     pausedUs: 0,
-    arrivalsInsideUs: 0,
+    arrivalTimeSumUs: 0,
   };
 }
 
@@ -186,7 +186,7 @@ export function countsOf(state: ServiceState, request: ClientRequest): Counts {
 
 /** Returns the number of requests that count toward `maxInFlight`, including health checks. */
 export function inFlightCount({ occupancy, checks }: ServiceState): number {
-  return occupancy.present + checks.inside;
+  return occupancy.inSystem + checks.inSystem;
 }
 
 /** Returns the current limit on requests in flight, or undefined if there is none. */

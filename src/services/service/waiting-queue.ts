@@ -15,11 +15,11 @@ export interface WaitingQueue {
   /** The number of health checks among them. */
   checks: number;
   /** The last time at which the queue went from empty to nonempty. */
-  emptyUs: number;
+  nonEmptySinceUs: number;
   readonly lanes: Lane[];
   /** For fair queueing: the lane of each tenant, and the active lanes in round-robin order. */
   readonly laneOf: Map<string, number>;
-  readonly turns: Fifo<number>;
+  readonly activeLanes: Fifo<number>;
   readonly weights: Weights;
   /** The smallest weight of a tenant that has waited. That tenant gets one request per turn. */
   minWeight: number;
@@ -27,12 +27,12 @@ export interface WaitingQueue {
 
 /** Request handles, oldest first. Requests that leave early are removed lazily. */
 interface Lane {
-  places: number[];
+  handles: number[];
   head: number;
   /** The number of entries in `handles` whose request has already left the queue. */
-  gone: number;
+  removedCount: number;
   /** For fair queueing: whether the lane is in `activeLanes`. */
-  hasTurn: boolean;
+  isActive: boolean;
   readonly weight: number;
   /** The number of requests left in the lane's turn. A fraction carries over to the next turn. */
   credit: number;
@@ -47,22 +47,22 @@ export function createQueue(weights: Weights): WaitingQueue {
   return {
     length: 0,
     checks: 0,
-    emptyUs: 0,
+    nonEmptySinceUs: 0,
     lanes: [],
     laneOf: new Map(),
-    turns: createFifo(),
+    activeLanes: createFifo(),
     weights,
     minWeight: Infinity,
   };
 }
 
 export function joinQueue(queue: WaitingQueue, order: QueueDiscipline, jobs: Jobs, handle: number): void {
-  const job = jobs.at[handle]!;
+  const job = jobs.items[handle]!;
   job.lane = laneFor(queue, order, job);
   const lane = queue.lanes[job.lane]!;
-  lane.places.push(handle);
+  lane.handles.push(handle);
   if (order === "fair") activateLane(queue, job.lane);
-  if (queue.length === 0) queue.emptyUs = job.arrivedUs;
+  if (queue.length === 0) queue.nonEmptySinceUs = job.arrivedUs;
   changeLength(queue, job, 1);
 }
 
@@ -71,18 +71,18 @@ export function takeNext(queue: WaitingQueue, order: QueueDiscipline, jobs: Jobs
   while (queue.length > 0) {
     const index = nextLane(queue, order);
     const lane = queue.lanes[index]!;
-    if (lane.places.length === lane.head) {
+    if (lane.handles.length === lane.head) {
       endTurn(queue, index);
       continue;
     }
-    const handle = order === "lifo" ? lane.places.pop()! : lane.places[lane.head++]!;
+    const handle = order === "lifo" ? lane.handles.pop()! : lane.handles[lane.head++]!;
     trim(lane);
-    if (jobs.at[handle]!.hasLeft) {
-      lane.gone--;
+    if (jobs.items[handle]!.hasLeft) {
+      lane.removedCount--;
       slabRemove(jobs, handle);
       continue;
     }
-    changeLength(queue, jobs.at[handle]!, -1);
+    changeLength(queue, jobs.items[handle]!, -1);
     if (order === "fair") chargeLane(queue, index);
     return handle;
   }
@@ -91,36 +91,36 @@ export function takeNext(queue: WaitingQueue, order: QueueDiscipline, jobs: Jobs
 
 /** Marks a queued request as removed. Its handle is freed when the queue discards the entry. */
 export function leaveQueue(queue: WaitingQueue, jobs: Jobs, handle: number): void {
-  const job = jobs.at[handle]!;
+  const job = jobs.items[handle]!;
   const lane = queue.lanes[job.lane]!;
   job.hasLeft = true;
   changeLength(queue, job, -1);
-  lane.gone++;
-  if (lane.gone < 64 || lane.gone * 2 < lane.places.length - lane.head) return;
+  lane.removedCount++;
+  if (lane.removedCount < 64 || lane.removedCount * 2 < lane.handles.length - lane.head) return;
   // Compact the lane, because with LIFO, dequeuing might never reach the removed entries at the old end.
-  const left = lane.places.slice(lane.head);
-  lane.places = left.filter((one) => !jobs.at[one]!.hasLeft);
-  for (const one of left) if (jobs.at[one]!.hasLeft) slabRemove(jobs, one);
+  const entries = lane.handles.slice(lane.head);
+  lane.handles = entries.filter((one) => !jobs.items[one]!.hasLeft);
+  for (const one of entries) if (jobs.items[one]!.hasLeft) slabRemove(jobs, one);
   lane.head = 0;
-  lane.gone = 0;
+  lane.removedCount = 0;
 }
 
 /** Returns the handles of all waiting requests, in no particular order. */
 export function waitingHandles({ lanes }: WaitingQueue, jobs: Jobs): readonly number[] {
   return lanes
-    .flatMap(({ places, head }) => places.slice(head))
-    .filter((handle) => !jobs.at[handle]!.hasLeft);
+    .flatMap(({ handles, head }) => handles.slice(head))
+    .filter((handle) => !jobs.items[handle]!.hasLeft);
 }
 
 /** Returns a queue with the same requests, arranged for another discipline. */
 export function reorderQueue(queue: WaitingQueue, order: QueueDiscipline, jobs: Jobs): WaitingQueue {
   const reordered = createQueue(queue.weights);
-  const all = queue.lanes.flatMap(({ places, head }) => places.slice(head));
-  for (const handle of all.sort((a, b) => jobs.at[a]!.arrivedUs - jobs.at[b]!.arrivedUs)) {
-    if (jobs.at[handle]!.hasLeft) slabRemove(jobs, handle);
+  const all = queue.lanes.flatMap(({ handles, head }) => handles.slice(head));
+  for (const handle of all.sort((a, b) => jobs.items[a]!.arrivedUs - jobs.items[b]!.arrivedUs)) {
+    if (jobs.items[handle]!.hasLeft) slabRemove(jobs, handle);
     else joinQueue(reordered, order, jobs, handle);
   }
-  reordered.emptyUs = queue.emptyUs;
+  reordered.nonEmptySinceUs = queue.nonEmptySinceUs;
   return reordered;
 }
 
@@ -131,8 +131,8 @@ function changeLength(queue: WaitingQueue, { request }: Job, by: 1 | -1): void {
 
 function activateLane(queue: WaitingQueue, index: number): void {
   const lane = queue.lanes[index]!;
-  if (!lane.hasTurn) enqueue(queue.turns, index);
-  lane.hasTurn = true;
+  if (!lane.isActive) enqueue(queue.activeLanes, index);
+  lane.isActive = true;
 }
 
 /** Charges a lane for one request. The lane keeps its turn while it has credit. */
@@ -140,15 +140,15 @@ function chargeLane(queue: WaitingQueue, index: number): void {
   const lane = queue.lanes[index]!;
   if (lane.credit < 1) lane.credit += lane.weight / queue.minWeight;
   lane.credit--;
-  if (lane.credit < 1 || lane.places.length === lane.head) endTurn(queue, index);
+  if (lane.credit < 1 || lane.handles.length === lane.head) endTurn(queue, index);
 }
 
 /** Ends a lane's turn. An empty lane loses its credit. */
 function endTurn(queue: WaitingQueue, index: number): void {
   const lane = queue.lanes[index]!;
-  dequeue(queue.turns);
-  lane.hasTurn = false;
-  if (lane.places.length > lane.head) activateLane(queue, index);
+  dequeue(queue.activeLanes);
+  lane.isActive = false;
+  if (lane.handles.length > lane.head) activateLane(queue, index);
   else lane.credit = 0;
 }
 
@@ -165,24 +165,24 @@ function laneFor(queue: WaitingQueue, order: QueueDiscipline, { request, client 
     queue.minWeight = Math.min(queue.minWeight, weight);
   }
   while (index >= queue.lanes.length)
-    queue.lanes.push({ places: [], head: 0, gone: 0, hasTurn: false, weight, credit: 0 });
+    queue.lanes.push({ handles: [], head: 0, removedCount: 0, isActive: false, weight, credit: 0 });
   return index;
 }
 
 /** Returns the lane to serve next. With fair queueing, it may be empty. */
-function nextLane({ lanes, turns }: WaitingQueue, order: QueueDiscipline): number {
-  if (order === "fair") return turns.items[turns.head]!;
+function nextLane({ lanes, activeLanes }: WaitingQueue, order: QueueDiscipline): number {
+  if (order === "fair") return activeLanes.items[activeLanes.head]!;
   if (order !== "priority") return 0;
-  return lanes.findIndex(({ places, head }) => places.length > head);
+  return lanes.findIndex(({ handles, head }) => handles.length > head);
 }
 
 /** Frees the memory of dequeued entries. */
 function trim(lane: Lane): void {
-  if (lane.head === lane.places.length) {
-    lane.places.length = 0;
+  if (lane.head === lane.handles.length) {
+    lane.handles.length = 0;
     lane.head = 0;
-  } else if (lane.head >= 64 && lane.head * 2 >= lane.places.length) {
-    lane.places.splice(0, lane.head);
+  } else if (lane.head >= 64 && lane.head * 2 >= lane.handles.length) {
+    lane.handles.splice(0, lane.head);
     lane.head = 0;
   }
 }

@@ -14,22 +14,23 @@ import type { ServiceState } from "./state.ts";
 
 /** Samples and starts the service time of a request that has acquired a slot. */
 export function beginWork(state: ServiceState, handle: number, job: Job, ctx: Context): void {
-  const { options, progress } = state;
-  if (state.isOff) {
-    state.isOff = false;
+  const { options, processorSharing } = state;
+  if (state.isScaledToZero) {
+    state.isScaledToZero = false;
     state.coldStarts++;
     state.coldStartUs = ctx.sampleUs(options.coldStart!);
-    stallUntil(progress!, options, ctx.workTime() + state.coldStartUs, ctx);
-    startProcess(state, progress!.stalledUntilUs, ctx);
+    stallUntil(processorSharing!, options, ctx.workTime() + state.coldStartUs, ctx);
+    startProcess(state, processorSharing!.stalledUntilUs, ctx);
   }
   const workUs = ctx.sampleUs(options.serviceTime);
   if (workUs > 0) state.hadWork = true;
-  if (progress !== undefined) {
-    if (workUs > 0 && ctx.workTime() < (progress.warmUp?.at(-1)?.[0] ?? 0)) state.hadWarmUpWork = true;
-    addWork(progress, options, handle, weightOfJob(state, job), workUs, ctx);
+  if (processorSharing !== undefined) {
+    if (workUs > 0 && ctx.workTime() < (processorSharing.warmUp?.at(-1)?.[0] ?? 0))
+      state.hadWarmUpWork = true;
+    addWork(processorSharing, options, handle, weightOfJob(state, job), workUs, ctx);
     state.hadSharedCore ||=
       options.cores !== undefined &&
-      progress.shares.reduce((sum, { count }) => sum + count, 0) > options.cores;
+      processorSharing.weightClasses.reduce((sum, { count }) => sum + count, 0) > options.cores;
     return;
   }
   if (options.cores !== undefined || options.pauses !== undefined) job.workEndUs = ctx.workTime() + workUs;
@@ -37,9 +38,9 @@ export function beginWork(state: ServiceState, handle: number, job: Job, ctx: Co
 }
 
 /** Abandons the work on a request that is in service. */
-export function stopWork({ progress, options }: ServiceState, handle: number, ctx: Context): void {
-  if (progress === undefined) ctx.cancelTimer("work", handle);
-  else cancelWork(progress, options, handle, ctx);
+export function stopWork({ processorSharing, options }: ServiceState, handle: number, ctx: Context): void {
+  if (processorSharing === undefined) ctx.cancelTimer("work", handle);
+  else cancelWork(processorSharing, options, handle, ctx);
 }
 
 /**
@@ -47,10 +48,10 @@ export function stopWork({ progress, options }: ServiceState, handle: number, ct
  * reseeded, so that copies with different seeds diverge immediately.
  */
 export function resampleServiceTimes(state: ServiceState, ctx: Context): void {
-  const { options, progress, jobs } = state;
+  const { options, processorSharing, jobs } = state;
   if (options.serviceTime.kind !== "exponential") return;
-  for (const [handle, job] of jobs.at.entries()) {
-    if (progress?.active[handle] !== undefined) cancelWork(progress, options, handle, ctx);
+  for (const [handle, job] of jobs.items.entries()) {
+    if (processorSharing?.active[handle] !== undefined) cancelWork(processorSharing, options, handle, ctx);
     else if (!ctx.cancelTimer("work", handle)) continue;
     beginWork(state, handle, job!, ctx);
   }
@@ -59,10 +60,10 @@ export function resampleServiceTimes(state: ServiceState, ctx: Context): void {
 /** Starts the next of the service's `pauses`, or extends the one in progress. */
 export function onPause(state: ServiceState, ctx: Context): void {
   const { interval, duration: length } = state.options.pauses!;
-  const progress = enableProcessorSharing(state, ctx);
-  const untilUs = Math.max(progress.stalledUntilUs, ctx.workTime()) + ctx.sampleUs(length);
+  const sharing = enableProcessorSharing(state, ctx);
+  const untilUs = Math.max(sharing.stalledUntilUs, ctx.workTime()) + ctx.sampleUs(length);
   ctx.setTimer("pause", Math.max(1, ctx.sampleUs(interval)));
-  stallUntil(progress, state.options, untilUs, ctx);
+  stallUntil(sharing, state.options, untilUs, ctx);
 }
 
 /**
@@ -70,14 +71,14 @@ export function onPause(state: ServiceState, ctx: Context): void {
  * into it.
  */
 export function enableProcessorSharing(state: ServiceState, ctx: Context): ProcessorSharing {
-  if (state.progress !== undefined) return state.progress;
-  const progress = createProcessorSharing(state.options, ctx);
-  state.progress = progress;
-  state.jobs.at.forEach((job, handle) => {
+  if (state.processorSharing !== undefined) return state.processorSharing;
+  const sharing = createProcessorSharing(state.options, ctx);
+  state.processorSharing = sharing;
+  state.jobs.items.forEach((job, handle) => {
     if (job === undefined || !ctx.cancelTimer("work", handle)) return;
-    addWork(progress, state.options, handle, weightOfJob(state, job), job.workEndUs - ctx.workTime(), ctx);
+    addWork(sharing, state.options, handle, weightOfJob(state, job), job.workEndUs - ctx.workTime(), ctx);
   });
-  return progress;
+  return sharing;
 }
 
 function weightOfJob({ options }: ServiceState, { client, request }: Job): number {

@@ -12,7 +12,7 @@ export function scheduleCommit(
 ): void {
   const { commitInterval } = group.options;
   if (commitInterval === 0) {
-    commit(state, group, partition, group.done[partition]!, ctx);
+    commit(state, group, partition, group.processedUpTo[partition]!, ctx);
     return;
   }
   group.uncommitted.add(partition);
@@ -22,8 +22,8 @@ export function scheduleCommit(
 
 /** Starts the commit timer if there are uncommitted offsets. */
 export function setCommitTimer(group: ConsumerGroup, ctx: Context): void {
-  if (group.isCommitDue || group.uncommitted.size === 0) return;
-  group.isCommitDue = true;
+  if (group.isCommitScheduled || group.uncommitted.size === 0) return;
+  group.isCommitScheduled = true;
   ctx.setTimer("commit", group.options.commitInterval, group.index);
 }
 
@@ -39,14 +39,14 @@ export function persistPosition(
 ): void {
   const { commit: when, commitInterval } = group.options;
   if (when === "before" || commitInterval === 0) return;
-  ctx.disk.write(cells.position(group.name, partition), group.done[partition]!);
+  ctx.disk.write(cells.position(group.name, partition), group.processedUpTo[partition]!);
   queueUntilSynced(state, undefined, ctx, syncToken);
 }
 
 /** Commits the offsets of all members, except those that have not responded to a commit request and so may be dead. */
 export function commitAll(state: StreamState, group: ConsumerGroup, ctx: Context): void {
   const { members, owner } = group;
-  commitWhere(state, group, (partition) => members[owner[partition]!]?.mustCommit === false, ctx);
+  commitWhere(state, group, (partition) => members[owner[partition]!]?.isCommitPending === false, ctx);
 }
 
 /** Commits the offsets of a member that is known to be alive. */
@@ -56,7 +56,7 @@ export function commitMember(
   memberIndex: number,
   ctx: Context,
 ): void {
-  group.members[memberIndex]!.mustCommit = false;
+  group.members[memberIndex]!.isCommitPending = false;
   commitWhere(state, group, (partition) => group.owner[partition] === memberIndex, ctx);
 }
 
@@ -68,7 +68,7 @@ function commitWhere(
 ): void {
   for (const partition of group.uncommitted) {
     if (!shouldCommit(partition)) continue;
-    commit(state, group, partition, group.done[partition]!, ctx);
+    commit(state, group, partition, group.processedUpTo[partition]!, ctx);
     group.uncommitted.delete(partition);
   }
 }

@@ -19,7 +19,7 @@ export interface ConsumerGroup {
   /** The committed offset, from which a new owner resumes if the partition's owner dies. */
   readonly committed: Float64Array;
   /** The offset before which every message was processed or lost. */
-  readonly done: Float64Array;
+  readonly processedUpTo: Float64Array;
   /** The next offset to deliver. */
   readonly next: Float64Array;
   /**
@@ -33,18 +33,18 @@ export interface ConsumerGroup {
    */
   readonly settledAhead: Map<number, Set<number>>;
   /** The offset before which every message was delivered at least once. */
-  readonly reached: Float64Array;
+  readonly deliveredUpTo: Float64Array;
   /** The member that owns each partition, or -1. */
   readonly owner: Int32Array;
   /** 1 for each partition that is paused for a rebalance. */
-  readonly isStill: Uint8Array;
+  readonly isPaused: Uint8Array;
   readonly deliveries: Slab<Delivery>;
   /** Deliveries in flight by partition, in offset order. Partitions without any have no entry. */
-  readonly underWay: DenseMap<number[]>;
+  readonly inFlight: DenseMap<number[]>;
   /** Partitions whose position is ahead of their committed offset. */
   readonly uncommitted: Set<number>;
   /** Whether the commit timer is set. */
-  isCommitDue: boolean;
+  isCommitScheduled: boolean;
   delivered: number;
   redelivered: number;
   /** Successful deliveries, including redeliveries. This is the work that consumers did. */
@@ -84,18 +84,18 @@ export interface ConsumerGroup {
 
 export interface Member {
   readonly node: NodeId;
-  isIn: boolean;
+  isInGroup: boolean;
   /**
    * Whether the member has exceeded `maxPollInterval`. It leaves the group on its next heartbeat response or, if it is
    * dead, when its session times out.
    */
   isOverdue: boolean;
   /** Whether the member has been sent a commit request and has not responded. */
-  mustCommit: boolean;
+  isCommitPending: boolean;
   /** The start time of the member's process in virtual microseconds, or undefined until it reports one. */
   startedUs: number | undefined;
   /** The number of messages that the member is still processing after being removed from the group for being slow. */
-  late: number;
+  lateDeliveries: number;
 }
 
 export interface Delivery {
@@ -122,7 +122,7 @@ export function createGroup(
   name: string,
   index: number,
   options: GroupOptions,
-  { committed, done, startOf }: PersistedGroup,
+  { committed, processedUpTo, startOf }: PersistedGroup,
   ctx: Context,
 ): ConsumerGroup {
   return {
@@ -131,19 +131,21 @@ export function createGroup(
     options,
     members: ctx.resolve(options.consumer).map((node) => createMember(node, startOf(node), ctx)),
     committed,
-    done,
-    next: done.slice(),
-    settled: done.slice(),
+    processedUpTo,
+    next: processedUpTo.slice(),
+    settled: processedUpTo.slice(),
     settledAhead: new Map(),
-    reached: done.slice(),
+    deliveredUpTo: processedUpTo.slice(),
     owner: new Int32Array(committed.length).fill(-1),
-    isStill: new Uint8Array(committed.length),
+    isPaused: new Uint8Array(committed.length),
     deliveries: createSlab(),
-    underWay: new DenseMap(),
+    inFlight: new DenseMap(),
     uncommitted: new Set(
-      Array.from(done.keys()).filter((partition) => done[partition]! > committed[partition]!),
+      Array.from(processedUpTo.keys()).filter(
+        (partition) => processedUpTo[partition]! > committed[partition]!,
+      ),
     ),
-    isCommitDue: false,
+    isCommitScheduled: false,
     delivered: 0,
     redelivered: 0,
     processed: 0,
@@ -167,21 +169,25 @@ export function createGroup(
 function createMember(node: NodeId, startedUs: number | null | undefined, ctx: Context): Member {
   return {
     node,
-    isIn: startedUs === undefined ? !ctx.isStoppedSpare(node) : startedUs !== null,
+    isInGroup: startedUs === undefined ? !ctx.isStoppedSpare(node) : startedUs !== null,
     isOverdue: false,
-    mustCommit: false,
+    isCommitPending: false,
     startedUs: startedUs ?? undefined,
-    late: 0,
+    lateDeliveries: 0,
   };
 }
 
 /** Returns the number of deliveries in flight to current members. */
 export function deliveriesInFlight({ deliveries, members }: ConsumerGroup): number {
-  return deliveries.at.length - deliveries.free.length - members.reduce((sum, { late }) => sum + late, 0);
+  return (
+    deliveries.items.length -
+    deliveries.free.length -
+    members.reduce((sum, { lateDeliveries }) => sum + lateDeliveries, 0)
+  );
 }
 
 export function setDone(group: ConsumerGroup, partition: number, offset: number): void {
-  group.done[partition] = offset;
+  group.processedUpTo[partition] = offset;
   const ahead = group.settledAhead.get(partition);
   for (let passed = group.settled[partition]!; passed < offset; passed++) ahead?.delete(passed);
   group.settled[partition] = Math.max(group.settled[partition]!, offset);

@@ -16,16 +16,16 @@ export function deliverAll(state: StreamState, group: ConsumerGroup, ctx: Contex
  * that may allow more deliveries.
  */
 export function deliver(state: StreamState, group: ConsumerGroup, partition: number, ctx: Context): void {
-  const { owner, isStill, next, deliveries } = group;
+  const { owner, isPaused, next, deliveries } = group;
   const member = owner[partition]!;
-  const underWay = group.underWay.get(partition) ?? [];
+  const inFlight = group.inFlight.get(partition) ?? [];
   // To preserve order, the previous owner must finish its deliveries first.
-  const isFree = underWay.length === 0 || deliveries.at[underWay[0]!]!.member === member;
-  if (member < 0 || isStill[partition] === 1 || !isFree) return;
+  const isFree = inFlight.length === 0 || deliveries.items[inFlight[0]!]!.member === member;
+  if (member < 0 || isPaused[partition] === 1 || !isFree) return;
   if (group.members[member]!.startedUs === undefined) return;
   if (!skipDeleted(state, group, partition, ctx)) return;
   const { length } = state.logs[partition]!.messages;
-  while (underWay.length < group.options.maxPollRecords && next[partition]! < length) {
+  while (inFlight.length < group.options.maxPollRecords && next[partition]! < length) {
     const offset = next[partition]!;
     next[partition] = offset + 1;
     const handle = slabInsert(deliveries, {
@@ -37,12 +37,12 @@ export function deliver(state: StreamState, group: ConsumerGroup, partition: num
       member,
       isLate: false,
     });
-    underWay.push(handle);
-    if (underWay.length > 1) group.hadOverlap = true;
+    inFlight.push(handle);
+    if (inFlight.length > 1) group.hadOverlap = true;
     if (group.options.commit === "before") commit(state, group, partition, offset + 1, ctx);
     send(state, group, handle, ctx);
   }
-  if (underWay.length > 0) group.underWay.set(partition, underWay);
+  if (inFlight.length > 0) group.inFlight.set(partition, inFlight);
 }
 
 /** Skips messages that retention has deleted. Returns false if deliveries in flight prevent this for now. */
@@ -52,7 +52,7 @@ function skipDeleted(state: StreamState, group: ConsumerGroup, partition: number
   const log = state.logs[partition]!;
   applyRetention(log, partition, retention, ctx);
   if (log.first <= group.next[partition]!) return true;
-  if (group.underWay.has(partition)) return false;
+  if (group.inFlight.has(partition)) return false;
   group.lost += countUnsettled(group, partition, 0, log.first);
   seek(group, partition, log.first);
   return true;
@@ -60,15 +60,15 @@ function skipDeleted(state: StreamState, group: ConsumerGroup, partition: number
 
 /** Delivers or redelivers a message to its member. */
 export function send(state: StreamState, group: ConsumerGroup, handle: number, ctx: Context): void {
-  const delivery = group.deliveries.at[handle]!;
+  const delivery = group.deliveries.items[handle]!;
   const { partition, offset, member } = delivery;
-  const isRedelivery = offset < group.reached[partition]!;
+  const isRedelivery = offset < group.deliveredUpTo[partition]!;
   group.delivered++;
   if (isRedelivery) group.redelivered++;
-  else group.reached[partition] = offset + 1;
+  else group.deliveredUpTo[partition] = offset + 1;
   const message = valueAt(state.logs[partition]!.messages, offset)!;
   const session = sessionAt(ctx.self, group.index, handle);
-  const request = createRequest(session, ++state.sent, isRedelivery ? 2 : 1, message);
+  const request = createRequest(session, ++state.lastRequestId, isRedelivery ? 2 : 1, message);
   request.process = group.members[member]!.startedUs!;
   delivery.request = request;
   ctx.send<ClientRequest>(group.members[member]!.node, request);
@@ -86,7 +86,7 @@ const RETRANSMIT_TIMEOUT_US = 1_000_000;
  * left the group: retransmissions to it continue until it responds, restarts or its session times out.
  */
 export function retransmit(group: ConsumerGroup, handle: number, ctx: Context): boolean {
-  const { request, member, waitUs, isLate } = group.deliveries.at[handle]!;
+  const { request, member, waitUs, isLate } = group.deliveries.items[handle]!;
   const isOverdue = waitUs >= group.options.maxPollInterval;
   if (isOverdue) group.overdue++;
   if (isOverdue && !isLate) return false;
@@ -102,29 +102,29 @@ export function retransmit(group: ConsumerGroup, handle: number, ctx: Context): 
 }
 
 /** Sets the next `poll` timer of a delivery that has been in flight for `elapsedUs`. */
-function setPollTimer(group: ConsumerGroup, handle: number, ctx: Context, sinceUs = 0): void {
-  const delivery = group.deliveries.at[handle]!;
-  delivery.waitUs = Math.min(group.options.maxPollInterval, 2 * sinceUs + RETRANSMIT_TIMEOUT_US);
-  ctx.setTimer("poll", delivery.waitUs - sinceUs, timerKey(group, handle));
+function setPollTimer(group: ConsumerGroup, handle: number, ctx: Context, elapsedUs = 0): void {
+  const delivery = group.deliveries.items[handle]!;
+  delivery.waitUs = Math.min(group.options.maxPollInterval, 2 * elapsedUs + RETRANSMIT_TIMEOUT_US);
+  ctx.setTimer("poll", delivery.waitUs - elapsedUs, timerKey(group, handle));
 }
 
 /** Removes a completed or abandoned delivery and advances its partition's position. */
 export function endDelivery(group: ConsumerGroup, handle: number, ctx: Context): Delivery {
-  const delivery = group.deliveries.at[handle]!;
+  const delivery = group.deliveries.items[handle]!;
   const { partition, member, isLate } = delivery;
   removeDelivery(group, handle, ctx);
   if (isLate) {
-    group.members[member]!.late--;
+    group.members[member]!.lateDeliveries--;
     return delivery;
   }
-  const underWay = group.underWay.get(partition)!;
-  underWay.splice(underWay.indexOf(handle), 1);
-  if (underWay.length === 0) group.underWay.delete(partition);
-  const [oldest] = underWay;
+  const inFlight = group.inFlight.get(partition)!;
+  inFlight.splice(inFlight.indexOf(handle), 1);
+  if (inFlight.length === 0) group.inFlight.delete(partition);
+  const [oldest] = inFlight;
   setDone(
     group,
     partition,
-    oldest === undefined ? group.next[partition]! : group.deliveries.at[oldest]!.offset,
+    oldest === undefined ? group.next[partition]! : group.deliveries.items[oldest]!.offset,
   );
   return delivery;
 }
@@ -133,14 +133,19 @@ export function endDelivery(group: ConsumerGroup, handle: number, ctx: Context):
  * Withdraws a partition's deliveries in flight. If `isStillProcessing`, the member is alive and will still respond, so
  * its deliveries are marked `isLate` instead of being removed.
  */
-export function withdraw(group: ConsumerGroup, partition: number, isWorking: boolean, ctx: Context): void {
-  const underWay = group.underWay.get(partition) ?? [];
-  group.underWay.delete(partition);
-  for (const handle of underWay) {
-    const delivery = group.deliveries.at[handle]!;
-    if (isWorking && !ctx.cancelTimer("retry", timerKey(group, handle))) {
+export function withdraw(
+  group: ConsumerGroup,
+  partition: number,
+  isStillProcessing: boolean,
+  ctx: Context,
+): void {
+  const inFlight = group.inFlight.get(partition) ?? [];
+  group.inFlight.delete(partition);
+  for (const handle of inFlight) {
+    const delivery = group.deliveries.items[handle]!;
+    if (isStillProcessing && !ctx.cancelTimer("retry", timerKey(group, handle))) {
       delivery.isLate = true;
-      group.members[delivery.member]!.late++;
+      group.members[delivery.member]!.lateDeliveries++;
       setPollTimer(group, handle, ctx);
     } else {
       removeDelivery(group, handle, ctx);

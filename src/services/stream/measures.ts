@@ -15,15 +15,15 @@ type Compute = (state: StreamState, firsts: readonly number[], nowUs: number) =>
 const measured = (kind: Measure["kind"], description: string, compute: Compute): Measured => ({
   kind,
   description,
-  of: (state, nowUs, firsts = retainedOffsets(state, nowUs)) => compute(state, firsts, nowUs),
+  of: (state, nowUs, firstOffsets = retainedOffsets(state, nowUs)) => compute(state, firstOffsets, nowUs),
 });
-const gauge = (says: string, compute: Compute): Measured => measured("gauge", says, compute);
+const gauge = (description: string, compute: Compute): Measured => measured("gauge", description, compute);
 const groupCounter = (
-  says: string,
+  description: string,
   of: (group: ConsumerGroup, firsts: readonly number[]) => number,
 ): Measured =>
-  measured("counter", says, ({ groups }, firsts) =>
-    groups.reduce((sum, group) => sum + of(group, firsts), 0),
+  measured("counter", description, ({ groups }, firstOffsets) =>
+    groups.reduce((sum, group) => sum + of(group, firstOffsets), 0),
   );
 
 /** The counters and gauges of a stream, aggregated over its groups. */
@@ -55,17 +55,18 @@ export const streamMeasures = {
     role: "dropped",
   },
   "most lost": {
-    ...measured("counter", "messages lost by the group that lost the most", ({ groups }, firsts) =>
-      Math.max(0, ...groups.map((group) => countLost(group, firsts))),
+    ...measured("counter", "messages lost by the group that lost the most", ({ groups }, firstOffsets) =>
+      Math.max(0, ...groups.map((group) => countLost(group, firstOffsets))),
     ),
-    fate: "lost",
+    outcome: "lost",
   },
   unconfirmed: {
     ...gauge(
       "deliveries that were abandoned without a response, and whose message was already committed or has expired",
-      ({ groups }, firsts) => groups.reduce((sum, group) => sum + countAbandoned(group, firsts), 0),
+      ({ groups }, firstOffsets) =>
+        groups.reduce((sum, group) => sum + countAbandoned(group, firstOffsets), 0),
     ),
-    fate: "unconfirmed",
+    outcome: "unconfirmed",
   },
   rebalances: groupCounter(
     "rebalances caused by consumers joining or leaving",
@@ -73,17 +74,18 @@ export const streamMeasures = {
   ),
   "consumer-lag": gauge(
     "retained messages not yet processed by the group that is furthest behind",
-    (state, firsts) => Math.max(0, ...state.groups.map((group) => countFrom(state, group.done, firsts))),
+    (state, firstOffsets) =>
+      Math.max(0, ...state.groups.map((group) => countFrom(state, group.processedUpTo, firstOffsets))),
   ),
   age: {
-    ...gauge("age of the oldest unprocessed message, µs", (state, firsts, nowUs) =>
-      Math.max(0, ...state.groups.map((group) => oldestAgeUs(state, group, firsts, nowUs))),
+    ...gauge("age of the oldest unprocessed message, µs", (state, firstOffsets, nowUs) =>
+      Math.max(0, ...state.groups.map((group) => oldestAgeUs(state, group, firstOffsets, nowUs))),
     ),
     role: "lag",
   },
   "queue-length": {
-    ...gauge("messages that have yet to be sent to a consumer", (state, firsts) =>
-      state.groups.reduce((sum, { next }) => sum + countFrom(state, next, firsts), 0),
+    ...gauge("messages that have yet to be sent to a consumer", (state, firstOffsets) =>
+      state.groups.reduce((sum, { next }) => sum + countFrom(state, next, firstOffsets), 0),
     ),
     role: "backlog",
     whilePaused: "requests",
@@ -102,17 +104,17 @@ export const streamMeasures = {
 const all: readonly Measured[] = Object.values(streamMeasures);
 
 export function measureStream(state: StreamState, nowUs: number): readonly number[] {
-  const firsts = retainedOffsets(state, nowUs);
-  return all.map(({ of }) => of(state, nowUs, firsts));
+  const firstOffsets = retainedOffsets(state, nowUs);
+  return all.map(({ of }) => of(state, nowUs, firstOffsets));
 }
 
 /** Implements `Program.forwarding.undelivered` for the group that is furthest behind in time. */
 export function undeliveredOf(state: StreamState, nowUs: number): { count: number; sinceUs: number } {
-  const firsts = retainedOffsets(state, nowUs);
+  const firstOffsets = retainedOffsets(state, nowUs);
   return state.groups
     .map((group) => ({
-      count: countFrom(state, group.next, firsts) + deliveriesInFlight(group),
-      sinceUs: nowUs - oldestAgeUs(state, group, firsts, nowUs),
+      count: countFrom(state, group.next, firstOffsets) + deliveriesInFlight(group),
+      sinceUs: nowUs - oldestAgeUs(state, group, firstOffsets, nowUs),
     }))
     .reduce((worst, one) => (one.sinceUs < worst.sinceUs ? one : worst), { count: 0, sinceUs: Infinity });
 }
@@ -120,13 +122,13 @@ export function undeliveredOf(state: StreamState, nowUs: number): { count: numbe
 /** Returns the age of the oldest message that a group has not processed, or 0 if there is none. */
 function oldestAgeUs(
   { logs }: StreamState,
-  { done }: ConsumerGroup,
-  firsts: readonly number[],
+  { processedUpTo }: ConsumerGroup,
+  firstOffsets: readonly number[],
   nowUs: number,
 ): number {
   let atUs = nowUs;
   logs.forEach(({ messages }, partition) => {
-    const offset = Math.max(firsts[partition]!, done[partition]!);
+    const offset = Math.max(firstOffsets[partition]!, processedUpTo[partition]!);
     if (offset < messages.length) atUs = Math.min(atUs, valueAt(messages, offset)!.atUs);
   });
   return nowUs - atUs;

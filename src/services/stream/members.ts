@@ -38,10 +38,10 @@ export function sendHeartbeat({ index, members }: ConsumerGroup, memberIndex: nu
  */
 export function requestCommits(group: ConsumerGroup, ctx: Context): void {
   const { uncommitted, owner, members } = group;
-  group.isCommitDue = false;
+  group.isCommitScheduled = false;
   for (const memberIndex of new Set(Array.from(uncommitted, (partition) => owner[partition]!))) {
     if (memberIndex < 0) continue;
-    members[memberIndex]!.mustCommit = true;
+    members[memberIndex]!.isCommitPending = true;
     sendHeartbeat(group, memberIndex, ctx);
   }
 }
@@ -71,13 +71,13 @@ export function onHeartbeat(
   if (isFirst || hasRestarted) persistMember(state, group, member, ctx);
   ctx.setTimer("session", group.options.sessionTimeout, timerKey(group, memberIndex));
   if (hasRestarted) endLateDeliveries(group, memberIndex, ctx);
-  if (hasRestarted && member.isIn) {
+  if (hasRestarted && member.isInGroup) {
     member.isOverdue = false;
     revokePartitions(state, group, memberIndex, false, ctx, startedUs);
     rebalance(state, group, `${ctx.nameOf(member.node)} has restarted`, ctx);
   }
   if (hasRestarted && group.options.commit === "before") confirmLosses(group, memberIndex, ctx);
-  if (member.mustCommit) commitMember(state, group, memberIndex, ctx);
+  if (member.isCommitPending) commitMember(state, group, memberIndex, ctx);
   if (member.isOverdue) leave(state, group, memberIndex, "slow", ctx);
   else rejoin(state, group, memberIndex, ctx);
   if (isFirst) deliverAll(state, group, ctx);
@@ -89,8 +89,8 @@ export function onHeartbeat(
  */
 export function rejoin(state: StreamState, group: ConsumerGroup, memberIndex: number, ctx: Context): void {
   const member = group.members[memberIndex]!;
-  if (member.isIn || member.late > 0) return;
-  member.isIn = true;
+  if (member.isInGroup || member.lateDeliveries > 0) return;
+  member.isInGroup = true;
   persistMember(state, group, member, ctx);
   rebalance(state, group, `${ctx.nameOf(member.node)} joins`, ctx);
 }
@@ -105,8 +105,8 @@ export function leave(
 ): void {
   const member = group.members[memberIndex]!;
   if (reason === "dead") endLateDeliveries(group, memberIndex, ctx);
-  if (!member.isIn) return;
-  member.isIn = false;
+  if (!member.isInGroup) return;
+  member.isInGroup = false;
   persistMember(state, group, member, ctx);
   member.isOverdue = false;
   revokePartitions(state, group, memberIndex, reason === "slow", ctx);
@@ -115,8 +115,8 @@ export function leave(
 }
 
 function persistMember(state: StreamState, { name }: ConsumerGroup, member: Member, ctx: Context): void {
-  const { node, isIn, startedUs } = member;
-  ctx.disk.write(cells.member(name, node), isIn ? startedUs : null);
+  const { node, isInGroup, startedUs } = member;
+  ctx.disk.write(cells.member(name, node), isInGroup ? startedUs : null);
   queueUntilSynced(state, undefined, ctx, syncToken);
 }
 
@@ -131,16 +131,16 @@ function revokePartitions(
   state: StreamState,
   group: ConsumerGroup,
   memberIndex: number,
-  isWorking: boolean,
+  isStillProcessing: boolean,
   ctx: Context,
   restartedUs = Infinity,
 ): void {
-  const { owner, deliveries, underWay, committed, uncommitted, next, options } = group;
+  const { owner, deliveries, inFlight, committed, uncommitted, next, options } = group;
   for (let partition = 0; partition < owner.length; partition++) {
-    const [first] = underWay.get(partition) ?? [];
-    const holder = first === undefined ? owner[partition] : deliveries.at[first]!.member;
+    const [first] = inFlight.get(partition) ?? [];
+    const holder = first === undefined ? owner[partition] : deliveries.items[first]!.member;
     if (holder !== memberIndex) continue;
-    const sent = (underWay.get(partition) ?? []).map((at) => deliveries.at[at]!);
+    const sent = (inFlight.get(partition) ?? []).map((handle) => deliveries.items[handle]!);
     // Mark the deliveries as unconfirmed, except after a restart with `commit: after`. A restart is known to have
     // aborted processing, so such a message is redelivered, or lost if it expires.
     if (options.commit === "before" || restartedUs === Infinity)
@@ -150,7 +150,7 @@ function revokePartitions(
       next[partition] = ignored.offset;
       commit(state, group, partition, ignored.offset, ctx);
     }
-    withdraw(group, partition, isWorking, ctx);
+    withdraw(group, partition, isStillProcessing, ctx);
     seek(group, partition, options.commit === "before" ? next[partition]! : committed[partition]!);
     uncommitted.delete(partition);
     persistPosition(state, group, partition, ctx);
@@ -183,8 +183,8 @@ function confirmLosses(group: ConsumerGroup, memberIndex: number, ctx: Context):
 
 /** Stops waiting for the deliveries that a consumer was processing when it left the group. */
 function endLateDeliveries(group: ConsumerGroup, memberIndex: number, ctx: Context): void {
-  if (group.members[memberIndex]!.late === 0) return;
-  group.deliveries.at.forEach((delivery, at) => {
-    if (delivery?.member === memberIndex && delivery.isLate) endDelivery(group, at, ctx);
+  if (group.members[memberIndex]!.lateDeliveries === 0) return;
+  group.deliveries.items.forEach((delivery, handle) => {
+    if (delivery?.member === memberIndex && delivery.isLate) endDelivery(group, handle, ctx);
   });
 }

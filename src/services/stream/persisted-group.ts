@@ -14,7 +14,7 @@ export const cells = {
 
 export interface PersistedGroup {
   readonly committed: Float64Array;
-  readonly done: Float64Array;
+  readonly processedUpTo: Float64Array;
   startOf(node: NodeId): number | null | undefined;
 }
 
@@ -28,7 +28,9 @@ export function loadPersistedGroup(
   );
   return {
     committed,
-    done: committed.map((offset, partition) => Number(disk[cells.position(group, partition)] ?? offset)),
+    processedUpTo: committed.map((offset, partition) =>
+      Number(disk[cells.position(group, partition)] ?? offset),
+    ),
     startOf: (node) => disk[cells.member(group, node)] as number | null | undefined,
   };
 }

@@ -26,7 +26,7 @@ export function onRequest(state: StreamState, client: NodeId, request: ClientReq
     respond(client, request, f === "read" ? UNSUPPORTED : { outcome: "ok" }, ctx);
     return;
   }
-  if (id > (state.newest.get(session) ?? 0)) append(state, request, ctx);
+  if (id > (state.lastIdBySession.get(session) ?? 0)) append(state, request, ctx);
   const { durable } = state.options;
   if (!durable) respond(client, request, { outcome: "ok" }, ctx);
   queueUntilSynced(state, durable ? { client, request } : undefined, ctx, syncToken);
@@ -39,14 +39,14 @@ function append(
   { session, id, f, key, value, operationId }: ClientRequest,
   ctx: Context,
 ): void {
-  const { options, newest, logs, groups } = state;
+  const { options, lastIdBySession, logs, groups } = state;
   const partition = hashText(key) % options.partitions;
   const message = { session, id, f, key, value, operationId, atUs: ctx.monotonicTime() };
-  newest.set(session, id);
+  lastIdBySession.set(session, id);
   state.appended++;
   addMessage(logs[partition]!, partition, message, options.retention, ctx);
   for (const group of groups) {
-    const isFull = group.underWay.get(partition)?.length === group.options.maxPollRecords;
+    const isFull = group.inFlight.get(partition)?.length === group.options.maxPollRecords;
     const waiting = logs[partition]!.messages.length - 1 - group.next[partition]!;
     recordArrival(group.saturation, isFull ? waiting : 0);
     deliver(state, group, partition, ctx);

@@ -11,15 +11,15 @@ const TOPIC = "";
 
 /** Reassigns partitions after a membership change and pauses the affected ones for `rebalanceDuration`. */
 export function rebalance(state: StreamState, group: ConsumerGroup, reason: string, ctx: Context): void {
-  const { options, owner, isStill } = group;
+  const { options, owner, isPaused } = group;
   commitAll(state, group, ctx);
   const before = owner.slice();
   assignPartitions(group);
   owner.forEach((member, partition) => {
-    if (options.rebalance === "eager" || member !== before[partition]) isStill[partition] = 1;
+    if (options.rebalance === "eager" || member !== before[partition]) isPaused[partition] = 1;
   });
   group.rebalances++;
-  const memberCount = group.members.filter(({ isIn }) => isIn).length;
+  const memberCount = group.members.filter(({ isInGroup }) => isInGroup).length;
   ctx.annotate(
     "rebalance",
     `${group.name}: ${reason}; ${memberCount} of ${group.members.length} consumers`,
@@ -30,13 +30,13 @@ export function rebalance(state: StreamState, group: ConsumerGroup, reason: stri
 
 /** Resumes deliveries after a rebalance. */
 export function onRebalanced(state: StreamState, group: ConsumerGroup, ctx: Context): void {
-  group.isStill.fill(0);
+  group.isPaused.fill(0);
   deliverAll(state, group, ctx);
 }
 
 /** Assigns partitions to members with the group's assignor. */
 export function assignPartitions({ members, owner, options }: ConsumerGroup): void {
-  const present = Array.from(members.keys()).filter((index) => members[index]!.isIn);
+  const present = Array.from(members.keys()).filter((index) => members[index]!.isInGroup);
   const previous = new Map(present.map((id) => [id, [] as TopicPartition[]]));
   owner.forEach((id, partition) => previous.get(id)?.push({ topic: TOPIC, partition }));
   const assignment = assignors[options.assignor](

@@ -23,7 +23,7 @@ export function onReply(state: StreamState, reply: ClientReply, ctx: Context): v
     return;
   }
   if (group.unconfirmed.has(reply.id)) onLateReply(group, reply);
-  const delivery = group.deliveries.at[handle];
+  const delivery = group.deliveries.items[handle];
   // Ignore a response if its delivery has been removed or resent with a new id.
   if (delivery?.request?.id !== reply.id) return;
   if (delivery.isLate) rejoin(state, group, endDelivery(group, handle, ctx).member, ctx);
@@ -43,13 +43,13 @@ function onLateReply(group: ConsumerGroup, reply: ClientReply): void {
   if (reply.outcome !== "ok") group.lost++;
   else {
     group.finished++;
-    if (isAtMostOnce || group.members[member]?.isIn) group.processed++;
+    if (isAtMostOnce || group.members[member]?.isInGroup) group.processed++;
   }
 }
 
 function onProcessed(state: StreamState, group: ConsumerGroup, handle: number, ctx: Context): void {
   group.processed++;
-  const delivery = group.deliveries.at[handle]!;
+  const delivery = group.deliveries.items[handle]!;
   if (settle(group, delivery) || confirm(group, delivery)) group.finished++;
   const { partition } = endDelivery(group, handle, ctx);
   if (group.options.commit === "after") scheduleCommit(state, group, partition, ctx);
@@ -69,7 +69,7 @@ function onError(
     ctx.setTimer("retry", group.options.retryBackoff, timerKey(group, handle));
     return;
   }
-  const delivery = group.deliveries.at[handle]!;
+  const delivery = group.deliveries.items[handle]!;
   if (settle(group, delivery)) {
     if (isFinalResponse(group.failedCopies, reply)) group.lost++;
     else addUnconfirmed(group, reply.id, delivery);
@@ -80,14 +80,14 @@ function onError(
 
 /** Redelivers a failed message to the partition's current owner. */
 export function onRetry(state: StreamState, group: ConsumerGroup, handle: number, ctx: Context): void {
-  const { partition, offset, member } = group.deliveries.at[handle]!;
+  const { partition, offset, member } = group.deliveries.items[handle]!;
   const isRetained = offset >= state.logs[partition]!.first;
-  if (isRetained && group.owner[partition] === member && group.isStill[partition] === 0) {
+  if (isRetained && group.owner[partition] === member && group.isPaused[partition] === 0) {
     send(state, group, handle, ctx);
     return;
   }
   withdraw(group, partition, false, ctx);
-  seek(group, partition, group.done[partition]!);
+  seek(group, partition, group.processedUpTo[partition]!);
   deliver(state, group, partition, ctx);
 }
 
@@ -97,7 +97,7 @@ export function onRetry(state: StreamState, group: ConsumerGroup, handle: number
  */
 export function onPoll(group: ConsumerGroup, handle: number, ctx: Context): void {
   if (retransmit(group, handle, ctx)) return;
-  const { member } = group.deliveries.at[handle]!;
+  const { member } = group.deliveries.items[handle]!;
   if (group.members[member]!.isOverdue) return;
   group.members[member]!.isOverdue = true;
   sendHeartbeat(group, member, ctx);
@@ -106,7 +106,7 @@ export function onPoll(group: ConsumerGroup, handle: number, ctx: Context): void
 /** Rewinds a group to the oldest retained message, on an operator's command. */
 export function replay(state: StreamState, group: ConsumerGroup, ctx: Context): void {
   state.logs.forEach(({ first }, partition) => {
-    for (const handle of group.underWay.get(partition) ?? []) abandon(group, group.deliveries.at[handle]!);
+    for (const handle of group.inFlight.get(partition) ?? []) abandon(group, group.deliveries.items[handle]!);
     withdraw(group, partition, false, ctx);
     group.lost += countUnsettled(group, partition, 0, first);
     seek(group, partition, first);

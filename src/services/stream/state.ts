@@ -14,7 +14,7 @@ export interface StreamState extends SyncedSteps<Waiting> {
   /** Logs by partition. */
   readonly logs: readonly PartitionLog[];
   /** The latest request id of each producer session, for deduplication. */
-  readonly newest: PersistentMap<number, number>;
+  readonly lastIdBySession: PersistentMap<number, number>;
   readonly groups: readonly ConsumerGroup[];
   /** The number of messages in all partitions, including deleted ones. */
   appended: number;
@@ -22,7 +22,7 @@ export interface StreamState extends SyncedSteps<Waiting> {
   arrived: number;
   repeated: number;
   /** The id of the last request to a consumer. */
-  sent: number;
+  lastRequestId: number;
 }
 
 const EMPTY_DISK: Durable = { cells: {}, files: {} };
@@ -41,22 +41,25 @@ export function createStream(
   const logs = partitions.map((partition) =>
     openLog(files[fileOf(partition)] as AppendList<LogRecord> | undefined),
   );
-  const newest = new PersistentMap<number, number>();
+  const lastIdBySession = new PersistentMap<number, number>();
   for (const { messages, first } of logs) {
     for (let offset = first; offset < messages.length; offset++) {
       const { session, id } = valueAt(messages, offset)!;
-      newest.set(session, Math.max(id, newest.get(session) ?? 0));
+      lastIdBySession.set(session, Math.max(id, lastIdBySession.get(session) ?? 0));
     }
   }
   // Expired messages stay expired, even if the crash has truncated their log.
   logs.forEach((log, partition) => {
-    log.first = Math.max(log.first, Math.min(log.messages.length, accounting?.[0]?.firsts[partition] ?? 0));
+    log.first = Math.max(
+      log.first,
+      Math.min(log.messages.length, accounting?.[0]?.firstOffsets[partition] ?? 0),
+    );
   });
   const restored = logs.reduce((sum, { messages }) => sum + messages.length, 0);
   return {
     options,
     logs,
-    newest,
+    lastIdBySession,
     unsynced: [],
     syncing: [],
     groups: Object.entries(options.consumerGroups).map(([name, own], index) => {
@@ -70,14 +73,14 @@ export function createStream(
         addUnconfirmed(group, id, isInLog ? delivery : { ...delivery, offset: -1 });
       }
       logs.forEach(({ messages }, partition) => {
-        const { committed, reached, settled, settledAhead } = accounting?.[index] ?? group;
+        const { committed, deliveredUpTo, settled, settledAhead } = accounting?.[index] ?? group;
         // The commits of an at-most-once group are assumed to be durable immediately.
         if (own.commit === "before")
           group.committed[partition] =
-            group.done[partition] =
+            group.processedUpTo[partition] =
             group.next[partition] =
               Math.min(messages.length, committed[partition]!);
-        group.reached[partition] = Math.min(messages.length, reached[partition]!);
+        group.deliveredUpTo[partition] = Math.min(messages.length, deliveredUpTo[partition]!);
         group.settled[partition] = Math.min(messages.length, settled[partition]!);
         const ahead = Array.from(settledAhead.get(partition) ?? []).filter(
           (offset) => offset >= settled[partition]! && offset < messages.length,
@@ -89,7 +92,7 @@ export function createStream(
     appended: restored,
     arrived: 0,
     repeated: 0,
-    sent: initialCallId(ctx.monotonicTime()),
+    lastRequestId: initialCallId(ctx.monotonicTime()),
   };
 }
 
@@ -100,8 +103,8 @@ export function createStream(
  */
 type GroupAccounting = Pick<
   ConsumerGroup,
-  "committed" | "reached" | "settled" | "settledAhead" | "lost" | "unconfirmed"
-> & { readonly firsts: readonly number[] };
+  "committed" | "deliveredUpTo" | "settled" | "settledAhead" | "lost" | "unconfirmed"
+> & { readonly firstOffsets: readonly number[] };
 
 export interface StreamAccounting {
   readonly groups: readonly GroupAccounting[];
@@ -110,17 +113,17 @@ export interface StreamAccounting {
 }
 
 export function saveAccounting(state: StreamState, durable: Durable, ctx: Context): StreamAccounting {
-  const firsts = retainedOffsets(state, ctx.monotonicTime());
+  const firstOffsets = retainedOffsets(state, ctx.monotonicTime());
   const groups = state.groups.map((group) => ({
     ...abandonAll(group),
-    firsts,
+    firstOffsets,
     committed: group.committed,
-    reached: group.reached,
+    deliveredUpTo: group.deliveredUpTo,
     settled: group.settled.map((offset, partition) =>
-      firsts[partition]! > group.next[partition]! ? Math.max(offset, firsts[partition]!) : offset,
+      firstOffsets[partition]! > group.next[partition]! ? Math.max(offset, firstOffsets[partition]!) : offset,
     ),
     lost: countUnsynced(state, durable, (partition) =>
-      Math.max(firsts[partition]!, group.reached[partition]!),
+      Math.max(firstOffsets[partition]!, group.deliveredUpTo[partition]!),
     ),
   }));
   return { groups, onDisk: createStream(state.options, ctx, durable, groups) };
@@ -132,7 +135,7 @@ function abandonAll(group: ConsumerGroup): Pick<GroupAccounting, "settledAhead" 
     Array.from(group.settledAhead, ([partition, offsets]) => [partition, new Set(offsets)]),
   );
   const unconfirmed = new Map(group.unconfirmed);
-  for (const delivery of group.deliveries.at) {
+  for (const delivery of group.deliveries.items) {
     if (delivery === undefined) continue;
     const { request, partition, offset } = delivery;
     if (unconfirmed.has(request!.id) || settle({ settled: group.settled, settledAhead }, delivery))
@@ -173,21 +176,27 @@ export function retainedOffsets({ logs, options }: StreamState, nowUs: number): 
 export function countFrom(
   { appended }: StreamState,
   offsets: Float64Array,
-  firsts: readonly number[],
+  firstOffsets: readonly number[],
 ): number {
-  return firsts.reduce((left, first, partition) => left - Math.max(first, offsets[partition]!), appended);
+  return firstOffsets.reduce(
+    (left, first, partition) => left - Math.max(first, offsets[partition]!),
+    appended,
+  );
 }
 
 /** Counts the unconfirmed deliveries whose message will not be redelivered to the group. */
-export function countAbandoned({ options, unconfirmed }: ConsumerGroup, firsts: readonly number[]): number {
+export function countAbandoned(
+  { options, unconfirmed }: ConsumerGroup,
+  firstOffsets: readonly number[],
+): number {
   if (options.commit === "before") return unconfirmed.size;
-  return Array.from(unconfirmed.values()).filter(({ partition, offset }) => offset < firsts[partition]!)
+  return Array.from(unconfirmed.values()).filter(({ partition, offset }) => offset < firstOffsets[partition]!)
     .length;
 }
 
 /** Counts the messages lost to a group, including expired ones that it has yet to skip. */
-export function countLost(group: ConsumerGroup, firsts: readonly number[]): number {
-  return firsts.reduce(
+export function countLost(group: ConsumerGroup, firstOffsets: readonly number[]): number {
+  return firstOffsets.reduce(
     (sum, first, partition) => sum + countUnsettled(group, partition, group.next[partition]!, first),
     group.lost,
   );

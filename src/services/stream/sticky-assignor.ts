@@ -24,17 +24,19 @@ export function assignSticky<Id extends string | number>(
     held: new Map(member.topics.map((topic) => [topic, []])),
     load: 0,
   }));
-  const ownerships = listPartitions(topics).map((one): Ownership<Id> => ({
-    one,
-    before: undefined,
-    now: undefined,
+  const ownerships = listPartitions(topics).map((topicPartition): Ownership<Id> => ({
+    topicPartition,
+    previousOwner: undefined,
+    owner: undefined,
   }));
   retainPrevious(ownerships, holders, previous);
   assignUnowned(ownerships, holders);
   while (moveOne(holders)) continue;
   const assignment = new Map<Id, TopicPartition[]>(holders.map(({ id }) => [id, []]));
-  for (const { one, before, now } of ownerships) if (now && now === before) assignment.get(now.id)!.push(one);
-  for (const { one, before, now } of ownerships) if (now && now !== before) assignment.get(now.id)!.push(one);
+  for (const { topicPartition: one, previousOwner, owner } of ownerships)
+    if (owner && owner === previousOwner) assignment.get(owner.id)!.push(one);
+  for (const { topicPartition: one, previousOwner: before, owner: now } of ownerships)
+    if (now && now !== before) assignment.get(now.id)!.push(one);
   return assignment;
 }
 
@@ -48,9 +50,9 @@ interface Holder<Id> {
 
 /** A partition, its previous owner if still eligible, and its current owner. */
 interface Ownership<Id> {
-  readonly one: TopicPartition;
-  before: Holder<Id> | undefined;
-  now: Holder<Id> | undefined;
+  readonly topicPartition: TopicPartition;
+  previousOwner: Holder<Id> | undefined;
+  owner: Holder<Id> | undefined;
 }
 
 function retainPrevious<Id>(
@@ -59,14 +61,17 @@ function retainPrevious<Id>(
   previous: Assignment<Id>,
 ): void {
   const firstOf = new Map<string, number>();
-  ownerships.forEach(({ one: { topic, partition } }, index) => partition === 0 && firstOf.set(topic, index));
+  ownerships.forEach(
+    ({ topicPartition: { topic, partition } }, index) => partition === 0 && firstOf.set(topic, index),
+  );
   for (const holder of holders) {
     for (const { topic, partition } of previous.get(holder.id) ?? []) {
       const ownership = ownerships[firstOf.get(topic)! + partition];
-      if (ownership?.one.topic === topic && holder.held.has(topic)) ownership.before = holder;
+      if (ownership?.topicPartition.topic === topic && holder.held.has(topic))
+        ownership.previousOwner = holder;
     }
   }
-  for (const piece of ownerships) if (piece.before !== undefined) assignTo(piece, piece.before);
+  for (const piece of ownerships) if (piece.previousOwner !== undefined) assignTo(piece, piece.previousOwner);
 }
 
 /**
@@ -75,20 +80,23 @@ function retainPrevious<Id>(
  */
 function assignUnowned<Id>(ownerships: readonly Ownership<Id>[], holders: readonly Holder<Id>[]): void {
   const subscribers = new Map<string, readonly Holder<Id>[]>();
-  for (const { topic } of ownerships.map(({ one }) => one))
+  for (const { topic } of ownerships.map(({ topicPartition }) => topicPartition))
     if (!subscribers.has(topic))
       subscribers.set(
         topic,
         holders.filter(({ held }) => held.has(topic)),
       );
-  const candidatesOf = ({ one }: Ownership<Id>): readonly Holder<Id>[] => subscribers.get(one.topic)!;
+  const candidatesOf = ({ topicPartition }: Ownership<Id>): readonly Holder<Id>[] =>
+    subscribers.get(topicPartition.topic)!;
   const free = ownerships.filter(
-    (ownership) => ownership.now === undefined && candidatesOf(ownership).length > 0,
+    (ownership) => ownership.owner === undefined && candidatesOf(ownership).length > 0,
   );
   for (const piece of free.toSorted((one, other) => candidatesOf(one).length - candidatesOf(other).length))
     assignTo(
       piece,
-      candidatesOf(piece).reduce((least, holder) => (holder.load < least.load ? holder : least)),
+      candidatesOf(piece).reduce((leastLoaded, holder) =>
+        holder.load < leastLoaded.load ? holder : leastLoaded,
+      ),
     );
 }
 
@@ -113,7 +121,7 @@ function moveOne<Id>(holders: readonly Holder<Id>[]): boolean {
 }
 
 function assignTo<Id>(ownership: Ownership<Id>, to: Holder<Id>): void {
-  ownership.now = to;
-  to.held.get(ownership.one.topic)!.push(ownership);
+  ownership.owner = to;
+  to.held.get(ownership.topicPartition.topic)!.push(ownership);
   to.load++;
 }

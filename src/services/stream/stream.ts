@@ -34,12 +34,14 @@ const MAX_LISTED_PARTITIONS = 16;
 
 function describeStream(state: StreamState, names: NodeNames): NodeDescription {
   const { groups, logs, appended } = state;
-  const firsts = logs.map(({ first }) => first);
+  const firstOffsets = logs.map(({ first }) => first);
   return {
-    brief: groups.map((group) => `${group.name} ${countFrom(state, group.done, firsts)} behind`).join(", "),
+    brief: groups
+      .map((group) => `${group.name} ${countFrom(state, group.processedUpTo, firstOffsets)} behind`)
+      .join(", "),
     rows: [
       ["messages", String(appended)],
-      ...groups.map((group): [string, string] => [group.name, formatProgress(state, group, firsts)]),
+      ...groups.map((group): [string, string] => [group.name, formatProgress(state, group, firstOffsets)]),
       ...logs
         .slice(0, MAX_LISTED_PARTITIONS)
         .map(({ messages }, partition): [string, string] => [
@@ -52,21 +54,21 @@ function describeStream(state: StreamState, names: NodeNames): NodeDescription {
     ],
     partitions: logs.map(({ messages }, partition) => ({
       end: messages.length,
-      readers: groups.map(({ name, committed, done, owner, members }) => {
+      readers: groups.map(({ name, committed, processedUpTo, owner, members }) => {
         const consumer = members[owner[partition]!];
-        const offsets = { name, committed: committed[partition]!, done: done[partition]! };
+        const offsets = { name, committed: committed[partition]!, done: processedUpTo[partition]! };
         return consumer === undefined ? offsets : { ...offsets, consumer: names(consumer.node) };
       }),
     })),
   };
 }
 
-function formatProgress(state: StreamState, group: ConsumerGroup, firsts: readonly number[]): string {
+function formatProgress(state: StreamState, group: ConsumerGroup, firstOffsets: readonly number[]): string {
   const { members, redelivered } = group;
-  const lost = countLost(group, firsts);
-  const present = members.filter(({ isIn }) => isIn).length;
+  const lost = countLost(group, firstOffsets);
+  const present = members.filter(({ isInGroup }) => isInGroup).length;
   return [
-    `${countFrom(state, group.done, firsts)} behind`,
+    `${countFrom(state, group.processedUpTo, firstOffsets)} behind`,
     `${present} of ${members.length} consumers`,
     ...(redelivered > 0 ? [`${redelivered} redelivered`] : []),
     ...(lost > 0 ? [`${lost} lost`] : []),
@@ -74,12 +76,12 @@ function formatProgress(state: StreamState, group: ConsumerGroup, firsts: readon
 }
 
 function formatOffset(
-  { name, done, owner, members }: ConsumerGroup,
+  { name, processedUpTo, owner, members }: ConsumerGroup,
   partition: number,
   names: NodeNames,
 ): string {
   const member = members[owner[partition]!];
-  return `${name} at ${done[partition]}: ${member === undefined ? "unassigned" : names(member.node)}`;
+  return `${name} at ${processedUpTo[partition]}: ${member === undefined ? "unassigned" : names(member.node)}`;
 }
 
 /**
@@ -115,9 +117,9 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
   admin: {
     commands: ["replay"],
     commandTargets: "many",
-    onCommand(state, _request, about, ctx) {
+    onCommand(state, _command, target, ctx) {
       const groups = state.groups.filter(
-        ({ members }) => about === undefined || members.some(({ node }) => node === about),
+        ({ members }) => target === undefined || members.some(({ node }) => node === target),
       );
       if (groups.length === 0) return "no consumer group matches";
       const hasAdvanced = groups.some(({ next }) =>
@@ -184,7 +186,7 @@ export const stream: Program<StreamState, ClientRequest | ClientReply, StreamOpt
     pendingWrites: unprocessed,
     atMostOnceDeliveries: ({ groups }) =>
       groups.flatMap(({ options, deliveries, members }) =>
-        deliveries.at.flatMap((one) =>
+        deliveries.items.flatMap((one) =>
           options.commit === "before" && one?.isLate === false
             ? { node: members[one.member]!.node, id: one.request!.id }
             : [],
@@ -252,31 +254,38 @@ function start(state: StreamState, ctx: Context): StreamState {
 
 /** Returns each message once for every consumer group that has yet to process it. */
 function unprocessed(state: StreamState, nowUs: number): readonly PendingUpdate[] {
-  const firsts = retainedOffsets(state, nowUs);
-  return state.groups.flatMap(({ done, next, deliveries, members, options: { consumer, commit } }) => {
-    const to = [consumer];
-    const isAtMostOnce = commit === "before";
-    const retained = state.logs.flatMap(({ messages }, partition) =>
-      valuesOf(messages, Math.max(firsts[partition]!, (isAtMostOnce ? next : done)[partition]!)),
-    );
-    return [
-      ...retained.map(({ f, key, value, operationId }) => ({ f, key, value, operationId, to })),
-      // Also include messages in delivery that are already committed or have expired, because they are still
-      // retransmitted.
-      ...deliveries.at.flatMap((one) => {
-        if (one === undefined) return [];
-        const { f, key, value, operationId } = one.request!;
-        if (!isAtMostOnce)
-          return !one.isLate && one.offset < firsts[one.partition]! ? { f, key, value, operationId, to } : [];
-        return {
-          f,
-          key,
-          value,
-          operationId,
-          to,
-          sentTo: { node: members[one.member]!.node, atUs: one.sentUs },
-        };
-      }),
-    ];
-  });
+  const firstOffsets = retainedOffsets(state, nowUs);
+  return state.groups.flatMap(
+    ({ processedUpTo, next, deliveries, members, options: { consumer, commit } }) => {
+      const to = [consumer];
+      const isAtMostOnce = commit === "before";
+      const retained = state.logs.flatMap(({ messages }, partition) =>
+        valuesOf(
+          messages,
+          Math.max(firstOffsets[partition]!, (isAtMostOnce ? next : processedUpTo)[partition]!),
+        ),
+      );
+      return [
+        ...retained.map(({ f, key, value, operationId }) => ({ f, key, value, operationId, to })),
+        // Also include messages in delivery that are already committed or have expired, because they are still
+        // retransmitted.
+        ...deliveries.items.flatMap((one) => {
+          if (one === undefined) return [];
+          const { f, key, value, operationId } = one.request!;
+          if (!isAtMostOnce)
+            return !one.isLate && one.offset < firstOffsets[one.partition]!
+              ? { f, key, value, operationId, to }
+              : [];
+          return {
+            f,
+            key,
+            value,
+            operationId,
+            to,
+            sentTo: { node: members[one.member]!.node, atUs: one.sentUs },
+          };
+        }),
+      ];
+    },
+  );
 }

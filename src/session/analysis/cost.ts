@@ -72,24 +72,24 @@ function isRead({ f, input }: Operation): boolean {
 }
 
 function latencyOf(operations: readonly Operation[]): Latency | undefined {
-  const waits = operations
+  const latenciesUs = operations
     .filter(hasValidResponse)
     .map(({ invokeUs, completeUs }) => completeUs - invokeUs)
     .sort((a, b) => a - b);
-  if (waits.length === 0) return undefined;
+  if (latenciesUs.length === 0) return undefined;
   return {
-    count: waits.length,
+    count: latenciesUs.length,
     invoked: operations.length,
-    p50Us: percentile(waits, 0.5),
-    p99Us: percentile(waits, 0.99),
+    p50Us: percentile(latenciesUs, 0.5),
+    p99Us: percentile(latenciesUs, 0.99),
   };
 }
 
-function measureAvailability(answers: readonly boolean[]): AvailabilityStats {
-  const responded = answers.filter(Boolean).length;
+function measureAvailability(wasServed: readonly boolean[]): AvailabilityStats {
+  const responded = wasServed.filter(Boolean).length;
   return {
-    operations: answers.length,
+    operations: wasServed.length,
     responded,
-    ratio: answers.length === 0 ? 0 : responded / answers.length,
+    ratio: wasServed.length === 0 ? 0 : responded / wasServed.length,
   };
 }

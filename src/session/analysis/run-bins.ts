@@ -30,8 +30,8 @@ export class RunBins {
   /** Index of the slowest operation completed in each bin, or -1 if none. */
   readonly #slowest: Int32Array;
   readonly #slowestUs: Float64Array;
-  readonly #termIn: Float64Array;
-  readonly #termEvent: Int32Array;
+  readonly #maxTermByBin: Float64Array;
+  readonly #roleEventByBin: Int32Array;
   readonly #data: RunData;
   readonly #families: readonly TagInfo["family"][];
   readonly #nodes: number;
@@ -67,8 +67,8 @@ export class RunBins {
     this.#latencies = Array.from({ length: count }, () => []);
     this.#slowest = new Int32Array(count).fill(-1);
     this.#slowestUs = new Float64Array(count);
-    this.#termIn = new Float64Array(count);
-    this.#termEvent = new Int32Array(count).fill(-1);
+    this.#maxTermByBin = new Float64Array(count);
+    this.#roleEventByBin = new Int32Array(count).fill(-1);
     this.#data = data;
     this.#families = info.tags.map(({ family }) => family);
     this.#nodes = info.nodes.length;
@@ -79,13 +79,13 @@ export class RunBins {
    * Processes run data added since the last call, stopping early if `isLate` returns true. Returns whether all data has
    * been processed.
    */
-  extend(isLate: () => boolean): boolean {
+  extend(shouldYield: () => boolean): boolean {
     const { columns, keyEvents, pending } = this.#data;
     const completions = keyEvents.count("operation");
     if (this.#netSent.length < columns.length)
       this.#netSent = copyIntoLarger(this.#netSent, new Int32Array(columns.length * 2));
     while (this.#records < columns.length) {
-      if (isLate()) return false;
+      if (shouldYield()) return false;
       const end = Math.min(columns.length, this.#records + BATCH_SIZE);
       while (this.#records < end) this.#addRecord(this.#records++);
     }
@@ -94,7 +94,7 @@ export class RunBins {
       this.#addSend(tag, cause, 0);
     }
     while (this.#completions < completions) {
-      if (isLate()) return false;
+      if (shouldYield()) return false;
       const end = Math.min(completions, this.#completions + BATCH_SIZE);
       while (this.#completions < end)
         this.#addCompletion(keyEvents.valueAt("operation", this.#completions++));
@@ -156,7 +156,7 @@ export class RunBins {
     const terms = new Float64Array(this.bins.count);
     let highest = 0;
     for (let bin = 0; bin < terms.length; bin++) {
-      highest = Math.max(highest, this.#termIn[bin]!);
+      highest = Math.max(highest, this.#maxTermByBin[bin]!);
       terms[bin] = highest;
     }
     return terms;
@@ -174,7 +174,7 @@ export class RunBins {
 
   /** Returns the event of the last role change in a bin, or -1 if none. */
   roleEvent(bin: number): number {
-    return this.#termEvent[bin]!;
+    return this.#roleEventByBin[bin]!;
   }
 
   #addRecord(record: number): void {
@@ -182,10 +182,10 @@ export class RunBins {
     const kind = columns.kind[record]!;
     if (!isMessage(kind)) return;
     this.#addSend(columns.tag[record]!, columns.cause[record]!, record);
-    const ends = binOf(this.bins, columns.timeUs[record]!);
-    this.#ended.add(ends, record);
+    const endBin = binOf(this.bins, columns.timeUs[record]!);
+    this.#ended.add(endBin, record);
     this.#netSent[record]!--;
-    if (isDrop(kind)) this.lost.add(ends, record);
+    if (isDrop(kind)) this.lost.add(endBin, record);
   }
 
   /**
@@ -221,8 +221,8 @@ export class RunBins {
     for (let at = this.#phasesRead[node]!; at < phases.length; at++) {
       const { timeUs, term, event } = phases[at]!;
       const bin = binOf(this.bins, timeUs);
-      this.#termIn[bin] = Math.max(this.#termIn[bin]!, term);
-      this.#termEvent[bin] = Math.max(this.#termEvent[bin]!, event);
+      this.#maxTermByBin[bin] = Math.max(this.#maxTermByBin[bin]!, term);
+      this.#roleEventByBin[bin] = Math.max(this.#roleEventByBin[bin]!, event);
     }
     this.#phasesRead[node] = phases.length;
   }

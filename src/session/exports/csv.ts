@@ -13,8 +13,8 @@ export const CSV_HEADER = "event,time_us,kind,node,from,what,cause,text";
  * sender or the peer of a closed connection. `cause` is the event whose handler scheduled this one. Messages still
  * pending at the end follow in rows without an event number.
  */
-export function* csvRows(facts: ExportInput): Generator<string> {
-  const { cluster, trace } = facts;
+export function* csvRows(exportInput: ExportInput): Generator<string> {
+  const { cluster, trace } = exportInput;
   yield `${CSV_HEADER}\r\n`;
   for (let index = 0; index < trace.length; index++) {
     const kind = trace.kind(index);
@@ -23,22 +23,22 @@ export function* csvRows(facts: ExportInput): Generator<string> {
       String(index),
       String(trace.timeUs(index)),
       kindName(kind),
-      nodeName(facts, trace.node(index)),
-      isMessage(kind) || kind === EventKind.disconnect ? nodeName(facts, trace.peer(index)) : "",
+      nodeName(exportInput, trace.node(index)),
+      isMessage(kind) || kind === EventKind.disconnect ? nodeName(exportInput, trace.peer(index)) : "",
       kind === EventKind.fault ? "" : (cluster.tagNames[trace.tag(index)] ?? ""),
       cause === NO_CAUSE ? "" : String(cause),
       formatTraceEvent(cluster, trace, index),
     ];
     yield `${csvFormatRow(fields)}\r\n`;
   }
-  for (const message of facts.pending) {
+  for (const message of exportInput.pending) {
     const { from, to, tag, cause, payload } = message;
     const fields = [
       "",
       String(cluster.nowUs),
       pendingKindName(message),
-      nodeName(facts, to),
-      nodeName(facts, from),
+      nodeName(exportInput, to),
+      nodeName(exportInput, from),
       cluster.tagNames[tag]!,
       String(cause),
       formatMessagePayload(cluster, from, payload),

@@ -7,6 +7,6 @@ import { savedRunOf, type ExportInput } from "./export-input.ts";
 export const EMBEDDED_RUN_KEY = "lightcone.run";
 
 /** Formats the saved run as one line of JSON without spaces, for formats that are split by line or word. */
-export function formatEmbeddedRun(facts: ExportInput): string {
-  return `${EMBEDDED_RUN_KEY}=${JSON.stringify(savedRunOf(facts)).replaceAll(" ", "\\u0020")}`;
+export function formatEmbeddedRun(exportInput: ExportInput): string {
+  return `${EMBEDDED_RUN_KEY}=${JSON.stringify(savedRunOf(exportInput)).replaceAll(" ", "\\u0020")}`;
 }

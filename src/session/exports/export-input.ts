@@ -33,11 +33,11 @@ export interface ExportInput {
 }
 
 /** Returns a snapshot that is unaffected by further simulation. Past data is shared instead of copied. */
-export function snapshotOf(facts: ExportInput): ExportInput {
-  const { cluster, trace } = facts;
+export function snapshotOf(exportInput: ExportInput): ExportInput {
+  const { cluster, trace } = exportInput;
   const { nodes, tagNames, events, nowUs } = cluster;
   return {
-    ...facts,
+    ...exportInput,
     trace: trace.fork(),
     cluster: {
       nodes,
@@ -53,10 +53,10 @@ export function snapshotOf(facts: ExportInput): ExportInput {
 }
 
 /** Returns the data needed to reopen the run, which is embedded in every format that allows it. */
-export function savedRunOf(facts: ExportInput): SavedRun {
-  const { scenario, seed, engine, fingerprint } = facts;
+export function savedRunOf(exportInput: ExportInput): SavedRun {
+  const { scenario, seed, engine, fingerprint } = exportInput;
   return (
-    facts.saved ?? {
+    exportInput.saved ?? {
       lightcone: "run",
       version: 1,
       engine,

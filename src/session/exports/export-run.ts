@@ -22,16 +22,16 @@ const FAULTS = "faults";
  * Yields a ShiViz log file: the pattern, an empty line for the execution delimiter, and two lines per event. A dropped
  * message is reported at its sender, because the receiver never observes it.
  */
-function* shivizLines(facts: ExportInput): Generator<string> {
-  const { cluster, trace } = facts;
-  yield `${SHIVIZ_PATTERN}\n\n#${formatEmbeddedRun(facts)}\n\n`;
-  const hosts = hostNames(facts);
+function* shivizLines(exportInput: ExportInput): Generator<string> {
+  const { cluster, trace } = exportInput;
+  yield `${SHIVIZ_PATTERN}\n\n#${formatEmbeddedRun(exportInput)}\n\n`;
+  const hosts = hostNames(exportInput);
   const clocks = new VectorClocks(trace, cluster.nodes.length);
   const sent = messagesByCause(trace);
   for (let index = 0; index < trace.length; index++) {
     const clock = clocks.next();
     if (clock === undefined) continue;
-    const text = `${formatTraceEvent(cluster, trace, index)}${formatDrops(facts, sent, index)} at ${trace.timeUs(index)} µs`;
+    const text = `${formatTraceEvent(cluster, trace, index)}${formatDrops(exportInput, sent, index)} at ${trace.timeUs(index)} µs`;
     yield `${text.replaceAll(/\s+/g, " ")}\n${hosts[clocks.processOf(index)]!} ${formatClock(clock, hosts)}\n`;
   }
 }
@@ -61,20 +61,20 @@ function formatDrops({ cluster, trace }: ExportInput, sent: RecordLists, index: 
 
 interface Format {
   /** File name suffix, after the scenario name and seed. */
-  readonly ending: string;
+  readonly suffix: string;
   readonly mime: string;
   /** Yields the file's contents in pieces of about one line. */
   readonly write: (facts: ExportInput) => Iterable<string>;
 }
 
 const FORMATS: Readonly<Record<ExportFormat, Format>> = {
-  perfetto: { ending: "perfetto.json", mime: "application/json", write: perfettoLines },
-  shiviz: { ending: "shiviz.log", mime: "text/plain", write: shivizLines },
-  otlp: { ending: "otlp.json", mime: "application/json", write: otlpPieces },
-  jepsen: { ending: "jepsen.edn", mime: "application/edn", write: jepsenLines },
-  csv: { ending: "events.csv", mime: "text/csv", write: csvRows },
-  scenario: { ending: "yaml", mime: "application/yaml", write: scenarioFile },
-  run: { ending: "run.json", mime: "application/json", write: runFile },
+  perfetto: { suffix: "perfetto.json", mime: "application/json", write: perfettoLines },
+  shiviz: { suffix: "shiviz.log", mime: "text/plain", write: shivizLines },
+  otlp: { suffix: "otlp.json", mime: "application/json", write: otlpPieces },
+  jepsen: { suffix: "jepsen.edn", mime: "application/edn", write: jepsenLines },
+  csv: { suffix: "events.csv", mime: "text/csv", write: csvRows },
+  scenario: { suffix: "yaml", mime: "application/yaml", write: scenarioFile },
+  run: { suffix: "run.json", mime: "application/json", write: runFile },
 };
 
 /**
@@ -87,18 +87,21 @@ const PART_CHARACTERS = 1 << 20;
  * Exports a run in the given format. A million events take seconds, so this yields to the event loop between parts.
  * `exportInput` must be a snapshot if the run may advance in the meantime.
  */
-export async function exportRun(format: ExportFormat, facts: ExportInput): Promise<ExportedFile> {
+export async function exportRun(format: ExportFormat, exportInput: ExportInput): Promise<ExportedFile> {
   const blobs: Blob[] = [];
-  for (const part of exportParts(format, facts)) {
+  for (const part of exportParts(format, exportInput)) {
     blobs.push(new Blob([part]));
     await new Promise((resolve) => setTimeout(resolve));
   }
-  return { name: exportedName(format, facts), content: new Blob(blobs, { type: FORMATS[format].mime }) };
+  return {
+    name: exportedName(format, exportInput),
+    content: new Blob(blobs, { type: FORMATS[format].mime }),
+  };
 }
 
 /** Lazily generates the parts of an exported file. */
-export function exportParts(format: ExportFormat, facts: ExportInput): Generator<string> {
-  return joinIntoParts(FORMATS[format].write(facts));
+export function exportParts(format: ExportFormat, exportInput: ExportInput): Generator<string> {
+  return joinIntoParts(FORMATS[format].write(exportInput));
 }
 
 /** Joins short pieces of text into parts of about a megabyte, without splitting a piece. */
@@ -121,13 +124,13 @@ export function exportedName(
   format: ExportFormat,
   { scenario, fileName = scenario.file, seed }: ExportInput,
 ): string {
-  return `${runName(fileName, seed)}.${FORMATS[format].ending}`;
+  return `${runName(fileName, seed)}.${FORMATS[format].suffix}`;
 }
 
 function scenarioFile({ scenario, seed }: ExportInput): string[] {
   return [standaloneText(scenario, seed)];
 }
 
-function runFile(facts: ExportInput): string[] {
-  return [`${JSON.stringify(savedRunOf(facts), undefined, 2)}\n`];
+function runFile(exportInput: ExportInput): string[] {
+  return [`${JSON.stringify(savedRunOf(exportInput), undefined, 2)}\n`];
 }

@@ -18,8 +18,8 @@ export function lastingFaults({
 }
 
 /** Yields an async slice in the cluster's process for each fault that has a duration. */
-export function* faultSlices(facts: ExportInput): Generator<SliceLine> {
-  const edges = lastingFaults(facts).flatMap(({ id, text, event, startUs, endEvent, endUs }) => {
+export function* faultSlices(exportInput: ExportInput): Generator<SliceLine> {
+  const edges = lastingFaults(exportInput).flatMap(({ id, text, event, startUs, endEvent, endUs }) => {
     const slice = { pid: 1, tid: LANE.events + 1, id: `fault ${id}`, name: text, cat: "fault" };
     return [
       { event, text: line({ ph: "b", ...slice, ts: startUs }) },

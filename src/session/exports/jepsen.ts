@@ -24,10 +24,10 @@ import type { ExportInput } from "./export-input.ts";
  * - An outbox may forward an update to a second store that clients also call. The update then appears a second time,
  *   with a separate process and the second store's key.
  */
-export function* jepsenLines(facts: ExportInput): Generator<string> {
-  const { cluster, seed, engine, scenario } = facts;
+export function* jepsenLines(exportInput: ExportInput): Generator<string> {
+  const { cluster, seed, engine, scenario } = exportInput;
   yield `; ${`${scenario.title}; seed ${seed}; ${engine}`.replaceAll(/\s+/g, " ")}\n`;
-  yield `; ${formatEmbeddedRun(facts)}\n`;
+  yield `; ${formatEmbeddedRun(exportInput)}\n`;
   const omission = jepsenOmission(cluster);
   if (omission !== undefined) yield `; ${omission}\n`;
   const faults = valuesOf(cluster.notes).filter(({ kind }) => kind === "fault" || kind === "fault-end");
@@ -50,9 +50,9 @@ export function* jepsenLines(facts: ExportInput): Generator<string> {
 export function jepsenOmission(cluster: ExportInput["cluster"]): string | undefined {
   const clients = exportedClients(cluster);
   const invoked = valuesOf(cluster.history).filter(({ type }) => type === "invoke");
-  const kept = invoked.filter(({ node }) => clients.has(node)).length;
-  if (kept === invoked.length) return undefined;
-  return `The history has ${pluralize(kept, "operation")} and omits ${pluralize(invoked.length - kept, "call")} to systems without a store.`;
+  const exportedCount = invoked.filter(({ node }) => clients.has(node)).length;
+  if (exportedCount === invoked.length) return undefined;
+  return `The history has ${pluralize(exportedCount, "operation")} and omits ${pluralize(invoked.length - exportedCount, "call")} to systems without a store.`;
 }
 
 function exportedClients(cluster: ExportInput["cluster"]): ReadonlySet<NodeId> {

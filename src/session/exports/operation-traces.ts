@@ -34,16 +34,18 @@ export interface OperationTraces {
   readonly parent: Uint32Array;
 }
 
-export function traceOperations(facts: ExportInput): OperationTraces {
-  const { trace } = facts;
-  const operations = tracedOperations(facts);
-  const begunAt = new Map(operations.map((operation) => [operation.invokeEvent, operation]));
+export function traceOperations(exportInput: ExportInput): OperationTraces {
+  const { trace } = exportInput;
+  const operations = tracedOperations(exportInput);
+  const operationByInvokeEvent = new Map(operations.map((operation) => [operation.invokeEvent, operation]));
   const root = new Uint32Array(trace.length);
   const parent = new Uint32Array(trace.length);
   for (let index = 0; index < trace.length; index++) {
     const cause = trace.cause(index);
     const inheritsTrace =
-      !begunAt.has(index) && cause !== NO_CAUSE && propagatesTrace(facts, index, begunAt.get(root[cause]!));
+      !operationByInvokeEvent.has(index) &&
+      cause !== NO_CAUSE &&
+      propagatesTrace(exportInput, index, operationByInvokeEvent.get(root[cause]!));
     root[index] = inheritsTrace ? root[cause]! : index;
     parent[index] = inheritsTrace && !isMessage(trace.kind(index)) ? parent[cause]! : index;
   }

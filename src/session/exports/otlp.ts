@@ -28,7 +28,7 @@ interface Span {
   readonly startUs: number;
   readonly endUs: number;
   readonly attributes: Attributes;
-  readonly problem?: string;
+  readonly errorMessage?: string;
 }
 
 /**
@@ -39,27 +39,33 @@ interface Span {
  * arrival. Parent links follow causality. Background activity such as an election gets its own trace, rooted at the
  * timer or fault that started it. IDs are deterministic, so the same run produces the same file.
  */
-export function* otlpPieces(facts: ExportInput): Generator<string> {
-  const { cluster, trace } = facts;
-  const traces = traceOperations(facts);
-  const prefix = traceIdPrefix(facts);
+export function* otlpPieces(exportInput: ExportInput): Generator<string> {
+  const { cluster, trace } = exportInput;
+  const traces = traceOperations(exportInput);
+  const prefix = traceIdPrefix(exportInput);
   const bySender = groupRecords(trace, cluster.nodes.length, (index) =>
     isMessage(trace.kind(index)) && trace.cause(index) !== NO_CAUSE ? trace.peer(index) : -1,
   );
-  const roots = findBackgroundRoots(facts, traces);
+  const roots = findBackgroundRoots(exportInput, traces);
   const pending = cluster.nodes.map((): number[] => []);
-  facts.pending.forEach(({ from }, index) => pending[from]!.push(index));
+  exportInput.pending.forEach(({ from }, index) => pending[from]!.push(index));
   yield '{"resourceSpans":[\n';
   yield* resource(
-    facts,
+    exportInput,
     "lightcone",
-    [[EMBEDDED_RUN_KEY, JSON.stringify(savedRunOf(facts))]],
+    [[EMBEDDED_RUN_KEY, JSON.stringify(savedRunOf(exportInput))]],
     prefix,
-    faultSpans(facts),
+    faultSpans(exportInput),
   );
   for (const { id, name } of cluster.nodes) {
     yield ",\n";
-    yield* resource(facts, name, [], prefix, nodeSpans(facts, traces, bySender, pending[id]!, roots, id));
+    yield* resource(
+      exportInput,
+      name,
+      [],
+      prefix,
+      nodeSpans(exportInput, traces, bySender, pending[id]!, roots, id),
+    );
   }
   yield "\n]}\n";
 }
@@ -67,7 +73,7 @@ export function* otlpPieces(facts: ExportInput): Generator<string> {
 function* resource(
   { engine, scenario, seed }: ExportInput,
   service: string,
-  more: Attributes,
+  extraAttributes: Attributes,
   prefix: string,
   spans: Iterable<Span>,
 ): Generator<string> {
@@ -76,7 +82,7 @@ function* resource(
     ["service.namespace", "lightcone"],
     ["lightcone.scenario", scenario.file],
     ["lightcone.seed", seed],
-    ...more,
+    ...extraAttributes,
   ]);
   const scope = JSON.stringify({ name: "lightcone", version: engine.replace(/^.*\//, "") });
   yield `{"resource":{"attributes":${attributes}},"scopeSpans":[{"scope":${scope},"spans":[`;
@@ -89,44 +95,44 @@ function* resource(
 }
 
 /** Yields the simulator's own spans, one per fault. Instantaneous faults have zero duration. */
-function* faultSpans(facts: ExportInput): Generator<Span> {
-  const { trace, cluster } = facts;
-  const ends = new Map(lastingFaults(facts).map(({ event, endUs }) => [event, endUs]));
+function* faultSpans(exportInput: ExportInput): Generator<Span> {
+  const { trace, cluster } = exportInput;
+  const ends = new Map(lastingFaults(exportInput).map(({ event, endUs }) => [event, endUs]));
   for (let index = 0; index < trace.length; index++) {
     if (trace.kind(index) !== EventKind.fault) continue;
     const name = formatTraceEvent(cluster, trace, index);
     const endUs = ends.get(index) ?? trace.timeUs(index);
-    yield { ...instant(facts, index), endUs, name, attributes: [["lightcone.event", index]] };
+    yield { ...instant(exportInput, index), endUs, name, attributes: [["lightcone.event", index]] };
   }
 }
 
 function* nodeSpans(
-  facts: ExportInput,
+  exportInput: ExportInput,
   traces: OperationTraces,
   bySender: RecordLists,
   pending: readonly number[],
   roots: Uint8Array,
   node: number,
 ): Generator<Span> {
-  const { trace, cluster } = facts;
+  const { trace, cluster } = exportInput;
   for (const operation of traces.operations)
-    if (operation.node === node) yield operationSpan(facts, operation);
+    if (operation.node === node) yield operationSpan(exportInput, operation);
   for (let index = 0; index < trace.length; index++) {
     if (roots[index] === 0 || trace.node(index) !== node) continue;
     const name = `${kindName(trace.kind(index))} ${cluster.tagNames[trace.tag(index)] ?? ""}`.trim();
-    yield { ...instant(facts, index), name, attributes: [["lightcone.event", index]] };
+    yield { ...instant(exportInput, index), name, attributes: [["lightcone.event", index]] };
   }
   const isOperation = new Set(traces.operations.map(({ invokeEvent }) => invokeEvent));
   for (let position = 0; position < bySender.count(node); position++)
-    yield messageSpan(facts, traces, isOperation, bySender.at(node, position));
-  for (const index of pending) yield pendingSpan(facts, traces, isOperation, index);
+    yield messageSpan(exportInput, traces, isOperation, bySender.at(node, position));
+  for (const index of pending) yield pendingSpan(exportInput, traces, isOperation, index);
 }
 
 /** Creates the span for an operation. An operation issued by a fault is a child of the fault's span. */
 function operationSpan({ cluster, trace }: ExportInput, operation: TracedOperation): Span {
   const { index, f, key, process, input, output, type, error, invokeEvent, invokeUs, completeUs } = operation;
-  const unanswered = operation.completeEntry < 0 ? "no response before the end of the run" : undefined;
-  const problem = unanswered ?? (type === "ok" ? undefined : (error ?? type));
+  const noResponse = operation.completeEntry < 0 ? "no response before the end of the run" : undefined;
+  const errorMessage = noResponse ?? (type === "ok" ? undefined : (error ?? type));
   return {
     root: invokeEvent,
     id: operationSpanId(invokeEvent),
@@ -142,27 +148,27 @@ function operationSpan({ cluster, trace }: ExportInput, operation: TracedOperati
       ["lightcone.input", toCanonicalJson(input)],
       ...(type === "ok" ? ([["lightcone.output", toCanonicalJson(output)]] as const) : []),
     ],
-    ...(problem === undefined ? {} : { problem }),
+    ...(errorMessage === undefined ? {} : { errorMessage }),
   };
 }
 
 function messageSpan(
-  facts: ExportInput,
+  exportInput: ExportInput,
   traces: OperationTraces,
   operations: ReadonlySet<number>,
   index: number,
 ): Span {
-  const { cluster, trace } = facts;
+  const { cluster, trace } = exportInput;
   const kind = trace.kind(index);
   return {
-    ...sendFields(facts, traces, operations, { cause: trace.cause(index), tag: trace.tag(index) }),
+    ...sendFields(exportInput, traces, operations, { cause: trace.cause(index), tag: trace.tag(index) }),
     id: eventId(index),
     endUs: trace.timeUs(index),
     attributes: [
       ["lightcone.event", index],
       ["lightcone.to", cluster.nameOf(trace.node(index))],
     ],
-    ...(isDrop(kind) ? { problem: kindName(kind) } : {}),
+    ...(isDrop(kind) ? { errorMessage: kindName(kind) } : {}),
   };
 }
 
@@ -171,15 +177,15 @@ function messageSpan(
  * outcome is unknown.
  */
 function pendingSpan(
-  facts: ExportInput,
+  exportInput: ExportInput,
   traces: OperationTraces,
   operations: ReadonlySet<number>,
   index: number,
 ): Span {
-  const { cluster, pending } = facts;
+  const { cluster, pending } = exportInput;
   const message = pending[index]!;
   return {
-    ...sendFields(facts, traces, operations, message),
+    ...sendFields(exportInput, traces, operations, message),
     id: `b${hex(index + 1, 15)}`,
     endUs: cluster.nowUs,
     attributes: [
@@ -231,12 +237,14 @@ function instant({ trace }: ExportInput, index: number): Omit<Span, "name" | "at
 }
 
 function formatSpan(
-  { root, id, parent, name, kind, startUs, endUs, attributes, problem }: Span,
+  { root, id, parent, name, kind, startUs, endUs, attributes, errorMessage }: Span,
   prefix: string,
 ): string {
   const above = parent === undefined ? "" : `"parentSpanId":"${parent}",`;
   const status =
-    problem === undefined ? "" : `,"status":{"code":${STATUS_ERROR},"message":${JSON.stringify(problem)}}`;
+    errorMessage === undefined
+      ? ""
+      : `,"status":{"code":${STATUS_ERROR},"message":${JSON.stringify(errorMessage)}}`;
   return (
     `{"traceId":"${prefix}${hex(root, 16)}","spanId":"${id}",${above}"name":${JSON.stringify(name)},"kind":${kind},` +
     `"startTimeUnixNano":"${unixNano(startUs)}","endTimeUnixNano":"${unixNano(endUs)}",` +

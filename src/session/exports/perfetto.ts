@@ -21,38 +21,38 @@ import { toCanonicalJson, toOperations, type Operation } from "../../history/ind
  * - Faults and invariant violations are instants. A fault with a duration is also an async slice.
  * - In-flight messages and open operations are counters.
  */
-export function* perfettoLines(facts: ExportInput): Generator<string> {
-  yield `{"displayTimeUnit":"ms","otherData":${JSON.stringify(otherData(facts))},"traceEvents":[\n`;
-  yield nameLines(facts);
-  const sent = messagesByCause(facts.trace);
+export function* perfettoLines(exportInput: ExportInput): Generator<string> {
+  yield `{"displayTimeUnit":"ms","otherData":${JSON.stringify(otherData(exportInput))},"traceEvents":[\n`;
+  yield nameLines(exportInput);
+  const sent = messagesByCause(exportInput.trace);
   const sideStreams = [
-    operationSlices(facts),
-    roleSlices(facts),
-    faultSlices(facts),
-    violationInstants(facts),
-    pendingSlices(facts),
+    operationSlices(exportInput),
+    roleSlices(exportInput),
+    faultSlices(exportInput),
+    violationInstants(exportInput),
+    pendingSlices(exportInput),
   ].map(lookAhead);
   const counter = new InFlightCounter();
   const pending = new Map<number, number>();
-  for (const { cause } of facts.pending) pending.set(cause, (pending.get(cause) ?? 0) + 1);
-  for (let index = 0; index < facts.trace.length; index++) {
-    yield counter.before(facts.trace.timeUs(index)) + recordLines(facts, sent, index);
-    counter.add(sent.count(index) + (pending.get(index) ?? 0) - (endsFlight(facts, index) ? 1 : 0));
+  for (const { cause } of exportInput.pending) pending.set(cause, (pending.get(cause) ?? 0) + 1);
+  for (let index = 0; index < exportInput.trace.length; index++) {
+    yield counter.before(exportInput.trace.timeUs(index)) + recordLines(exportInput, sent, index);
+    counter.add(sent.count(index) + (pending.get(index) ?? 0) - (endsFlight(exportInput, index) ? 1 : 0));
     for (const lines of sideStreams) yield* lines(index);
   }
   for (const lines of sideStreams) yield* lines(Infinity);
   yield `${counter.before(Infinity)}{"ph":"M","name":"process_sort_index","pid":1,"args":{"sort_index":0}}\n]}\n`;
 }
 
-function otherData(facts: ExportInput): Record<string, string> {
-  const saved = savedRunOf(facts);
+function otherData(exportInput: ExportInput): Record<string, string> {
+  const saved = savedRunOf(exportInput);
   return {
     [EMBEDDED_RUN_KEY]: JSON.stringify(saved),
-    scenario: facts.scenario.file,
-    title: facts.scenario.title,
-    seed: facts.seed,
-    engine: facts.engine,
-    ...(facts.fingerprint === undefined ? {} : { fingerprint: facts.fingerprint }),
+    scenario: exportInput.scenario.file,
+    title: exportInput.scenario.title,
+    seed: exportInput.seed,
+    engine: exportInput.engine,
+    ...(exportInput.fingerprint === undefined ? {} : { fingerprint: exportInput.fingerprint }),
     durations: "an event takes no time; it is drawn 1 µs long so that flow arrows can attach to it",
   };
 }
@@ -76,17 +76,18 @@ function nameLines({ cluster, scenario }: ExportInput): string {
  * Formats a record's slice, its outgoing flows and its incoming flow. Builds the JSON by hand, because creating an
  * object for each of millions of records dominated the run time.
  */
-function recordLines(facts: ExportInput, sent: RecordLists, index: number): string {
-  const kind = facts.trace.kind(index);
-  const location = formatLocation(facts, index);
-  const name = JSON.stringify(nameOf(facts, index));
-  const args = formatArgs(facts, index);
+function recordLines(exportInput: ExportInput, sent: RecordLists, index: number): string {
+  const kind = exportInput.trace.kind(index);
+  const location = formatLocation(exportInput, index);
+  const name = JSON.stringify(nameOf(exportInput, index));
+  const args = formatArgs(exportInput, index);
   if (kind === EventKind.fault)
     return `{"ph":"i","s":"g",${location},"name":${name},"cat":"fault","args":${args}},\n`;
   let lines = `{"ph":"X",${location},"dur":1,"name":${name},"cat":"${kindName(kind)}","args":${args}},\n`;
   for (let at = 0; at < sent.count(index); at++)
-    lines += arrow(facts, sent.at(index, at), '"ph":"s"', location);
-  if (isMessage(kind) && isDrawn(facts, index)) lines += arrow(facts, index, '"ph":"f","bp":"e"', location);
+    lines += formatFlowEvent(exportInput, sent.at(index, at), '"ph":"s"', location);
+  if (isMessage(kind) && hasFlow(exportInput, index))
+    lines += formatFlowEvent(exportInput, index, '"ph":"f","bp":"e"', location);
   return lines;
 }
 
@@ -97,8 +98,8 @@ function formatArgs({ cluster, trace }: ExportInput, index: number): string {
   return `{"event":${index},"from":${from}${detail === "" ? "" : `,"says":${JSON.stringify(detail)}`}}`;
 }
 
-function arrow(facts: ExportInput, message: number, end: string, location: string): string {
-  return `{${end},${location},"cat":"message","name":${JSON.stringify(tagName(facts, message))},"id":${message}},\n`;
+function formatFlowEvent(exportInput: ExportInput, message: number, end: string, location: string): string {
+  return `{${end},${location},"cat":"message","name":${JSON.stringify(tagName(exportInput, message))},"id":${message}},\n`;
 }
 
 function endsFlight({ trace }: ExportInput, index: number): boolean {
@@ -109,7 +110,7 @@ function endsFlight({ trace }: ExportInput, index: number): boolean {
  * Returns whether a message is drawn as a flow arrow. A message sent by a fault is not, because a fault has no slice
  * for the arrow to start from.
  */
-function isDrawn({ trace }: ExportInput, message: number): boolean {
+function hasFlow({ trace }: ExportInput, message: number): boolean {
   const cause = trace.cause(message);
   return cause !== NO_CAUSE && trace.kind(cause) !== EventKind.fault;
 }
@@ -120,12 +121,12 @@ function formatLocation({ trace }: ExportInput, index: number): string {
   return `"pid":${pid},"tid":${tid},"ts":${trace.timeUs(index)}`;
 }
 
-function nameOf(facts: ExportInput, index: number): string {
-  const kind = facts.trace.kind(index);
+function nameOf(exportInput: ExportInput, index: number): string {
+  const kind = exportInput.trace.kind(index);
   if (kind === EventKind.fault)
-    return (facts.trace.payload(index) as FaultPayload | undefined)?.text ?? "fault";
-  if (kind === EventKind.disconnect) return formatTraceEvent(facts.cluster, facts.trace, index);
-  return tagName(facts, index) || kindName(kind);
+    return (exportInput.trace.payload(index) as FaultPayload | undefined)?.text ?? "fault";
+  if (kind === EventKind.disconnect) return formatTraceEvent(exportInput.cluster, exportInput.trace, index);
+  return tagName(exportInput, index) || kindName(kind);
 }
 
 function tagName({ cluster, trace }: ExportInput, index: number): string {

@@ -38,9 +38,9 @@ export function readRunFile(text: string, file: string): Result<SavedRun, InputE
 type LocateFn = (path: readonly PropertyKey[]) => Pick<InputError, "file" | "line" | "column">;
 
 export function readSavedRun(json: Value, locate: LocateFn): Result<SavedRun, InputError[]> {
-  const newest = migrateToCurrent(json, locate);
-  if (!newest.ok) return err([newest.error]);
-  const checked = savedRunSchema.safeParse(newest.value);
+  const migrated = migrateToCurrent(json, locate);
+  if (!migrated.ok) return err([migrated.error]);
+  const checked = savedRunSchema.safeParse(migrated.value);
   if (!checked.success)
     return err(checked.error.issues.slice(0, MAX_ERRORS).map((issue) => toInputError(issue, locate)));
   const { page: _page, ...saved } = checked.data;

@@ -72,21 +72,21 @@ function isBalanced(text: string): boolean {
   return depth === 0;
 }
 
-function cannotReopen([what, , isHistory]: (typeof KINDS)[number], file: string): InputError {
-  const place = { file, line: 1, column: 1 };
-  if (what === "a table of events") {
+function cannotReopen([description, , isHistory]: (typeof KINDS)[number], file: string): InputError {
+  const location = { file, line: 1, column: 1 };
+  if (description === "a table of events") {
     const accepted = ["the scenario", "a .run.json file", "an export to Perfetto, ShiViz, OTLP or Jepsen"];
     return {
-      ...place,
+      ...location,
       problem: "this is a table of events: a CSV export does not include the data needed to reopen a run",
       accepted,
     };
   }
-  const problem = `this is ${what} that Lightcone did not write: it lacks the scenario and seed needed to reproduce a run`;
+  const problem = `this is ${description} that Lightcone did not write: it lacks the scenario and seed needed to reproduce a run`;
   if (!isHistory)
-    return { ...place, problem, accepted: ["a scenario", "a run or a trace that Lightcone exported"] };
+    return { ...location, problem, accepted: ["a scenario", "a run or a trace that Lightcone exported"] };
   return {
-    ...place,
+    ...location,
     problem: `${problem}. It can be checked on the command line: lightcone check ${shellQuote(file)} --model cas-register`,
   };
 }
@@ -128,11 +128,11 @@ function decodeStringLiteral(text: string, start: number): string {
 }
 
 function parseEmbeddedRun(embeddedRun: EmbeddedRun, file: string): Result<SavedRun, InputError[]> {
-  const place = { file, ...embeddedRun.location };
+  const location = { file, ...embeddedRun.location };
   const json = parseJsonText(embeddedRun.json, file);
-  if (json.ok) return readSavedRun(json.value, () => place);
+  if (json.ok) return readSavedRun(json.value, () => location);
   const problem = embeddedRun.isLastLine
     ? "the file is truncated: it ends in the middle of the embedded scenario"
     : `the embedded scenario is damaged: ${json.error.problem}`;
-  return err([{ ...place, problem }]);
+  return err([{ ...location, problem }]);
 }

@@ -11,8 +11,8 @@ import type { ExportInput } from "./export-input.ts";
  */
 export function exportFactsOf({ cluster, scenario: opened, seed }: Run, outcome: Advance): ExportInput {
   const scenario = { ...opened, file: opened.file.replace(/^.*[\\/]/, "") };
-  const isWhole = outcome === "done" && cluster.spec.untilUs === scenario.untilUs;
-  const fingerprint = isWhole ? { fingerprint: cluster.fingerprint() } : {};
+  const isComplete = outcome === "done" && cluster.spec.untilUs === scenario.untilUs;
+  const fingerprint = isComplete ? { fingerprint: cluster.fingerprint() } : {};
   return {
     cluster,
     trace: cluster.kernel.trace,

@@ -57,9 +57,9 @@ export class VectorClocks {
   }
 }
 
-function mergeInto(clock: Uint32Array, by: Uint32Array): void {
+function mergeInto(clock: Uint32Array, other: Uint32Array): void {
   for (let process = 0; process < clock.length; process++)
-    if (by[process]! > clock[process]!) clock[process] = by[process]!;
+    if (other[process]! > clock[process]!) clock[process] = other[process]!;
 }
 
 /** Counts the records that each record caused. */

@@ -99,11 +99,11 @@ describe("convergence", () => {
   it("compares the last reads of all processes after the last write", () => {
     const text = `0 invoke write 1\n0 ok write 1\n0 invoke read\n0 ok read 1\n1 invoke read\n1 ok read 2\n1 invoke read\n1 ok read `;
     expect(describeConvergence(operationsOf(`${text}1`))).toEqual([
-      { agrees: true, answers: [{ value: 1, reads: [1, 3] }] },
+      { agrees: true, results: [{ value: 1, reads: [1, 3] }] },
     ]);
     expect(describeConvergence(operationsOf(`${text}2`))).toMatchObject([{ agrees: false }]);
     expect(describeConvergence(operationsOf("0 invoke read\n0 ok read 1"))).toMatchObject([
-      { answers: [{}] },
+      { results: [{}] },
     ]);
   });
 

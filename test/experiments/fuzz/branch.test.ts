@@ -8,7 +8,7 @@ import { fuzzTargetOf, TrialRunner } from "../../../src/experiments/index.ts";
 import { open } from "../../scenario/open.ts";
 import { isThorough } from "../../thorough.ts";
 
-const subject = fuzzTargetOf(
+const target = fuzzTargetOf(
   open(`lightcone: 2
 title: T
 cluster: { nodes: 3, program: raft, disk: { fsyncLatency: 1ms } }
@@ -21,16 +21,16 @@ const runner = new TrialRunner();
 
 it("a trial that branches from a rare state matches a run of its scenario from the start", () => {
   const random = new FuzzRandom("1", "branches");
-  const campaign = drawCampaign(subject, kindsFor(3), random);
-  const moments = new BranchPoints(campaign.activeUs);
-  const first = drawTrial(subject, campaign, 1, random);
-  runner.run(first, { onLook: (cluster) => moments.observe(cluster, first) });
+  const campaign = drawCampaign(target, kindsFor(3), random);
+  const moments = new BranchPoints(campaign.faultPeriodUs);
+  const first = drawTrial(target, campaign, 1, random);
+  runner.run(first, { onObserve: (cluster) => moments.observe(cluster, first) });
   expect(moments.states.length).toBeGreaterThan(3);
   for (let branch = 0; branch < (isThorough ? 10 : 3); branch++) {
     const { data, atUs, checkpoint } = moments.pick(random)!;
-    const other = branchTrial(data, atUs, subject, campaign, random);
+    const other = branchTrial(data, atUs, target, campaign, random);
     const look = {
-      onLook: (cluster: Parameters<typeof moments.observe>[0]) => moments.observe(cluster, other),
+      onObserve: (cluster: Parameters<typeof moments.observe>[0]) => moments.observe(cluster, other),
     };
     const branched = runner.run(other, { from: checkpoint, ...look })!.result;
     expect(branched).toEqual(runner.run(other)!.result);
@@ -39,10 +39,10 @@ it("a trial that branches from a rare state matches a run of its scenario from t
 
 it("a trial with reactive faults matches a run of its scenario", () => {
   const random = new FuzzRandom("1", "pursuits");
-  const campaign = drawCampaign(subject, kindsFor(3), random);
+  const campaign = drawCampaign(target, kindsFor(3), random);
   const states = new Set<string>();
   for (let trial = 2; trial < (isThorough ? 12 : 5); trial++) {
-    const { data, run } = runReactiveTrial({ subject, campaign, trial, random, runner }, states);
+    const { data, run } = runReactiveTrial({ target, campaign, trial, random, runner }, states);
     const { fingerprint, checks } = run!.result;
     expect(data["faults"]).not.toEqual([]);
     expect(runner.run(data)!.result).toMatchObject({ fingerprint, checks });

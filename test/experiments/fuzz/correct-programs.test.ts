@@ -57,7 +57,7 @@ it.each(SYSTEMS)(
     const text = `lightcone: 2\ntitle: T\nnetwork: { latency: 5ms }\nrun: { until: 2s }\n${store}\n`;
     const runner = new TrialRunner();
     const runs = Math.ceil(RUNS / SYSTEMS.length);
-    const fuzz = new Fuzzer({ subject: fuzzTargetOf(open(text)), seed: "1", runs });
+    const fuzz = new Fuzzer({ target: fuzzTargetOf(open(text)), seed: "1", runs });
     for (let [job] = fuzz.next(); job !== undefined; [job] = fuzz.next())
       fuzz.take([runFuzzJob(job, runner)]);
     expect(fuzz.result()).toMatchObject({ runs, failures: [] });

@@ -32,10 +32,10 @@ const runner = new TrialRunner();
 /** Runs a search that starts `ahead` jobs at a time and completes them out of order, as threads do. */
 function search(
   text: string,
-  plan: Omit<FuzzPlan, "subject" | "seed">,
+  plan: Omit<FuzzPlan, "target" | "seed">,
   { ahead = 1, reduces = true } = {},
 ): FuzzResult {
-  const fuzz = new Fuzzer({ subject: fuzzTargetOf(open(text)), seed: "1", ...plan });
+  const fuzz = new Fuzzer({ target: fuzzTargetOf(open(text)), seed: "1", ...plan });
   for (;;) {
     const jobs = Array.from({ length: ahead }, () => fuzz.next()).flat();
     if (jobs.length === 0 || (!reduces && jobs.some((job) => "reduce" in job))) return fuzz.result();
@@ -80,8 +80,8 @@ it("skips checks that the scenario expects to be violated", () => {
     "linearizable",
     "linearizable: invalid",
   );
-  const { skippedChecks, demanded } = fuzzTargetOf(open(text));
+  const { skippedChecks, requiredChecks } = fuzzTargetOf(open(text));
   expect(skippedChecks).toEqual([["linearizable", "the scenario expects its violation"]]);
-  expect(demanded).toEqual([]);
+  expect(requiredChecks).toEqual([]);
   expect(search(text, { runs: 50 }).failures).toEqual([]);
 });

@@ -46,7 +46,7 @@ it("shrinks a saved liveness failure and reports it at the end of its own run", 
   const saved = parseScenario(formatScenarioYaml(expectViolation(stuck, PROGRESS)), "stuck.yaml");
   const find = saved.ok ? knownFailure(saved.value, runner) : undefined;
   expect(find).toMatchObject({ property: PROGRESS, atUs: (2 + 14 * 3) * 1e6 });
-  const { data, atUs } = reduce({ find: find!, demanded: [], tries: 50 }, runner);
+  const { data, atUs } = reduce({ finding: find!, requiredChecks: [], maxRuns: 50 }, runner);
   const { result, cluster } = runner.run(data)!;
   expect([result.verdict, cluster.spec.untilUs]).toEqual(["valid", atUs]);
 });

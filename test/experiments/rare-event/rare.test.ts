@@ -27,7 +27,7 @@ const question: RareEventQuery = { gauge: "queue-length + active of s", baseline
 
 const NO_HITS = {
   durationUs: 4e10,
-  calmUs: 2e10,
+  timeAtBaselineUs: 2e10,
   excursions: 10_000,
   hitsUs: [],
   maxLevel: 9,
@@ -42,8 +42,8 @@ function prepare(from: SweepSource, asked: RareEventQuery): PreparedRare {
   return prepared.value;
 }
 
-function search(from: SweepSource, asked: RareEventQuery, most = 200, precision = 0.9): RareResult {
-  const rare = new RareSearch(prepare(from, asked), { confidence: 0.99, precision, most });
+function search(from: SweepSource, asked: RareEventQuery, maxEstimates = 200, precision = 0.9): RareResult {
+  const rare = new RareSearch(prepare(from, asked), { confidence: 0.99, precision, maxEstimates });
   const runner = new RareRunner();
   // Deliver results out of order.
   while (!rare.isOver)
@@ -108,7 +108,11 @@ describe("when the assumptions of splitting fail", () => {
   });
 
   it("gives no estimate if splitting disagrees with the direct run", () => {
-    const rare = new RareSearch(prepare(source, question), { confidence: 0.95, precision: 0.5, most: 100 });
+    const rare = new RareSearch(prepare(source, question), {
+      confidence: 0.95,
+      precision: 0.5,
+      maxEstimates: 100,
+    });
     rare.next();
     rare.take([{ kind: "direct", run: { ...NO_HITS, peaks: [{ level: 9, count: 50 }] } }]);
     const estimate = { probability: 1e-6, cycleUs: 4e6, probes: [1e-4], maxLevel: 12, isStuck: false };
@@ -118,7 +122,11 @@ describe("when the assumptions of splitting fail", () => {
   });
 
   it("gives no estimate if the hits are confined to the start of some runs", () => {
-    const rare = new RareSearch(prepare(source, question), { confidence: 0.95, precision: 0.5, most: 100 });
+    const rare = new RareSearch(prepare(source, question), {
+      confidence: 0.95,
+      precision: 0.5,
+      maxEstimates: 100,
+    });
     rare.take([{ kind: "direct", run: { ...NO_HITS, hitsUs: Array.from({ length: 100 }, () => 1e6) } }]);
     expect(rare.result().meanTimeS).toBeUndefined();
   });
@@ -168,7 +176,7 @@ describe("the mean time to a level", () => {
     const prepared = prepare(source, { ...question, threshold: 13 });
     const searches = scaledRuns(2_000);
     const covered = Array.from({ length: searches }).filter(() => {
-      const rare = new RareSearch(prepared, { confidence: 0.95, precision: 0.9, most: 1_000 });
+      const rare = new RareSearch(prepared, { confidence: 0.95, precision: 0.9, maxEstimates: 1_000 });
       rare.next();
       rare.take([{ kind: "direct", run: NO_HITS }]);
       while (!rare.isOver)
@@ -197,7 +205,7 @@ describe("rare events", () => {
     [{ seed: "x" }, ["x", "x.1"]],
   ])("derives its seeds from the scenario's seed or the given one: %o", (given, seeds) => {
     const prepared = prepare(lightQueue("", "seed: 3"), { ...question, splits: 2, ...given });
-    const rare = new RareSearch(prepared, { confidence: 0.95, precision: 0.1, most: 10 });
+    const rare = new RareSearch(prepared, { confidence: 0.95, precision: 0.1, maxEstimates: 10 });
     const direct = rare.next()[0]!;
     rare.take([new RareRunner().run(direct)]);
     expect([direct.seed, rare.next()[0]!.seed]).toEqual(seeds);
@@ -208,7 +216,7 @@ describe("rare events", () => {
     [40, { inconclusive: "the direct run did not finish; allow more time" }],
   ])("keeps the observations of a stopped direct run, for level %i", (threshold, expected) => {
     const prepared = prepare(lightQueue(""), { ...question, threshold, splits: 100_000 });
-    const rare = new RareSearch(prepared, { confidence: 0.999, precision: 0.01, most: 10 });
+    const rare = new RareSearch(prepared, { confidence: 0.999, precision: 0.01, maxEstimates: 10 });
     let polls = 0;
     rare.take([new RareRunner().run(rare.next()[0]!, () => ++polls > 20_000)]);
     const { observed, inapplicable, ...result } = rare.result();

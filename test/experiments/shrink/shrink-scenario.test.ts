@@ -21,8 +21,8 @@ checks: [linearizable]
 `;
 
 it("shrinks a failing scenario to two operations and at most one fault, and it still fails", () => {
-  const find = knownFailure(open(store), runner)!;
-  const { data, properties } = reduce({ find, demanded: ["linearizable"], tries: 500 }, runner);
+  const finding = knownFailure(open(store), runner)!;
+  const { data, properties } = reduce({ finding, requiredChecks: ["linearizable"], maxRuns: 500 }, runner);
   expect(properties).toEqual(["linearizable"]);
   const { document, replicas } = open(formatScenarioYaml(data));
   expect(document.workload).toMatchObject({ script: [{ write: ["x", 1] }, { read: "x" }] });
@@ -66,8 +66,8 @@ checks: [read-committed]
 `;
 
 it.runIf(isThorough)("returns a result that a brute-force search cannot shrink further", () => {
-  const find = knownFailure(open(database), runner)!;
-  const { data } = reduce({ find, demanded: ["read-committed"], tries: 2_000 }, runner);
+  const finding = knownFailure(open(database), runner)!;
+  const { data } = reduce({ finding, requiredChecks: ["read-committed"], maxRuns: 2_000 }, runner);
   const smallest = toSketch(data);
   const failing = [...shortScripts()]
     .map((script) => ({ ...data, workload: { ...(data["workload"] as object), script } }))

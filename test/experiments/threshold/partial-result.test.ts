@@ -21,12 +21,12 @@ import { createInlineWorkerPool } from "../../ui/pages/sweep/inline-worker-pool.
 const plan: ThresholdPlan = {
   parameter: "load",
   range: { low: 20, high: 190, unit: "/s" },
-  isWhole: false,
+  isInteger: false,
   condition: RECOVERED_CONDITION,
-  share: 0.5,
+  probability: 0.5,
   confidence: 0.95,
   precision: 0.05,
-  mostRuns: 600,
+  maxRuns: 600,
 };
 
 type Recovers = (load: number) => boolean;

@@ -7,12 +7,12 @@ import { SafeValueSearch } from "../../../src/experiments/threshold/safe-value.t
 const plan: ThresholdPlan = {
   parameter: "rate",
   range: { low: 0, high: 1000, unit: "/s" },
-  isWhole: false,
+  isInteger: false,
   condition: parseSearchCondition("recovered"),
-  share: 0.5,
+  probability: 0.5,
   confidence: 0.95,
   precision: 0.05,
-  mostRuns: 10_000,
+  maxRuns: 10_000,
 };
 
 it("requires more evidence for each successive candidate, so the total error rate stays below 5%", () => {

@@ -13,12 +13,12 @@ import { isThorough } from "../../thorough.ts";
 const plan: ThresholdPlan = {
   parameter: "rate",
   range: { low: 100, high: 900, unit: "/s" },
-  isWhole: false,
+  isInteger: false,
   condition: parseSearchCondition("recovered"),
-  share: 0.5,
+  probability: 0.5,
   confidence: 0.95,
   precision: 0.02,
-  mostRuns: 600,
+  maxRuns: 600,
 };
 
 type Share = (at: number) => number | undefined;
@@ -66,9 +66,9 @@ const RESPONSES: readonly Response[] = [
 
 describe("across response curves of many shapes", () => {
   const searches = (): { name: string; isCovered: boolean; isSafe: boolean | undefined }[] =>
-    RESPONSES.flatMap(([name, share, boundary, response]) =>
+    RESPONSES.flatMap(([name, probability, boundary, response]) =>
       Array.from({ length: SEARCHES }, (_, seed) => {
-        const { low, high, safe } = search(response, `${name} ${seed}`, { share });
+        const { low, high, safe } = search(response, `${name} ${seed}`, { probability });
         // An interval with a missing bound counts as a miss.
         return {
           name,
@@ -139,12 +139,12 @@ describe("the threshold of an unknown monotonic response", () => {
 
   it("is found to ± 2% for a response so flat that runs cover dozens of values", () => {
     const range = { low: 50, high: 220, unit: "/s" };
-    const found = ["1", "2"].map((seed) => search(logistic(125, 27), seed, { range, mostRuns: 3800 }));
+    const found = ["1", "2"].map((seed) => search(logistic(125, 27), seed, { range, maxRuns: 3800 }));
     expect(found.every(({ isPrecise, assumes }) => isPrecise && assumes === "logistic")).toBe(true);
   });
 
   it("is reported with a wider interval if the run limit is reached", () => {
-    const { isPrecise, runs, low, high } = search(logistic(447, 80), "1", { mostRuns: 100 });
+    const { isPrecise, runs, low, high } = search(logistic(447, 80), "1", { maxRuns: 100 });
     expect([isPrecise, runs]).toEqual([false, 100]);
     expect(high! - low!).toBeGreaterThan(20);
   });
@@ -164,7 +164,7 @@ describe("the threshold of an unknown monotonic response", () => {
 
   it("lies between two consecutive integers for an integer parameter", () => {
     const range = { low: 1, high: 40, unit: "" };
-    const { low, high, trials, safe } = search((at) => (at <= 7 ? 1 : 0), "1", { range, isWhole: true });
+    const { low, high, trials, safe } = search((at) => (at <= 7 ? 1 : 0), "1", { range, isInteger: true });
     expect([low, high, safe!.value]).toEqual([7, 8, 7]);
     expect(trials.every(({ at }) => Number.isInteger(at))).toBe(true);
   });
@@ -177,7 +177,7 @@ describe("a response without a single threshold", () => {
   });
 
   it("is undecided until both passing and failing runs are observed", () => {
-    expect(search((at) => (at < 447 ? 1 : 0), "1", { mostRuns: 6 }).kind).toBe("undecided");
+    expect(search((at) => (at < 447 ? 1 : 0), "1", { maxRuns: 6 }).kind).toBe("undecided");
   });
 
   it.each([
@@ -198,15 +198,17 @@ describe("a response without a single threshold", () => {
     const response: Share = (at) => (at === 0 ? undefined : at < 300 ? 1 : at < 700 ? 0.8 : 0);
     const range = { low: 0, high: 900, unit: "/s" };
     for (let seed = 1; seed <= 5; seed++)
-      expect(search(response, String(seed), { range, mostRuns: 2000 }).safe!.value).toBeLessThan(300);
+      expect(search(response, String(seed), { range, maxRuns: 2000 }).safe!.value).toBeLessThan(300);
   });
 
   it("checks both ends of the range before it assumes a direction", () => {
     for (let seed = 1; seed <= 20; seed++) {
       const rising = (at: number): number => (at < 150 ? 0.8 : 1);
       expect(search(rising, String(seed)).holds).toBe("from");
-      expect(search(rising, String(seed), { share: 0.95 }).kind).not.toBe("everywhere");
-      expect(search((at) => (at > 850 ? 0.2 : 0), String(seed), { share: 0.05 }).kind).not.toBe("nowhere");
+      expect(search(rising, String(seed), { probability: 0.95 }).kind).not.toBe("everywhere");
+      expect(search((at) => (at > 850 ? 0.2 : 0), String(seed), { probability: 0.05 }).kind).not.toBe(
+        "nowhere",
+      );
     }
   });
 

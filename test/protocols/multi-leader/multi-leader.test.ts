@@ -114,7 +114,7 @@ describe("operations", () => {
     } as const;
     const cluster = Cluster.create(storeSpec("multi-leader", setup), "1", "off");
     cluster.run(400 * MS);
-    const waiting = stateOf<MultiLeaderState>(cluster, "n3").byOperation.waiting;
+    const waiting = stateOf<MultiLeaderState>(cluster, "n3").operationBased.waiting;
     expect(waiting).toMatchObject([{ origin: 1, count: 1, after: [1] }]);
     expect(contentsOf(cluster).get("n3")).toEqual({});
     cluster.run(Infinity);
@@ -152,7 +152,7 @@ describe("state updates", () => {
     const cluster = Cluster.create(storeSpec("multi-leader", setup), "1", "off");
     cluster.run(1 * SECOND);
     for (const name of ["n1", "n2", "n3"]) {
-      const { version, acknowledged } = stateOf<MultiLeaderState>(cluster, name).byState;
+      const { version, acknowledged } = stateOf<MultiLeaderState>(cluster, name).stateBased;
       expect(version).toBe(1);
       expect(acknowledged.filter((one) => one === version)).toHaveLength(2);
     }
@@ -178,7 +178,7 @@ describe("state after a crash", () => {
     };
     const cluster = Cluster.create(storeSpec("multi-leader", setup), "1", "off");
     cluster.run(1 * SECOND);
-    expect(stateOf<MultiLeaderState>(cluster, "n1").byState.version).toBe(3);
+    expect(stateOf<MultiLeaderState>(cluster, "n1").stateBased.version).toBe(3);
     const before = cluster.arrivals.slice();
     cluster.run(Infinity);
     expect(cluster.arrivals).toEqual(before);
@@ -296,7 +296,7 @@ it("logs every update by origin", () => {
     { at: "200ms", client: "c2", write: ["x", 2] },
   ];
   const cluster = runStore("multi-leader", { workload: { clients: 2, overrides: at, script } });
-  const { logs } = stateOf<MultiLeaderState>(cluster, "n3").byOperation;
+  const { logs } = stateOf<MultiLeaderState>(cluster, "n3").operationBased;
   expect(logs.map(({ length }) => length)).toEqual([0, 2]);
   expect(valueAt(logs[1]!, 1)).toMatchObject({ origin: 1, count: 2, key: "x", answer: 2 });
 });

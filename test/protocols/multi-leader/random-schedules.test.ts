@@ -57,7 +57,7 @@ describe.each(stores)("%s", (data, workload) => {
         for (const [name, held] of contents) {
           expect(held).toEqual(contents.get("n1"));
           const state = stateOf<MultiLeaderState>(cluster, name);
-          expect(state.byOperation.waiting).toEqual([]);
+          expect(state.operationBased.waiting).toEqual([]);
           expect(state.storage.outbox).toEqual([]);
         }
       }),

@@ -13,7 +13,7 @@ function unfinished(run: Run): Record<string, number> {
     states.reduce((total, state) => total + count(state), 0);
   return {
     coordinated: sum(({ coordinated }) => coordinated.size),
-    parts: sum(({ shard }) => shard.parts.size),
+    parts: sum(({ shard }) => shard.participations.size),
     locks: sum(({ shard }) => shard.locks.locks.size),
     readers: sum(({ readers }) => readers.size),
     reads: sum(({ shard }) => shard.blocked.length),

@@ -22,7 +22,7 @@ function judge(set: readonly (readonly [string, string])[]): { own: string[]; el
   run.advance();
   return {
     own: run.result().claims.map(({ description, verdict }) => `${verdict}: ${description}`),
-    elsewhere: parsed.value.claimsElsewhere.map(({ description }) => description),
+    elsewhere: parsed.value.variantClaims.map(({ description }) => description),
   };
 }
 

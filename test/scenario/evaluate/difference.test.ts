@@ -11,7 +11,7 @@ function difference(one: Value | undefined, other: Value | undefined): string | 
     id,
     name: `n${id + 1}`,
     contents: new Map(value === undefined ? [] : [["x", value]]),
-    keeps: () => true,
+    ownsKey: () => true,
   }));
   return findDifference(copies);
 }

@@ -210,8 +210,8 @@ run: { until: 1s }`),
  */
 function periodsOf(cluster: Cluster): string[] {
   return disturbancesOf(cluster, Infinity)
-    .flatMap(({ nodes, about = [], fromUs, toUs, isLasting }) =>
-      (about.length > 0 ? about : nodes).map(
+    .flatMap(({ nodes, commandTargets = [], fromUs, toUs, isLasting }) =>
+      (commandTargets.length > 0 ? commandTargets : nodes).map(
         (id) => `${cluster.nameOf(id)} ${fromUs / 1e5}-${isLasting ? "" : toUs / 1e5}`,
       ),
     )

@@ -80,7 +80,7 @@ run: { until: 200s }`;
     // The full verdict would also need a lookahead of 2000 s.
     const { cluster } = run;
     const evidence = recoveryEvidence(cluster, findSubgraphs(cluster.nodes)[0]!, undefined, 200_000_000)!;
-    expect(compareWithControl({ cluster, options: undefined, copies: new Map() }, evidence)).toEqual({
+    expect(compareWithControl({ cluster, options: undefined, cachedRuns: new Map() }, evidence)).toEqual({
       isAsDegraded: false,
       symptom: expect.stringMatching(/^the backlog of "kafka" is \d+ at 200 s$/) as string,
     });

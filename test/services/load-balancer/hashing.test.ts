@@ -63,7 +63,7 @@ describe("shuffle sharding", () => {
           `tenant ${tenant}`,
           2,
           Array.from({ length: 8 }, () => ({ weight: 1 })),
-        ).places,
+        ).backends,
     );
     const common = [0, 0, 0];
     for (const [index, one] of shards.entries())
@@ -77,7 +77,7 @@ describe("shuffle sharding", () => {
   it("assigns no tenant to a node of weight 0", () => {
     const nodes = [{ weight: 1 }, { weight: 0 }, { weight: 5 }];
     for (let tenant = 0; tenant < 50; tenant++)
-      expect(shardOf(new Map(), `tenant ${tenant}`, 2, nodes).places.toSorted((a, b) => a - b)).toEqual([
+      expect(shardOf(new Map(), `tenant ${tenant}`, 2, nodes).backends.toSorted((a, b) => a - b)).toEqual([
         0, 2,
       ]);
   });

@@ -34,5 +34,5 @@ run: { until: 1s }`),
 
   // No failover occurred, so the delivery in flight keeps its prefetch slot.
   expect(consumer.node).toBe(leader);
-  expect(state.deliveries.at.flatMap((delivery) => delivery?.isOrphaned ?? [])).toEqual([false]);
+  expect(state.deliveries.items.flatMap((delivery) => delivery?.isOrphaned ?? [])).toEqual([false]);
 });

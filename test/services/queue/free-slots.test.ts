@@ -52,5 +52,5 @@ it("returns all slots of a resumed consumer as one entry", () => {
   state.consumers[0]!.isSuspended = true;
   expect(nextConsumer(state)).toBeUndefined();
   resume(state, 0);
-  expect(state.free.released.items).toEqual([{ consumer: 0, count: 1000 }]);
+  expect(state.freeSlots.released.items).toEqual([{ consumer: 0, count: 1000 }]);
 });

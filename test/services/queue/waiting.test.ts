@@ -85,7 +85,9 @@ it("measures the same backlog as a scan of all messages, for any combination of 
       );
       const node = cluster.nodeNamed("q1")!;
       const state = node.state as QueueState;
-      const held = state.messages.at.flatMap((one) => (one === undefined || one.where === "done" ? [] : one));
+      const held = state.messages.items.flatMap((one) =>
+        one === undefined || one.where === "done" ? [] : one,
+      );
       const ages = held.flatMap(({ where, storedUs }) => (where === "out" ? [] : cluster.nowUs - storedUs));
       const values = measureNode(node, cluster.nowUs);
       expect(

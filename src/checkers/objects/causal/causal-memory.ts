@@ -31,10 +31,10 @@ export function findMemoryViolation(history: ObservedHistory, budget: Budget): V
 function findForProcess(
   history: ObservedHistory,
   order: CausalOrder,
-  own: readonly number[],
+  processOperations: readonly number[],
   budget: Budget,
 ): Violation | undefined {
-  const readers = own.filter((operation) => history.reads[operation] !== NOTHING);
+  const readers = processOperations.filter((operation) => history.reads[operation] !== NOTHING);
   const last = readers.at(-1);
   if (last === undefined || !budget.spend(history.reads.length)) return undefined;
   const saturation = new Saturation(history, budget);

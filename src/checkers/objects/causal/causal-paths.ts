@@ -13,9 +13,9 @@ export function causalPath(history: ObservedHistory, order: CausalOrder, from: n
   next.set(to, -1);
   for (let at = 0; at < entered.length; at++) {
     const entry = entered[at]!;
-    const own = layout.byProcess[layout.process[entry]!]!;
+    const processOperations = layout.byProcess[layout.process[entry]!]!;
     for (let position = layout.position[entry]!; position >= 0; position--) {
-      const operation = own[position]!;
+      const operation = processOperations[position]!;
       if (operation === from) return pathTo(from, entry, next);
       if (operation !== entry) {
         if (!isNew(operation)) break;

@@ -56,10 +56,10 @@ export function missingWrites(
 ): number[] {
   const clock = order.clockOf(read);
   const key = layout.key[read]!;
-  const own = layout.process[read]!;
+  const readerProcess = layout.process[read]!;
   const missing: number[] = [];
   for (let process = 0; process < clock.length; process++) {
-    const known = process === own ? layout.position[read]! : clock[process]!;
+    const known = process === readerProcess ? layout.position[read]! : clock[process]!;
     if (known === 0) continue;
     const newest = layout.rankWithin(process, key, known);
     const rank = newest < 0 ? -1 : versions.newestMissing(reads[read]!, process, newest);

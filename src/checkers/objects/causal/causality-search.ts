@@ -39,7 +39,7 @@ export class CausalitySearch {
   readonly #transitions: Transitions;
   readonly #initialStates: readonly number[];
   /** The causal past of each scheduled operation, including the operation itself. */
-  readonly #seen: Past[] = [];
+  readonly #pasts: Past[] = [];
   readonly #order: number[] = [];
   readonly #exhausted = new Set<string>();
 
@@ -74,18 +74,18 @@ export class CausalitySearch {
   #search(): boolean {
     const next = this.#next();
     if (next.every((operation) => this.#operations[operation]!.type === "info")) return true;
-    const name = this.#memoKey();
-    if (this.#exhausted.has(name)) return false;
+    const memoKey = this.#memoKey();
+    if (this.#exhausted.has(memoKey)) return false;
     for (const operation of next) {
-      const least = this.#leastPast(operation);
+      const minPast = this.#minPast(operation);
       // If the operation's smallest causal past explains its result, schedule it now. Deferring the operation can help
       // only if its position in the global order matters, as for a write under causal convergence.
-      const isFree = this.#level !== "causal-convergence" || this.#isObserver[operation] === true;
-      if (isFree && this.#explains(operation, least)) return this.#schedule(operation, least);
+      const isOrderIndependent = this.#level !== "causal-convergence" || this.#isObserver[operation] === true;
+      if (isOrderIndependent && this.#explains(operation, minPast)) return this.#schedule(operation, minPast);
     }
     for (const operation of next)
       for (const past of this.#pastsOf(operation)) if (this.#schedule(operation, past)) return true;
-    this.#exhausted.add(name);
+    this.#exhausted.add(memoKey);
     return false;
   }
 
@@ -98,7 +98,7 @@ export class CausalitySearch {
       return completeEntry < 0 ? Number.MAX_SAFE_INTEGER : completeEntry;
     };
     return this.#byProcess
-      .flatMap((own, process) => own[taken[process]!] ?? [])
+      .flatMap((processOperations, process) => processOperations[taken[process]!] ?? [])
       .sort((a, b) => rankOf(a) - rankOf(b));
   }
 
@@ -106,7 +106,7 @@ export class CausalitySearch {
     // Charge for building the memoization key.
     if (!this.#budget.spend(this.#order.length + 1)) return false;
     const process = this.#processOf[operation]!;
-    this.#seen[operation] = past.with(process, past[process]! + 1);
+    this.#pasts[operation] = past.with(process, past[process]! + 1);
     this.#order.push(operation);
     if (this.#search()) return true;
     this.#order.pop();
@@ -116,20 +116,20 @@ export class CausalitySearch {
   #memoKey(): string {
     const isOrdered = this.#level === "causal-convergence";
     const order = isOrdered ? this.#order : this.#order.toSorted((a, b) => a - b);
-    return order.map((operation) => `${operation}:${this.#seen[operation]!.join()}`).join(" ");
+    return order.map((operation) => `${operation}:${this.#pasts[operation]!.join()}`).join(" ");
   }
 
   /** Returns the past that an operation inherits from its own process. */
-  #leastPast(operation: number): Past {
-    const own = this.#byProcess[this.#processOf[operation]!]!;
-    const position = own.indexOf(operation);
-    return position === 0 ? this.#byProcess.map(() => 0) : this.#seen[own[position - 1]!]!;
+  #minPast(operation: number): Past {
+    const processOperations = this.#byProcess[this.#processOf[operation]!]!;
+    const position = processOperations.indexOf(operation);
+    return position === 0 ? this.#byProcess.map(() => 0) : this.#pasts[processOperations[position - 1]!]!;
   }
 
   /** Returns the minimal pasts that explain the operation's result. */
   #pastsOf(operation: number): Past[] {
     const found: Past[] = [];
-    const queue = new Map([[this.#leastPast(operation).join(), this.#leastPast(operation)]]);
+    const queue = new Map([[this.#minPast(operation).join(), this.#minPast(operation)]]);
     for (const past of queue.values()) {
       if (this.#budget.exceeded !== undefined) return [];
       if (found.some((smaller) => isWithin(smaller, past))) continue;
@@ -147,12 +147,12 @@ export class CausalitySearch {
     const first = new Map<number, number>();
     for (const operation of this.#order) {
       const process = this.#processOf[operation]!;
-      const isNew = this.#seen[operation]![process]! > past[process]!;
+      const isNew = this.#pasts[operation]![process]! > past[process]!;
       if (isNew && this.#isObserver[operation] === false && !first.has(process))
         first.set(process, operation);
     }
     return Array.from(first.values(), (operation) =>
-      past.map((count, process) => Math.max(count, this.#seen[operation]![process]!)),
+      past.map((count, process) => Math.max(count, this.#pasts[operation]![process]!)),
     );
   }
 
@@ -170,7 +170,8 @@ export class CausalitySearch {
     for (const other of this.#order) {
       const process = this.#processOf[other]!;
       const key = this.#keyOf[other]!;
-      if (this.#seen[other]![process]! <= past[process]!) states[key] = this.#stepHidden(states[key]!, other);
+      if (this.#pasts[other]![process]! <= past[process]!)
+        states[key] = this.#stepHidden(states[key]!, other);
     }
     return this.#matchesResult(states, operation);
   }
@@ -187,15 +188,15 @@ export class CausalitySearch {
     visited: Set<string>,
   ): boolean {
     if (!this.#budget.spend(1)) return false;
-    const name = `${done.join()};${states.join()}`;
-    if (visited.has(name)) return false;
-    visited.add(name);
+    const memoKey = `${done.join()};${states.join()}`;
+    if (visited.has(memoKey)) return false;
+    visited.add(memoKey);
     if (isWithin(past, done)) return this.#matchesResult(states, operation);
-    for (const [process, own] of this.#byProcess.entries()) {
-      const next = own[done[process]!];
+    for (const [process, processOperations] of this.#byProcess.entries()) {
+      const next = processOperations[done[process]!];
       if (next === undefined || done[process]! >= past[process]!) continue;
       const after = done.with(process, done[process]! + 1);
-      if (!isWithin(this.#seen[next]!, after)) continue;
+      if (!isWithin(this.#pasts[next]!, after)) continue;
       const key = this.#keyOf[next]!;
       const checksResult = this.#level === "causal-memory" && process === this.#processOf[operation];
       const state = checksResult

@@ -51,7 +51,7 @@ class PastReads {
     for (const read of layout.byProcess.flat()) {
       const version = reads[read]!;
       if (version < 0) continue;
-      const name = this.#nameOf(layout.process[read]!, layout.key[read]!);
+      const name = this.#indexOf(layout.process[read]!, layout.key[read]!);
       const list = this.#reads.get(name) ?? [];
       this.#reads.set(name, list);
       const newest = new Map(list.at(-1)?.newest);
@@ -70,7 +70,7 @@ class PastReads {
    * inclusive because a cas reads before it writes.
    */
   newestBy(process: number, key: number, position: number): ReadOfKey["newest"] | undefined {
-    const list = this.#reads.get(this.#nameOf(process, key)) ?? [];
+    const list = this.#reads.get(this.#indexOf(process, key)) ?? [];
     const count = countLeading(list.length, (index) => list[index]!.position <= position);
     return list[count - 1]?.newest;
   }
@@ -80,7 +80,7 @@ class PastReads {
     return this.#first.get(version * this.#history.layout.processes + process);
   }
 
-  #nameOf(process: number, key: number): number {
+  #indexOf(process: number, key: number): number {
     return process * this.#history.layout.keys + key;
   }
 }

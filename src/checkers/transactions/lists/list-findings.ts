@@ -33,20 +33,20 @@ export class ListFindings {
     const orders = this.#orders;
     const { shownBy, elements } = orders.appends.longest[key]!;
     const start = orders.starts[key]! + 1;
-    let [late, repeated, aborted, over] = [NONE, NONE, NONE, NONE];
+    let [outOfOrder, repeated, aborted, committedAfter] = [NONE, NONE, NONE, NONE];
     for (let slot = start; slot < orders.endOfRead(key); slot++) {
       const append = orders.appendAt(slot);
       this.#checkElement(append, elements[slot - start]!, shownBy, key);
       if (append === NONE) continue;
-      if (late === NONE && isBehind(orders, orders.before(append), slot)) late = append;
+      if (outOfOrder === NONE && isBehind(orders, orders.before(append), slot)) outOfOrder = append;
       if (repeated === NONE && orders.slotOf(append) !== slot) repeated = slot;
       const type = orders.typeOf(append);
       if (aborted === NONE && type === "fail") aborted = append;
-      if (aborted !== NONE && over === NONE && type === "ok") over = append;
+      if (aborted !== NONE && committedAfter === NONE && type === "ok") committedAfter = append;
     }
-    if (late !== NONE) this.#addOwnOrder(key, late);
+    if (outOfOrder !== NONE) this.#addOwnOrder(key, outOfOrder);
     if (repeated !== NONE) this.#addRepeated(shownBy, key, elements[repeated - start]!);
-    if (over !== NONE) this.#addDirtyUpdate(key, aborted, over);
+    if (committedAfter !== NONE) this.#addDirtyUpdate(key, aborted, committedAfter);
   }
 
   /**
@@ -122,14 +122,14 @@ export class ListFindings {
     );
   }
 
-  #addDirtyUpdate(key: number, aborted: number, over: number): void {
+  #addDirtyUpdate(key: number, aborted: number, committedAfter: number): void {
     const { keys, longest, values } = this.#orders.appends;
     this.#findings.add(
       "dirty-update",
       "read-committed",
-      [this.#orders.operationOf(aborted), this.#orders.operationOf(over), longest[key]!.shownBy],
+      [this.#orders.operationOf(aborted), this.#orders.operationOf(committedAfter), longest[key]!.shownBy],
       ([t1, t2]) =>
-        `${t1} aborted, but ${t2}, which committed, appended ${describeValue(values[over]!)} to ${keys[key]!} after its ${describeValue(values[aborted]!)} (a dirty update).`,
+        `${t1} aborted, but ${t2}, which committed, appended ${describeValue(values[committedAfter]!)} to ${keys[key]!} after its ${describeValue(values[aborted]!)} (a dirty update).`,
       [[0, 1, "ww"]],
     );
   }
@@ -138,6 +138,6 @@ export class ListFindings {
 /** Returns whether an append is missing from the key's version order or comes after position `slot` in it. */
 function isBehind(orders: ListOrders, append: number, slot: number): boolean {
   if (append === NONE) return false;
-  const own = orders.slotOf(append);
-  return own === NONE || own > slot;
+  const appendSlot = orders.slotOf(append);
+  return appendSlot === NONE || appendSlot > slot;
 }

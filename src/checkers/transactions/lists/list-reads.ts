@@ -13,7 +13,7 @@ type List = readonly Value[];
  */
 export interface ExternalReadSlots {
   readonly starts: Int32Array;
-  readonly places: Int32Array;
+  readonly slots: Int32Array;
 }
 
 /**
@@ -23,14 +23,14 @@ export interface ExternalReadSlots {
 class Expected {
   operation = NONE;
   base: List | undefined = undefined;
-  outer = 0;
+  baseLength = 0;
   own: Value[] = [];
   /**
    * The longest `base` that the transaction has read so far, and the corresponding `baseLength`. A later read may be
    * shorter.
    */
   longestBase: List = [];
-  longestOuter = 0;
+  longestBaseLength = 0;
 }
 
 /**
@@ -69,7 +69,7 @@ export class ListReads {
       });
       starts[number + 1] = this.#slots.length;
     }
-    return { starts, places: this.#slots.data };
+    return { starts, slots: this.#slots.data };
   }
 
   #expectedOf(key: number): Expected {
@@ -77,7 +77,7 @@ export class ListReads {
     if (expected.operation === this.#operation) return expected;
     expected.operation = this.#operation;
     expected.base = undefined;
-    expected.longestOuter = 0;
+    expected.longestBaseLength = 0;
     if (expected.own.length > 0) expected.own = [];
     return expected;
   }
@@ -91,7 +91,7 @@ export class ListReads {
     const known = orders.slotOf(append);
     const slot = known === NONE ? orders.slotOf(orders.find(key, element)) : known;
     const position = slot - orders.starts[key]! - 1;
-    const isKnown = position < expected.longestOuter && slot < orders.endOfRead(key);
+    const isKnown = position < expected.longestBaseLength && slot < orders.endOfRead(key);
     if (isKnown && identity(expected.longestBase[position]!) === identity(element))
       this.#findings.addFuture(this.#operation, key, element);
   }
@@ -102,19 +102,20 @@ export class ListReads {
     if (!isInOrder) this.#findings.addIncompatible(this.#operation, key, list.slice(0, length));
     const expected = this.#expectedOf(key);
     const { base, own } = expected;
-    const outer = length - own.length;
-    const isBase = base === undefined || (outer === expected.outer && beginsWith(list, base, outer));
-    const fits = isBase && outer >= 0 && matchesAt(own, own.length, list, outer);
+    const baseLength = length - own.length;
+    const isBase =
+      base === undefined || (baseLength === expected.baseLength && beginsWith(list, base, baseLength));
+    const fits = isBase && baseLength >= 0 && matchesAt(own, own.length, list, baseLength);
     if (fits && base !== undefined) return;
     if (!fits) this.#addInternal(key, list.slice(0, length), expected);
     expected.base = list;
-    expected.outer = fits ? outer : length;
+    expected.baseLength = fits ? baseLength : length;
     if (!fits) expected.own = [];
-    if (expected.outer >= expected.longestOuter) {
+    if (expected.baseLength >= expected.longestBaseLength) {
       expected.longestBase = list;
-      expected.longestOuter = expected.outer;
+      expected.longestBaseLength = expected.baseLength;
     }
-    this.#recordExternalRead(key, list, expected.outer, isInOrder);
+    this.#recordExternalRead(key, list, expected.baseLength, isInOrder);
   }
 
   #recordExternalRead(key: number, list: List, length: number, isInOrder: boolean): void {
@@ -133,9 +134,11 @@ export class ListReads {
     this.#slots.push(slot);
   }
 
-  #addInternal(key: number, list: List, { base, outer, own }: Expected): void {
+  #addInternal(key: number, list: List, { base, baseLength, own }: Expected): void {
     const start = base === undefined ? "… " : "";
-    const expected = [...(base ?? []).slice(0, outer), ...own].map((one) => describeValue(one)).join(", ");
+    const expected = [...(base ?? []).slice(0, baseLength), ...own]
+      .map((one) => describeValue(one))
+      .join(", ");
     this.#findings.addInternal(this.#operation, key, list, `[${start}${expected}]`);
   }
 }

@@ -28,16 +28,16 @@ export class ListVersions implements Iterable<Version> {
     this.#numbers = numbers;
     this.#reads = reads;
     const count = orders.starts.at(-1)!;
-    const { starts, places } = reads;
+    const { starts, slots } = reads;
     this.#readersFrom = new Int32Array(count + 1);
     const total = starts.at(-1)!;
-    for (let at = 0; at < total; at++) this.#readersFrom[places[at]! + 1]!++;
+    for (let at = 0; at < total; at++) this.#readersFrom[slots[at]! + 1]!++;
     for (let slot = 0; slot < count; slot++) this.#readersFrom[slot + 1]! += this.#readersFrom[slot]!;
     const next = this.#readersFrom.slice();
     this.#readers = new Int32Array(total);
     for (let operation = 0; operation < numbers.length; operation++)
       for (let at = starts[operation]!; at < starts[operation + 1]!; at++)
-        this.#readers[next[places[at]!]!++] = numbers[operation]!;
+        this.#readers[next[slots[at]!]!++] = numbers[operation]!;
   }
 
   *[Symbol.iterator](): Generator<Version> {
@@ -57,32 +57,33 @@ export class ListVersions implements Iterable<Version> {
   #slotsOf(key: number): readonly number[] {
     const { starts } = this.#orders;
     const end = this.#orders.endOfRead(key);
-    const places = [starts[key]!];
+    const slots = [starts[key]!];
     for (let slot = starts[key]! + 1; slot < starts[key + 1]!; slot++) {
       const append = this.#orders.appendAt(slot);
       if (append === NONE || this.#orders.slotOf(append) !== slot) continue;
-      if (slot < end || this.#writerOf(slot) >= 0) places.push(slot);
+      if (slot < end || this.#writerOf(slot) >= 0) slots.push(slot);
     }
-    return places;
+    return slots;
   }
 
   /** Builds a key's versions from last to first, because each needs the writer of the next. */
-  #versionsOf(key: number, places: readonly number[]): readonly Version[] {
+  #versionsOf(key: number, slots: readonly number[]): readonly Version[] {
     const start = this.#orders.starts[key]!;
     const end = this.#orders.endOfRead(key);
-    const unread = places.filter((slot) => slot >= end).map((slot) => this.#writerOf(slot));
+    const unread = slots.filter((slot) => slot >= end).map((slot) => this.#writerOf(slot));
     let later = unread.length < 2 ? unread : [...new Set(unread)];
     const versions: Version[] = [];
-    for (let at = places.length - 1; at >= 0; at--) {
-      const place = places[at]!;
-      const isRead = place < end;
-      const writer = this.#writerOf(place);
+    for (let at = slots.length - 1; at >= 0; at--) {
+      const versionSlot = slots[at]!;
+      const isRead = versionSlot < end;
+      const writer = this.#writerOf(versionSlot);
       versions.push({
         key,
-        value: place === start ? null : this.#orders.appends.values[this.#orders.appendAt(place)]!,
+        value:
+          versionSlot === start ? null : this.#orders.appends.values[this.#orders.appendAt(versionSlot)]!,
         writer,
-        position: isRead ? place - start - 1 : undefined,
-        readers: this.#readersOf(place),
+        position: isRead ? versionSlot - start - 1 : undefined,
+        readers: this.#readersOf(versionSlot),
         later: isRead ? later : NO_TRANSACTIONS,
       });
       if (isRead && writer >= 0) later = [writer];
@@ -107,12 +108,12 @@ export class ListVersions implements Iterable<Version> {
   #join(): Joined {
     const versions: Version[] = [];
     const bySlot: (Version | undefined)[] = [];
-    const count = this.#numbers.reduce((most, number) => Math.max(most, number), -1) + 1;
+    const count = this.#numbers.reduce((max, number) => Math.max(max, number), -1) + 1;
     const writes = Array.from({ length: count }, () => NO_VERSIONS);
     for (let key = 0; key < this.#orders.appends.keys.length; key++) {
-      const places = this.#slotsOf(key);
-      for (const [at, version] of this.#versionsOf(key, places).entries()) {
-        const slot = places[at]!;
+      const slots = this.#slotsOf(key);
+      for (const [at, version] of this.#versionsOf(key, slots).entries()) {
+        const slot = slots[at]!;
         const { writer } = version;
         versions.push(version);
         while (bySlot.length < slot) bySlot.push(undefined);
@@ -125,11 +126,11 @@ export class ListVersions implements Iterable<Version> {
   }
 
   #joinReads(bySlot: readonly (Version | undefined)[], count: number): Version[][] {
-    const { starts, places } = this.#reads;
+    const { starts, slots } = this.#reads;
     const reads = Array.from({ length: count }, () => NO_VERSIONS);
     for (const [operation, number] of this.#numbers.entries()) {
       for (let at = starts[operation]!; at < starts[operation + 1]!; at++) {
-        const version = bySlot[places[at]!];
+        const version = bySlot[slots[at]!];
         if (version !== undefined) reads[number] = withItem(reads[number]!, version);
       }
     }

@@ -17,7 +17,7 @@ const RESTART_AFTER = 100;
 export class ChoiceSolver {
   readonly order: IncrementalOrder;
   /** The nodes that were involved in a conflict. */
-  readonly contradicted = new Set<number>();
+  readonly conflictNodes = new Set<number>();
   readonly #decisions = new Decisions();
   readonly #choices: Choice[] = [];
   /** For each assigned literal whose edges have been inserted, the number of edges before the insertion. */
@@ -51,7 +51,7 @@ export class ChoiceSolver {
     const conflict = this.#propagate();
     if (conflict !== undefined) {
       if (!decisions.learn(conflict)) return "impossible";
-      this.#backtrack(decisions.taken.length - 1);
+      this.#backtrack(decisions.trail.length - 1);
       if (++this.#conflicts >= RESTART_AFTER * luby(this.#restarts)) this.#restart();
       return "running";
     }
@@ -65,7 +65,7 @@ export class ChoiceSolver {
     this.#conflicts = 0;
     this.#restarts++;
     this.#decisions.restart();
-    this.#backtrack(this.#decisions.taken.length);
+    this.#backtrack(this.#decisions.trail.length);
   }
 
   /** Returns the alternative (0 or 1) whose first edge agrees with the current topological order. */
@@ -75,11 +75,11 @@ export class ChoiceSolver {
   }
 
   #propagate(): readonly number[] | undefined {
-    const { taken } = this.#decisions;
+    const { trail } = this.#decisions;
     for (;;) {
       const conflict = this.#decisions.propagate();
-      if (conflict !== undefined || this.#lengths.length === taken.length) return conflict;
-      const cycle = this.#insert(taken[this.#lengths.length]!);
+      if (conflict !== undefined || this.#lengths.length === trail.length) return conflict;
+      const cycle = this.#insert(trail[this.#lengths.length]!);
       if (cycle !== undefined) return cycle;
     }
   }
@@ -91,8 +91,8 @@ export class ChoiceSolver {
     for (let at = 0; at < edges.length; at += 2) {
       if (order.add(edges[at]!, edges[at + 1]!, literal)) continue;
       order.truncate(length);
-      for (const node of order.cycle) this.contradicted.add(node);
-      return [...new Set([literal, ...order.refused])].map((one) => one ^ 1);
+      for (const node of order.cycle) this.conflictNodes.add(node);
+      return [...new Set([literal, ...order.cycleLabels])].map((one) => one ^ 1);
     }
     this.#lengths.push(length);
     return undefined;

@@ -2,15 +2,15 @@ import type { Graph } from "../graph.ts";
 
 /** Returns a topological order, or undefined if the graph has a cycle (Kahn, CACM 1962). */
 export function topologicalSort({ nodes, starts, targets }: Graph): Int32Array | undefined {
-  const missing = new Int32Array(nodes);
-  for (const target of targets) missing[target]!++;
+  const inDegrees = new Int32Array(nodes);
+  for (const target of targets) inDegrees[target]!++;
   const order = new Int32Array(nodes);
   let length = 0;
-  for (let node = 0; node < nodes; node++) if (missing[node] === 0) order[length++] = node;
+  for (let node = 0; node < nodes; node++) if (inDegrees[node] === 0) order[length++] = node;
   for (let index = 0; index < length; index++) {
     const node = order[index]!;
     for (let edge = starts[node]!; edge < starts[node + 1]!; edge++)
-      if (--missing[targets[edge]!]! === 0) order[length++] = targets[edge]!;
+      if (--inDegrees[targets[edge]!]! === 0) order[length++] = targets[edge]!;
   }
   return length === nodes ? order : undefined;
 }
@@ -43,7 +43,8 @@ export class Closure {
     }
     this.#rows = new Uint32Array(size);
     let steps = 0;
-    for (let place = nodes - 1; place >= 0; place--) steps += this.#fill(graph, order[place]!, words);
+    for (let rowIndex = nodes - 1; rowIndex >= 0; rowIndex--)
+      steps += this.#fill(graph, order[rowIndex]!, words);
     this.steps = steps;
   }
 

@@ -22,9 +22,9 @@ export function findCore(
    * transactions that the previous refutation involved, until the subset stops shrinking or the search reaches its step
    * limit.
    */
-  const refute = (some: readonly number[]): readonly number[] | undefined => {
+  const refute = (subset: readonly number[]): readonly number[] | undefined => {
     let refuted: readonly number[] | undefined;
-    for (let next = some; refuted === undefined || next.length < refuted.length;) {
+    for (let next = subset; refuted === undefined || next.length < refuted.length;) {
       if (budget.exceeded !== undefined) break;
       const childBudget = budget.child(MAX_SUBSET_STEPS + 100 * next.length);
       const result = findOrder(restrict(inference, next), form(next.length), childBudget);
@@ -55,8 +55,8 @@ function shrink(
     const rest = open.slice(0, -size);
     const refuted = refute([...needed, ...rest].sort((a, b) => a - b));
     if (refuted !== undefined) {
-      const isLeft = new Set(refuted);
-      open = rest.filter((one) => isLeft.has(one));
+      const remaining = new Set(refuted);
+      open = rest.filter((one) => remaining.has(one));
       size = Math.min(2 * size, Math.max(1, open.length));
     } else if (size === 1) {
       needed.push(open.at(-1)!);

@@ -55,7 +55,7 @@ class DecisionQueue {
 interface Clause {
   readonly literals: number[];
   /** The literal block distance: the number of decision levels in the clause when it was learned. Lower is better. */
-  readonly worth: number;
+  readonly blockDistance: number;
   isDropped: boolean;
 }
 
@@ -70,7 +70,7 @@ const MAX_GLUE_LEVELS = 2;
  */
 export class Decisions {
   /** The true literals, in assignment order. */
-  readonly taken: number[] = [];
+  readonly trail: number[] = [];
   steps = 0;
   bytes = 0;
   readonly #values: number[] = [];
@@ -81,9 +81,9 @@ export class Decisions {
   readonly #queue = new DecisionQueue();
   /** The offset in `trail` at which each decision level starts. */
   readonly #starts: number[] = [];
-  #concluded = 0;
+  #propagated = 0;
   #learned: Clause[] = [];
-  #nextCleaning = FIRST_REDUCTION;
+  #nextReduction = FIRST_REDUCTION;
 
   addVariable(): void {
     this.#values.push(UNASSIGNED, UNASSIGNED);
@@ -101,14 +101,14 @@ export class Decisions {
   }
 
   decide(literal: number): void {
-    this.#starts.push(this.taken.length);
+    this.#starts.push(this.trail.length);
     this.#assign(literal, undefined);
   }
 
   /** Runs unit propagation. Returns the literals of a conflicting clause, if any. */
   propagate(): readonly number[] | undefined {
-    while (this.#concluded < this.taken.length) {
-      const conflict = this.#propagateFrom(this.taken[this.#concluded++]! ^ 1);
+    while (this.#propagated < this.trail.length) {
+      const conflict = this.#propagateFrom(this.trail[this.#propagated++]! ^ 1);
       if (conflict !== undefined) return conflict;
     }
     return undefined;
@@ -124,7 +124,7 @@ export class Decisions {
     this.#backtrack(level);
     const literals = this.#analyzeConflict(conflict, level);
     const levels = new Set(literals.map((literal) => this.#levels[literal >> 1]!));
-    const clause = { literals, worth: levels.size, isDropped: false };
+    const clause = { literals, blockDistance: levels.size, isDropped: false };
     if (literals.length > 1) {
       const second = literals.reduce(
         (best, literal, at) => (at > 0 && this.#isLater(literal, literals[best]!) ? at : best),
@@ -137,7 +137,7 @@ export class Decisions {
       this.bytes += 64 + 8 * literals.length;
     } else this.#backtrack(0);
     this.#assign(literals[0]!, literals.length > 1 ? clause : undefined);
-    if (this.#learned.length > this.#nextCleaning) this.#reduceClauses();
+    if (this.#learned.length > this.#nextReduction) this.#reduceClauses();
     return true;
   }
 
@@ -155,16 +155,16 @@ export class Decisions {
     this.#values[literal ^ 1] = 0;
     this.#levels[literal >> 1] = this.#starts.length;
     this.#reasons[literal >> 1] = reason;
-    this.taken.push(literal);
+    this.trail.push(literal);
   }
 
   #propagateFrom(falseLiteral: number): readonly number[] | undefined {
     const watching = this.#watches[falseLiteral]!;
     let conflict: readonly number[] | undefined;
-    let kept = 0;
+    let retained = 0;
     for (const clause of watching) {
       if (clause.isDropped) continue;
-      if (conflict !== undefined || !this.#watchOther(clause, falseLiteral)) watching[kept++] = clause;
+      if (conflict !== undefined || !this.#watchOther(clause, falseLiteral)) watching[retained++] = clause;
       else continue;
       const first = clause.literals[0]!;
       if (conflict !== undefined || this.#values[first] === 1) continue;
@@ -172,7 +172,7 @@ export class Decisions {
       else this.#assign(first, clause);
     }
     this.steps += 1 + (watching.length >> 2);
-    watching.length = kept;
+    watching.length = retained;
     return conflict;
   }
 
@@ -206,7 +206,7 @@ export class Decisions {
     const earlier: number[] = [];
     const marked: number[] = [];
     let open = 0;
-    let at = this.taken.length;
+    let at = this.trail.length;
     let literal = -1;
     for (let literals = conflict; ; literals = this.#reasons[literal >> 1]!.literals) {
       for (const one of literals) {
@@ -217,7 +217,7 @@ export class Decisions {
         if (this.#levels[variable] === level) open++;
         else earlier.push(one);
       }
-      do literal = this.taken[--at]!;
+      do literal = this.trail[--at]!;
       while (!this.#marks[literal >> 1]!);
       if (--open === 0) break;
     }
@@ -241,28 +241,28 @@ export class Decisions {
   #backtrack(level: number): void {
     if (level >= this.#starts.length) return;
     const start = this.#starts[level]!;
-    while (this.taken.length > start) {
-      const literal = this.taken.pop()!;
+    while (this.trail.length > start) {
+      const literal = this.trail.pop()!;
       this.#values[literal] = this.#values[literal ^ 1] = UNASSIGNED;
       this.#reasons[literal >> 1] = undefined;
       this.#queue.reopen(literal >> 1);
     }
     this.#starts.length = level;
-    this.#concluded = Math.min(this.#concluded, start);
+    this.#propagated = Math.min(this.#propagated, start);
   }
 
   /** Deletes the worse half of the learned clauses, except those that are the reason for a current assignment. */
   #reduceClauses(): void {
-    const inUse = new Set(this.taken.map((literal) => this.#reasons[literal >> 1]));
-    const sorted = this.#learned.toSorted((a, b) => a.worth - b.worth);
+    const inUse = new Set(this.trail.map((literal) => this.#reasons[literal >> 1]));
+    const sorted = this.#learned.toSorted((a, b) => a.blockDistance - b.blockDistance);
     const dropped = sorted
       .slice(sorted.length >> 1)
-      .filter((clause) => clause.worth > MAX_GLUE_LEVELS && !inUse.has(clause));
+      .filter((clause) => clause.blockDistance > MAX_GLUE_LEVELS && !inUse.has(clause));
     for (const clause of dropped) {
       clause.isDropped = true;
       this.bytes -= 64 + 8 * clause.literals.length;
     }
     this.#learned = this.#learned.filter(({ isDropped }) => !isDropped);
-    this.#nextCleaning = Math.max(this.#nextCleaning + 300, 2 * this.#learned.length);
+    this.#nextReduction = Math.max(this.#nextReduction + 300, 2 * this.#learned.length);
   }
 }

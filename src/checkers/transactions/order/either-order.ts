@@ -25,7 +25,7 @@ export function findEitherOrder(
     return {
       assumed: (names) =>
         `${isFirst ? formatEither(before, after, names) : ""}If ${names(before.writer)} did`,
-      cycle: cycle.map((edge) => (isAssumed(edge) ? { ...edge, tell: () => "by assumption" } : edge)),
+      cycle: cycle.map((edge) => (isAssumed(edge) ? { ...edge, formatReason: () => "by assumption" } : edge)),
     };
   };
   const formatEither = (one: Version, other: Version, names: (transaction: number) => string): string =>

@@ -35,20 +35,20 @@ class Evidence {
     this.#inference = inference;
     this.#problem = problem;
     this.#pruning = pruning;
-    this.#first = problem.known.length - pruning.conclusions.length;
+    this.#first = problem.known.length - pruning.inferredOrders.length;
     [this.#incoming, this.#before] = linkIncoming(problem.nodes, problem.known);
   }
 
   find(): readonly number[] {
-    const { contradiction, conclusions } = this.#pruning;
+    const { contradiction, inferredOrders } = this.#pruning;
     const queue = new Set(contradiction);
     const follow = (edges: readonly number[]): void => {
-      for (const edge of edges) if (edge >= this.#first) queue.add(conclusions[edge - this.#first]!);
+      for (const edge of edges) if (edge >= this.#first) queue.add(inferredOrders[edge - this.#first]!);
     };
     if (contradiction === undefined) follow(this.#findCycle());
-    for (const conclusion of queue) {
+    for (const inferredOrder of queue) {
       if (queue.size > MAX_TRACED_INFERENCES) break;
-      follow(this.#findPath(conclusion));
+      follow(this.#findPath(inferredOrder));
     }
     this.#transactions.delete(INITIAL);
     return [...this.#transactions].sort((a, b) => a - b);

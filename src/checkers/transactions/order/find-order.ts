@@ -26,16 +26,16 @@ export type OrderResult = "found" | "running" | readonly number[];
  * pruning is fast if none does.
  */
 export function findOrder(inference: Inference, form: OrderForm, budget: Budget): OrderResult {
-  if (form.time !== "none") return decide(inference, form, budget).answer;
+  if (form.time !== "none") return decide(inference, form, budget).outcome;
   // Try with session order enforced first. That leaves far fewer orders to search, and most stores preserve session
   // order or nearly do.
   const childBudget = budget.child(Math.floor((budget.maxSteps - budget.steps) / 2));
-  const strong = decide(inference, { ...form, time: "sessions" }, childBudget);
+  const withSessions = decide(inference, { ...form, time: "sessions" }, childBudget);
   budget.absorb(childBudget);
-  if (strong.answer === "found") return "found";
+  if (withSessions.outcome === "found") return "found";
   return budget.exceeded?.kind === "stopped"
     ? "running"
-    : decide(inference, form, budget, strong.order).answer;
+    : decide(inference, form, budget, withSessions.order).outcome;
 }
 
 function decide(inference: Inference, form: OrderForm, budget: Budget, start?: Int32Array): SearchResult {
@@ -44,18 +44,18 @@ function decide(inference: Inference, form: OrderForm, budget: Budget, start?: I
   let order = start;
   for (let steps = 1024 + SEARCH_STEPS * inference.transactions.length; ; steps *= 4) {
     const found = search(problem, inference, budget, steps, order);
-    if (found.answer === "found" || budget.exceeded !== undefined) return found;
+    if (found.outcome === "found" || budget.exceeded !== undefined) return found;
     const pruned = pruning.run(budget);
     if (pruned === "impossible")
-      return { answer: findEvidence(inference, problem, pruning), order: found.order };
-    if (found.answer !== "running" || pruned === "running") return found;
+      return { outcome: findEvidence(inference, problem, pruning), order: found.order };
+    if (found.outcome !== "running" || pruned === "running") return found;
     if (pruned === "done") return search(problem, inference, budget, Infinity, found.order);
     order = found.order;
   }
 }
 
 interface SearchResult {
-  readonly answer: OrderResult;
+  readonly outcome: OrderResult;
   /** The order at which the search ended. */
   readonly order: Int32Array | undefined;
 }
@@ -68,9 +68,9 @@ function search(
   steps: number,
   start = guessOrder(inference, problem.form, new Graph(problem.nodes, problem.known)),
 ): SearchResult {
-  if (start === undefined) return { answer: [...inference.transactions.keys()], order: undefined };
+  if (start === undefined) return { outcome: [...inference.transactions.keys()], order: undefined };
   const work = new PolygraphSearch(problem, start);
-  const answer = budget.run(work, steps);
+  const outcome = budget.run(work, steps);
   budget.release(work);
-  return { answer: answer === "impossible" ? work.contradicted : answer, order: work.order };
+  return { outcome: outcome === "impossible" ? work.conflictingTransactions : outcome, order: work.order };
 }

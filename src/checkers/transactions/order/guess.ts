@@ -23,7 +23,7 @@ class Guess {
   readonly #graph: Graph;
   readonly #priority: Float64Array;
   /** The number of unscheduled predecessors of each node. */
-  readonly #missing: Int32Array;
+  readonly #inDegrees: Int32Array;
   /** The number of pending readers of each version. */
   readonly #pending: Map<Version, number>;
   readonly #current = new Map<number, Version>();
@@ -38,8 +38,8 @@ class Guess {
     this.#form = form;
     this.#graph = graph;
     this.#isWaiting = new Uint8Array(graph.nodes);
-    this.#missing = new Int32Array(graph.nodes);
-    for (const target of graph.targets) this.#missing[target]!++;
+    this.#inDegrees = new Int32Array(graph.nodes);
+    for (const target of graph.targets) this.#inDegrees[target]!++;
     this.#pending = new Map(inference.versions.map((version) => [version, version.readers.length]));
     for (const version of inference.versions)
       if (version.position === -1) this.#current.set(version.key, version);
@@ -68,7 +68,7 @@ class Guess {
 
   run(): Int32Array | undefined {
     const order = new Int32Array(this.#graph.nodes);
-    for (const [node, missing] of this.#missing.entries()) if (missing === 0) this.#offer(node);
+    for (const [node, missing] of this.#inDegrees.entries()) if (missing === 0) this.#offer(node);
     for (let offset = 0; offset < order.length; offset++) {
       const node = this.#next();
       if (node === undefined) return undefined;
@@ -119,15 +119,18 @@ class Guess {
     }
     const reads = layout.isSplit ? [] : this.#inference.reads[transaction]!;
     return written.find(({ key }) => {
-      const held = this.#current.get(key);
-      return held !== undefined && this.#pending.get(held)! > (reads.includes(held) ? 1 : 0);
+      const currentVersion = this.#current.get(key);
+      return (
+        currentVersion !== undefined &&
+        this.#pending.get(currentVersion)! > (reads.includes(currentVersion) ? 1 : 0)
+      );
     })?.key;
   }
 
   #schedule(node: number): void {
     const { starts, targets } = this.#graph;
     for (let edge = starts[node]!; edge < starts[node + 1]!; edge++)
-      if (--this.#missing[targets[edge]!]! === 0) this.#offer(targets[edge]!);
+      if (--this.#inDegrees[targets[edge]!]! === 0) this.#offer(targets[edge]!);
     const { layout } = this.#form;
     if (node >= layout.nodes) return;
     const transaction = layout.isSplit ? node >> 1 : node;

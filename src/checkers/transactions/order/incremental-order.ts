@@ -8,7 +8,7 @@ export class IncrementalOrder {
   /**
    * The edge labels (`cycleLabels`) and the nodes (`cycle`) of the cycle that the last rejected edge would have closed.
    */
-  refused: readonly number[] = [];
+  cycleLabels: readonly number[] = [];
   readonly cycle: number[] = [];
   steps = 0;
   length = 0;
@@ -90,11 +90,11 @@ export class IncrementalOrder {
     const limit = this.position[end]!;
     const found: number[] = [];
     this.#via[start] = -1;
-    let now = [start];
+    let frontier = [start];
     let edges: number[] = [];
-    while (now.length > 0) {
+    while (frontier.length > 0) {
       const labeled: number[] = [];
-      for (const node of now) {
+      for (const node of frontier) {
         if (this.#visited[node] === round) continue;
         this.#visited[node] = round;
         if (node === end) return this.#recordCycle(start, end);
@@ -106,17 +106,17 @@ export class IncrementalOrder {
           if (this.#label[edge]! >= 0) labeled.push(edge);
           else {
             this.#via[next] = edge;
-            now.push(next);
+            frontier.push(next);
           }
         }
       }
       edges = labeled;
-      now = [];
+      frontier = [];
       for (const edge of edges) {
         const next = this.#to[edge]!;
         if (this.#visited[next] === round) continue;
         this.#via[next] = edge;
-        now.push(next);
+        frontier.push(next);
       }
     }
     return found;
@@ -131,7 +131,7 @@ export class IncrementalOrder {
       const label = this.#label[this.#via[node]!]!;
       if (label >= 0) labels.add(label);
     }
-    this.refused = [...labels];
+    this.cycleLabels = [...labels];
     return undefined;
   }
 

@@ -50,10 +50,10 @@ export class PolygraphSearch implements Interruptible<"found" | "impossible"> {
   }
 
   /** The transactions involved in a conflict, in ascending order. */
-  get contradicted(): readonly number[] {
+  get conflictingTransactions(): readonly number[] {
     const { layout } = this.#problem.form;
     const found = new Set<number>();
-    for (const node of this.#solver.contradicted) {
+    for (const node of this.#solver.conflictNodes) {
       if (node < layout.nodes) found.add(layout.isSplit ? node >> 1 : node);
       else found.add(this.#problem.gateWriters[node - layout.nodes]!);
     }

@@ -109,7 +109,7 @@ class Builder {
       form: this.#form,
       nodes: layout.nodes + this.#gateWriters.length,
       known: this.#known,
-      blocks: blocks.filter((some) => some.length > 1),
+      blocks: blocks.filter((keyBlocks) => keyBlocks.length > 1),
       gateWriters: this.#gateWriters,
     };
   }

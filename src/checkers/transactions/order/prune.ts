@@ -21,7 +21,7 @@ export interface InferredOrder {
 export class Pruning {
   readonly #problem: OrderProblem;
   /** The inference that produced each added edge. */
-  readonly conclusions: InferredOrder[] = [];
+  readonly inferredOrders: InferredOrder[] = [];
   /**
    * If pruning found two blocks (chains of writes) that fit in neither order, holds both rejected orders. Undefined if
    * the contradiction is instead a cycle formed by several inferences of the same round.
@@ -42,9 +42,9 @@ export class Pruning {
     const closure = new Closure(graph, order);
     if (!budget.spend(closure.steps)) return "running";
     const { length } = known;
-    for (const some of blocks) {
-      if (!budget.spend((some.length * some.length) >> 5)) return "running";
-      this.contradiction = this.#decide(some, closure, length);
+    for (const keyBlocks of blocks) {
+      if (!budget.spend((keyBlocks.length * keyBlocks.length) >> 5)) return "running";
+      this.contradiction = this.#decide(keyBlocks, closure, length);
       if (this.contradiction !== undefined) return "impossible";
     }
     return known.length === length ? "done" : "more";
@@ -71,28 +71,28 @@ export class Pruning {
           next = other;
           continue;
         }
-        const isLate = isImpossible(one, other);
-        const isEarly = isImpossible(other, one);
+        const cannotPrecede = isImpossible(one, other);
+        const cannotFollow = isImpossible(other, one);
         const [a, b] = [sorted[one]!, sorted[other]!];
-        if (isLate && isEarly)
+        if (cannotPrecede && cannotFollow)
           return [
             { before: a, after: b, edges },
             { before: b, after: a, edges },
           ];
-        if (isLate) this.#conclude({ before: b, after: a, edges });
-        if (!isEarly) continue;
-        this.#conclude({ before: a, after: b, edges });
+        if (cannotPrecede) this.#addOrder({ before: b, after: a, edges });
+        if (!cannotFollow) continue;
+        this.#addOrder({ before: a, after: b, edges });
         next = other;
       }
     }
     return undefined;
   }
 
-  #conclude(conclusion: InferredOrder): void {
+  #addOrder(inferredOrder: InferredOrder): void {
     const { form, known } = this.#problem;
-    visitChoice(form, conclusion.before, conclusion.after, (from, to) => {
+    visitChoice(form, inferredOrder.before, inferredOrder.after, (from, to) => {
       known.add(from, to, KIND.gate);
-      this.conclusions.push(conclusion);
+      this.inferredOrders.push(inferredOrder);
     });
   }
 }

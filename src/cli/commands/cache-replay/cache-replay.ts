@@ -104,14 +104,14 @@ async function replay(file: string, options: CacheOptions): Promise<ExitCode> {
 }
 
 /** Returns warnings about a possible header row and about skipped lines in a tabular trace. */
-function traceWarnings({ first, passedOver }: KeyTrace, column: string | number = 0): readonly string[] {
+function traceWarnings({ first, skippedRows }: KeyTrace, column: string | number = 0): readonly string[] {
   const warnings: string[] = [];
   if (typeof column === "number" && column > 0)
     warnings.push(
       `The first request is for "${first}". If that is the column header, use \`--column "${first}"\` to skip it.`,
     );
-  if (passedOver > 0)
-    warnings.push(`Skipped ${pluralize(passedOver, "line")} without a key in column ${column}.`);
+  if (skippedRows > 0)
+    warnings.push(`Skipped ${pluralize(skippedRows, "line")} without a key in column ${column}.`);
   return warnings;
 }
 
@@ -133,7 +133,7 @@ async function replayAll(
   const rows = policies.map((policy) => ({ policy, hits: [] as number[] }));
   let done = 0;
   await withTaskThread((runTask) =>
-    runTask("cache", { trace, policies, entries: capacity, rate, seed }, (hits) => {
+    runTask("cache", { trace, policies, capacities: capacity, rate, seed }, (hits) => {
       rows[Math.floor(done / capacity.length)]!.hits.push(hits);
       progress.update(++done, policies.length * capacity.length, "replays", done);
     }),

@@ -32,11 +32,15 @@ const COLORS = [
  * Renders hit ratio by cache capacity, on a logarithmic axis, as an SVG document that follows the viewer's light or
  * dark color scheme.
  */
-export function hitRatioChart(file: string, entries: readonly number[], lines: readonly HitRatios[]): string {
+export function hitRatioChart(
+  file: string,
+  capacities: readonly number[],
+  lines: readonly HitRatios[],
+): string {
   const name = shorten(basename(file));
   const highest = Math.max(0.1, Math.ceil(10 * Math.max(...lines.flatMap(({ ratios }) => ratios))) / 10);
-  const [first, last] = [Math.log(entries[0]!), Math.log(entries.at(-1)!)];
-  const x = entries.map((size) =>
+  const [first, last] = [Math.log(capacities[0]!), Math.log(capacities.at(-1)!)];
+  const x = capacities.map((size) =>
     first === last ? PLOT.width / 2 : (PLOT.width * (Math.log(size) - first)) / (last - first),
   );
   const y = (ratio: number): number => PLOT.height * (1 - ratio / highest);
@@ -47,13 +51,13 @@ export function hitRatioChart(file: string, entries: readonly number[], lines: r
   return svgDocument(
     {
       ...SIZE,
-      paper: "#fcfbf8",
-      title: `Hit ratio over cache size for ${name}. ${altText(entries, lines)}`,
+      background: "#fcfbf8",
+      title: `Hit ratio over cache size for ${name}. ${altText(capacities, lines)}`,
       body: [
         text(PLOT.left, 26, `Hit ratio over cache size: ${name}`, "title"),
         `<g transform="translate(${PLOT.left} ${PLOT.top})">`,
         ...gridLines(highest, y),
-        ...sizeLabels(entries, x),
+        ...sizeLabels(capacities, x),
         text(PLOT.width / 2, PLOT.height + 42, "entries", "size"),
         ...drawn,
         "</g>",
@@ -64,8 +68,8 @@ export function hitRatioChart(file: string, entries: readonly number[], lines: r
 }
 
 /** Returns alternative text for the chart, naming the best policy for each capacity. */
-function altText(entries: readonly number[], lines: readonly HitRatios[]): string {
-  const best = entries.map((size, at) => {
+function altText(capacities: readonly number[], lines: readonly HitRatios[]): string {
+  const best = capacities.map((size, at) => {
     const top = lines.reduce((one, other) => (other.ratios[at]! > one.ratios[at]! ? other : one));
     return `${formatThousands(size)}: ${top.name}, ${formatPercent(top.ratios[at]!, 0)}`;
   });
@@ -73,11 +77,11 @@ function altText(entries: readonly number[], lines: readonly HitRatios[]): strin
 }
 
 /** Returns the x-axis labels, omitting any that would overlap the previous one. */
-function sizeLabels(entries: readonly number[], x: readonly number[]): string[] {
-  let free = -Infinity;
-  return entries.flatMap((size, at) => {
-    if (x[at]! < free) return [];
-    free = x[at]! + LABEL_WIDTH;
+function sizeLabels(capacities: readonly number[], x: readonly number[]): string[] {
+  let nextFreeX = -Infinity;
+  return capacities.flatMap((size, at) => {
+    if (x[at]! < nextFreeX) return [];
+    nextFreeX = x[at]! + LABEL_WIDTH;
     return [text(x[at]!, PLOT.height + 20, formatThousands(size), "size")];
   });
 }
@@ -115,9 +119,9 @@ function drawLine(
 }
 
 function styles(): string {
-  const scheme = (at: 0 | 1, ink: string, soft: string, grid: string): string =>
+  const scheme = (at: 0 | 1, titleColor: string, textColor: string, grid: string): string =>
     [
-      `text{fill:${soft}}.title{fill:${ink}}.grid{stroke:${grid}}`,
+      `text{fill:${textColor}}.title{fill:${titleColor}}.grid{stroke:${grid}}`,
       ...COLORS.map(
         (color, index) =>
           `.c${index}{stroke:${color[at]}}.c${index} text,.c${index} circle{fill:${color[at]}}`,

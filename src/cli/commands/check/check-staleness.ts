@@ -12,9 +12,9 @@ import { formatThousands } from "../../output/print.ts";
 /** Formats a staleness report as one line. */
 export function describeStaleness({ reads, stale, versions, us }: StalenessReport): string {
   if (stale === 0) return `  staleness: none of ${pluralize(reads, "read")} certainly stale`;
-  const late = us === undefined ? "" : ` and ${formatDuration(Math.round(us.max))}`;
-  const behind = pluralize(versions.max, "version");
-  return `  staleness: ${formatThousands(stale)} of ${pluralize(reads, "read")} certainly stale, by up to ${behind}${late}`;
+  const timeText = us === undefined ? "" : ` and ${formatDuration(Math.round(us.max))}`;
+  const versionsText = pluralize(versions.max, "version");
+  return `  staleness: ${formatThousands(stale)} of ${pluralize(reads, "read")} certainly stale, by up to ${versionsText}${timeText}`;
 }
 
 /** Parses a staleness bound: a number of versions, such as `2`, or a duration, such as `50ms`. */

@@ -162,12 +162,12 @@ async function checkFiles(
   files: readonly string[],
   checkOptions: HistoryCheckOptions,
   json: boolean,
-  all: CheckReport[],
+  reports: CheckReport[],
   check: Checker,
 ): Promise<ExitCode> {
   const codes: ExitCode[] = files.map(() => EXIT.unknown);
   for (const [index, file] of files.entries()) {
-    const code = await checkFile(file, checkOptions, json, all, check);
+    const code = await checkFile(file, checkOptions, json, reports, check);
     if (code === undefined) {
       reportSkipped(files.slice(index + 1), json);
       break;
@@ -226,13 +226,13 @@ async function checkFile(
   file: string,
   checkOptions: HistoryCheckOptions,
   json: boolean,
-  all: CheckReport[],
+  reports: CheckReport[],
   check: Checker,
 ): Promise<ExitCode | undefined> {
   const checked = await runChecker(file, checkOptions, json, check);
   if (checked === undefined) return undefined;
   if (!checked.ok) return reportFileErrors(file, checked.error, json);
-  all.push(checked.value);
+  reports.push(checked.value);
   if (json) printJson(toJson(checked.value));
   else printWrapped(describeCheck(checked.value));
   return exitCodeOf(checked.value.verdict);
@@ -265,7 +265,7 @@ async function compare(
   files: readonly string[],
   checkOptions: HistoryCheckOptions,
   json: boolean,
-  all: CheckReport[],
+  reports: CheckReport[],
   check: Checker,
 ): Promise<ExitCode> {
   const [a, b, ...more] = files;
@@ -280,7 +280,7 @@ async function compare(
   const other = await runChecker(b, checkOptions, json, check);
   if (other === undefined) return EXIT.unknown;
   if (!other.ok) return reportFileErrors(b, other.error, json);
-  all.push(one.value, other.value);
+  reports.push(one.value, other.value);
   const comparison = compareCheckReports(one.value, other.value);
   if (json) printJson({ engine: ENGINE, files: [a, b], ...comparison });
   else printWrapped(describeComparison([one.value, other.value], comparison));

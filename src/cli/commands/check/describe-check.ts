@@ -66,9 +66,9 @@ function explainLevels(
   { why, witness, budget }: ReportedLevel,
   startUs: StartUs,
 ): string[] {
-  const more = budget?.kind === "stopped" ? " Increase --time-limit." : "";
+  const advice = budget?.kind === "stopped" ? " Increase --time-limit." : "";
   return [
-    `  ${names.join(", ")}: ${why}${more}`,
+    `  ${names.join(", ")}: ${why}${advice}`,
     ...(witness === undefined ? [] : describeWitness(witness, startUs)),
   ];
 }
@@ -94,11 +94,11 @@ function describeExpectedResults({ expected = [] }: WitnessOperation): string[] 
 }
 
 function describeExpectedResult({ key, text, after, isRule }: ExpectedReadResult): string {
-  const answer = key === undefined ? text : `${key} = ${text}`;
-  if (isRule) return answer;
+  const formatted = key === undefined ? text : `${key} = ${text}`;
+  if (isRule) return formatted;
   return after === undefined
-    ? `${answer}, the initial value`
-    : `${answer}, after ${after.text} by ${after.caller} (line ${after.completeLine ?? after.invokeLine})`;
+    ? `${formatted}, the initial value`
+    : `${formatted}, after ${after.text} by ${after.caller} (line ${after.completeLine ?? after.invokeLine})`;
 }
 
 /** Formats a parse summary as one line, followed by one line per note. */

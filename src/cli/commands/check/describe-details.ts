@@ -62,12 +62,12 @@ function describeElements(report: ElementsSummary, startUs: StartUs): string[] {
   ] as const;
   const parts = counts
     .filter(([count]) => count > 0)
-    .map(([count, what]) => `${formatThousands(count)} ${what}`);
-  const wrong = report.elements.filter(({ outcome }) => outcome === "lost" || outcome === "unexpected");
+    .map(([count, label]) => `${formatThousands(count)} ${label}`);
+  const anomalous = report.elements.filter(({ outcome }) => outcome === "lost" || outcome === "unexpected");
   return [
     `  elements: ${formatThousands(report.attempted)} added${parts.length === 0 ? "" : `: ${parts.join(", ")}`}`,
-    ...wrong.slice(0, MAX_LINES).map((one) => `    ${describeElement(one, startUs)}`),
-    ...(wrong.length > MAX_LINES
+    ...anomalous.slice(0, MAX_LINES).map((one) => `    ${describeElement(one, startUs)}`),
+    ...(anomalous.length > MAX_LINES
       ? [`    and ${formatThousands(report.lost + report.unexpected - MAX_LINES)} more`]
       : []),
   ];
@@ -85,8 +85,8 @@ function describeElement(
           ["missing in", lastMissing],
         ]
       : [["read in", firstRead]];
-  const parts = locations.flatMap(([what, one]) =>
-    one === undefined ? [] : [`${what} ${formatCompletion(one, startUs)}`],
+  const parts = locations.flatMap(([label, one]) =>
+    one === undefined ? [] : [`${label} ${formatCompletion(one, startUs)}`],
   );
   return `${outcome}: ${key === undefined ? "" : `${key} `}${text}, ${parts.join(", ")}`;
 }

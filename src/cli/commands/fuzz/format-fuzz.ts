@@ -24,7 +24,7 @@ export function describeFuzz(result: FuzzResult, context: FuzzContext): string {
   const { title, seed, checked, skippedChecks, ended, wallMs } = context;
   const { runs, events, failures, unfinished } = result;
   const isStoppedEarly = ended !== undefined && ended !== "time";
-  const cut = isStoppedEarly ? `; ${ended === "interrupted" ? ended : STOP_REASON_TEXT[ended]}` : "";
+  const stopNote = isStoppedEarly ? `; ${ended === "interrupted" ? ended : STOP_REASON_TEXT[ended]}` : "";
   const inconclusive = whyInconclusive(result, checked);
   const nothingFound = isStoppedEarly
     ? `Interrupted: no failure in the ${pluralize(runs, "run")} that finished, but the search is incomplete.`
@@ -32,7 +32,7 @@ export function describeFuzz(result: FuzzResult, context: FuzzContext): string {
   return [
     title,
     "",
-    `  ${pluralize(runs, "run")}, ${formatThousands(events)} events in ${formatWallTime(wallMs)} with the seed ${seed}${cut}`,
+    `  ${pluralize(runs, "run")}, ${formatThousands(events)} events in ${formatWallTime(wallMs)} with the seed ${seed}${stopNote}`,
     ...describeCoverage(result),
     formatField("checked", checked.join(", ")),
     ...Object.entries(result.coverage.undecided)
@@ -64,7 +64,7 @@ function describeCoverage({ coverage, coincidences, states }: FuzzResult): strin
   const { faults, leaders, operations } = coverage;
   const counts = Object.entries(faults).sort(([, a], [, b]) => b - a);
   const { invoke = 0, ok = 0 } = operations;
-  const late = states.count === 0 ? 0 : toPercent(states.recent / states.count, 0);
+  const recentPercent = states.count === 0 ? 0 : toPercent(states.recent / states.count, 0);
   return [
     formatField(
       "faults",
@@ -75,7 +75,7 @@ function describeCoverage({ coverage, coincidences, states }: FuzzResult): strin
     formatField("coverage", `${pluralize(coincidences.length, "pair")} of fault kind and message kind`),
     formatField(
       "states",
-      `${formatThousands(states.count)}, ${late}% of them first seen in the last ${pluralize(states.recentRuns, "run")}`,
+      `${formatThousands(states.count)}, ${recentPercent}% of them first seen in the last ${pluralize(states.recentRuns, "run")}`,
     ),
   ];
 }

@@ -4,7 +4,7 @@ import {
   formatScenarioYaml,
   FUZZ_JOBS,
   Fuzzer,
-  MOST_RUNS,
+  MAX_EXPERIMENT_RUNS,
   propertiesToFuzz,
   RESERVED_BY_FUZZ,
   resultRecordOf,
@@ -49,7 +49,7 @@ export function defineFuzz(command: Command, exit: (code: ExitCode) => void): vo
     .option(
       "--max-runs <n>",
       "Maximum number of runs; the result does not depend on --workers",
-      integerParser(MOST_RUNS),
+      integerParser(MAX_EXPERIMENT_RUNS),
     )
     .option("--seed <seed>", "Seed of the search", "1")
     .addOption(settingsOption())
@@ -78,16 +78,16 @@ async function fuzz(name: string, options: FuzzOptions): Promise<ExitCode> {
   const seedError = validateSeed(seed);
   if (seedError !== undefined) return printInputErrors([flagError("--seed", seedError)], json);
   const { scenario, source } = opened.value;
-  const subject = fuzzTargetOf(scenario);
-  const { skippedChecks } = subject;
-  const properties = propertiesToFuzz(subject);
+  const fuzzTarget = fuzzTargetOf(scenario);
+  const { skippedChecks } = fuzzTarget;
+  const properties = propertiesToFuzz(fuzzTarget);
   if (!properties.ok) return printInputErrors([flagError(scenario.file, properties.error)], json);
   const checked = properties.value;
   const target = out === undefined ? undefined : AtomicFile.open("--out", out);
   if (target?.ok === false) return printInputErrors([target.error], json);
 
   const search = new Fuzzer({
-    subject,
+    target: fuzzTarget,
     seed,
     keepsGoing: keepGoing,
     ...(runs === undefined ? {} : { runs }),

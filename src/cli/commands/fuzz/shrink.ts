@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { formatScenarioYaml, MOST_RUNS, resultRecordOf } from "../../../experiments/index.ts";
+import { formatScenarioYaml, MAX_EXPERIMENT_RUNS, resultRecordOf } from "../../../experiments/index.ts";
 import { STOP_REASON_TEXT } from "../../cancellation.ts";
 import { EXIT, type ExitCode } from "../../exit-code.ts";
 import { describeFailure } from "./format-fuzz.ts";
@@ -24,7 +24,12 @@ export function defineShrink(command: Command, exit: (code: ExitCode) => void): 
     .description("Reduce a scenario that violates a check to a smaller one that still violates it.")
     .addArgument(scenarioArgument())
     .addOption(settingsOption())
-    .option("--max-runs <n>", "Maximum number of candidates to run", integerParser(MOST_RUNS), 20_000)
+    .option(
+      "--max-runs <n>",
+      "Maximum number of candidates to run",
+      integerParser(MAX_EXPERIMENT_RUNS),
+      20_000,
+    )
     .option("--out <file>", "Write the reduced scenario to a .yaml file, for use as a regression test")
     .addOption(jsonOption())
     .action(async (file: string, options: ShrinkOptions) => exit(await shrinkFile(file, options)));

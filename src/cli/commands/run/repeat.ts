@@ -65,7 +65,7 @@ export async function repeatRun(name: string, options: RepeatOptions): Promise<E
   const columns = sweepColumns([], [scenario.value]);
   const replication = new Replication(columns.results, {
     confidence,
-    mostRuns: seeds ?? maxRuns,
+    maxRuns: seeds ?? maxRuns,
     ...(precision === undefined ? {} : { precision }),
     ...(metric.length === 0 ? {} : { metrics: metric }),
   });
@@ -145,16 +145,16 @@ function formatPrecisionStatus(
   maxRuns: number,
 ): string {
   const { precision, isPrecise, slowest } = result;
-  const cut = ended === undefined ? "" : `stopped early: ${STOP_REASON_TEXT[ended]}`;
-  if (precision === undefined) return cut === "" ? "all requested runs finished" : cut;
+  const stopNote = ended === undefined ? "" : `stopped early: ${STOP_REASON_TEXT[ended]}`;
+  if (precision === undefined) return stopNote === "" ? "all requested runs finished" : stopNote;
   if (Object.keys(result.metrics).length === 0)
-    return `not applicable: the scenario names no metrics (see --metric)${cut === "" ? "" : `; ${cut}`}`;
-  const wanted = formatPrecision(precision, Object.keys(result.metrics));
+    return `not applicable: the scenario names no metrics (see --metric)${stopNote === "" ? "" : `; ${stopNote}`}`;
+  const target = formatPrecision(precision, Object.keys(result.metrics));
   const slowestNote = slowest === undefined ? "" : `; ${slowest} needs the most runs`;
-  if (isPrecise === true) return `${wanted} reached${slowestNote}`;
+  if (isPrecise === true) return `${target} reached${slowestNote}`;
   const stopped =
-    cut !== ""
-      ? `, ${cut}${slowestNote}`
+    stopNote !== ""
+      ? `, ${stopNote}${slowestNote}`
       : result.runs >= maxRuns
         ? `, stopped at --max-runs${slowestNote}`
         : "";
@@ -163,7 +163,7 @@ function formatPrecisionStatus(
     reasons.length === 0
       ? ""
       : `${stopped === "" ? ":" : ";"} ${reasons.join(", ")}; --metric selects the metrics that must be precise`;
-  return `${wanted} not reached${stopped}${unattainable}`;
+  return `${target} not reached${stopped}${unattainable}`;
 }
 
 function section(heading: string, rows: readonly (readonly string[])[]): string[] {

@@ -5,7 +5,7 @@ import {
   asMetricErrors,
   CONFIDENCE,
   metricsSetting,
-  MOST_RUNS,
+  MAX_EXPERIMENT_RUNS,
   steadyLatencies,
 } from "../../../experiments/index.ts";
 import {
@@ -100,7 +100,7 @@ export function defineRun(command: Command, exit: (code: ExitCode) => void): voi
       "Estimate the steady-state mean latency with a confidence interval (batch means); adds a pilot run",
     )
     .option("--trace <file>", "Write every event to a .ndjson file, or to a .json file for Perfetto")
-    .option("--seeds <n>", "Run with the seeds 1 to n", integerParser(MOST_RUNS, 2))
+    .option("--seeds <n>", "Run with the seeds 1 to n", integerParser(MAX_EXPERIMENT_RUNS, 2))
     .addOption(
       new Option(
         "--precision <percent>",
@@ -110,7 +110,12 @@ export function defineRun(command: Command, exit: (code: ExitCode) => void): voi
         .conflicts("seeds"),
     )
     .addOption(confidenceOption())
-    .option("--max-runs <n>", "Maximum number of runs with --precision", integerParser(MOST_RUNS), 10_000)
+    .option(
+      "--max-runs <n>",
+      "Maximum number of runs with --precision",
+      integerParser(MAX_EXPERIMENT_RUNS),
+      10_000,
+    )
     .action(async (file: string, options: RunOptions) => exit(await runOrRepeat(file, options, command)));
   addExecutorOptions(command);
 }
@@ -198,11 +203,11 @@ async function run(name: string, options: RunOptions, cancellation: Cancellation
   else {
     const causes = (check: CheckResult): string[] =>
       options.explain === true && check.verdict === "invalid" ? formatViolationCauses(simulation, check) : [];
-    const settled = steady === undefined ? [] : describeSteadyState(steady, confidence);
+    const steadyStateLines = steady === undefined ? [] : describeSteadyState(steady, confidence);
     printLine(
       [
         describeResult(scenario, result, untriggered, { wallMs, evaluationMs, outcome }, causes),
-        ...settled,
+        ...steadyStateLines,
       ].join("\n"),
       false,
     );
@@ -361,7 +366,7 @@ function describeSkippedFault({ line, text, timeUs, why, count }: SkippedFault, 
 }
 
 function describeResult(
-  { title, file, claimsElsewhere }: Scenario,
+  { title, file, variantClaims }: Scenario,
   result: RunResult,
   untriggered: readonly UntriggeredSetting[],
   {
@@ -431,10 +436,10 @@ function describeResult(
     ),
     ...section("Claims", result.claims.map(formatClaim)),
     ...expectedViolationHint(result),
-    ...(claimsElsewhere.length === 0
+    ...(variantClaims.length === 0
       ? []
       : [
-          `  ${claimsElsewhere.length} more, with other settings; to check them, run: lightcone compare ${file}`,
+          `  ${variantClaims.length} more, with other settings; to check them, run: lightcone compare ${file}`,
         ]),
     ...section(
       "Metrics",
@@ -451,11 +456,11 @@ function describeResult(
 }
 
 /** Describes the limit or signal that stopped a run. */
-export function formatStopCause(budget: string): string {
-  if (budget === INTERRUPTED) return STOP_REASON_TEXT.interrupted;
-  if (budget === LIVELOCK_LIMIT)
-    return `virtual time is not advancing: ${budget}. A repeating event requires a delay greater than 0`;
-  return `the budget of ${budget} ran out (${budget === WALL_TIME ? "--time-limit" : "run.limits"})`;
+export function formatStopCause(limit: string): string {
+  if (limit === INTERRUPTED) return STOP_REASON_TEXT.interrupted;
+  if (limit === LIVELOCK_LIMIT)
+    return `virtual time is not advancing: ${limit}. A repeating event requires a delay greater than 0`;
+  return `the budget of ${limit} ran out (${limit === WALL_TIME ? "--time-limit" : "run.limits"})`;
 }
 
 /**

@@ -33,23 +33,23 @@ export async function writeTrace(
 ): Promise<InputError | undefined> {
   const target = AtomicFile.open("--trace", file);
   if (!target.ok) return target.error;
-  const partsOf = (facts: ExportInput): Generator<string> =>
-    file.endsWith(".json") ? exportParts("perfetto", facts) : joinIntoParts(traceLines(facts));
+  const partsOf = (input: ExportInput): Generator<string> =>
+    file.endsWith(".json") ? exportParts("perfetto", input) : joinIntoParts(traceLines(input));
   await writeExport(target.value, partsOf, exported, cancellation);
   return undefined;
 }
 
-function* traceLines(facts: ExportInput): Generator<string> {
-  const { trace } = facts;
+function* traceLines(input: ExportInput): Generator<string> {
+  const { trace } = input;
   for (let index = 0; index < trace.length; index++) {
     const cause = trace.cause(index);
     const line = {
       event: index,
       timeUs: trace.timeUs(index),
       kind: KIND_NAMES.get(trace.kind(index)),
-      node: nameOf(facts, trace.node(index)),
-      from: nameOf(facts, trace.peer(index)),
-      what: eventLabel(facts, index),
+      node: nameOf(input, trace.node(index)),
+      from: nameOf(input, trace.peer(index)),
+      what: eventLabel(input, index),
       cause: cause === NO_CAUSE ? null : cause,
       payload: trace.payload(index) ?? null,
     };

@@ -54,12 +54,12 @@ function describeMetric(
     ...(size === undefined ? ["–", ""] : formatEstimateCells(metric, size)),
     finding,
   ]);
-  const sobolRows = ranked.flatMap(({ name, effect, alone, total }) =>
-    alone && total
+  const sobolRows = ranked.flatMap(({ name, effect, firstOrder, total }) =>
+    firstOrder && total
       ? [
           [
             name,
-            ...sobolCells(alone),
+            ...sobolCells(firstOrder),
             ...sobolCells(total),
             effect.verdict === "not-detected" ? "not detected" : "",
           ],

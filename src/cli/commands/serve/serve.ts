@@ -31,7 +31,7 @@ async function serve(name: string | undefined, port: number, cancellation: Cance
   if (!server.ok) return printInputErrors([server.error], false);
   printLine(`Serving Lightcone at ${server.value.url}`, false);
   printLine(`${file === undefined ? "" : `Watching ${name} for changes. `}Press Ctrl+C to stop.`, false);
-  await cancellation.reached;
+  await cancellation.whenCanceled;
   await server.value.close();
   return EXIT.valid;
 }

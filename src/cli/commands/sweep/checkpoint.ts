@@ -15,14 +15,14 @@ import { AtomicFile } from "../../output/atomic-file.ts";
  */
 export class SweepCheckpoint {
   readonly #out: string;
-  readonly #head: RowsHeader;
-  readonly #before: RowsReader | undefined;
+  readonly #header: RowsHeader;
+  readonly #resumed: RowsReader | undefined;
   #writer: RowsWriter | undefined;
 
-  private constructor(out: string, head: RowsHeader, before?: RowsReader) {
+  private constructor(out: string, header: RowsHeader, resumed?: RowsReader) {
     this.#out = out;
-    this.#head = head;
-    this.#before = before;
+    this.#header = header;
+    this.#resumed = resumed;
   }
 
   /**
@@ -31,28 +31,28 @@ export class SweepCheckpoint {
    */
   static open(
     out: string,
-    head: RowsHeader,
+    header: RowsHeader,
     resume: boolean,
   ): Result<SweepCheckpoint, readonly InputError[]> {
     const problem = AtomicFile.check("--out", out);
     if (problem !== undefined) return err([problem]);
     const file = checkpointPath(out);
     if (resume && existsSync(file) && isHeaderTruncated(file)) rmSync(file);
-    if (!existsSync(file)) return ok(new SweepCheckpoint(out, head));
+    if (!existsSync(file)) return ok(new SweepCheckpoint(out, header));
     if (!resume)
-      return isWrittenToEnd(file) ? ok(new SweepCheckpoint(out, head)) : err([unfinishedSweepError(file)]);
-    const before = RowsReader.open(file);
-    if (!before.ok) return err([before.error]);
-    const differences = differencesOf(before.value.head, head);
-    const { number } = before.value.head.shard;
-    if (number !== head.shard.number) differences.push(`shard ${number} instead of ${head.shard.number}`);
+      return isWrittenToEnd(file) ? ok(new SweepCheckpoint(out, header)) : err([unfinishedSweepError(file)]);
+    const resumed = RowsReader.open(file);
+    if (!resumed.ok) return err([resumed.error]);
+    const differences = differencesOf(resumed.value.header, header);
+    const { number } = resumed.value.header.shard;
+    if (number !== header.shard.number) differences.push(`shard ${number} instead of ${header.shard.number}`);
     if (differences.length > 0) return err([differentSweepError(file, differences)]);
-    return ok(new SweepCheckpoint(out, head, before.value));
+    return ok(new SweepCheckpoint(out, header, resumed.value));
   }
 
   /** A reader for the rows that were stored before the sweep was resumed. Undefined for a new sweep. */
-  get known(): RowsReader | undefined {
-    return this.#before;
+  get resumedRows(): RowsReader | undefined {
+    return this.#resumed;
   }
 
   write(rows: readonly SweepRow[]): void {
@@ -74,7 +74,7 @@ export class SweepCheckpoint {
    * Closes the checkpoint after the sweep reaches its time limit. `--resume` can continue from it, and a new sweep may
    * overwrite it.
    */
-  end(): void {
+  closeAtTimeLimit(): void {
     if (this.runs > 0) this.#try(() => this.#open().close(true));
   }
 
@@ -91,7 +91,7 @@ export class SweepCheckpoint {
     if (rows?.ok === false) throw new IoError(rows.error);
     const shouldStop = (batchSize: number): boolean =>
       batchSize === ROWS_PER_BATCH && Cancellation.abandonIfOverdue();
-    if (await writeTable(this.#out, sweep, recordOf(this.#head), rows?.value, shouldStop)) return undefined;
+    if (await writeTable(this.#out, sweep, recordOf(this.#header), rows?.value, shouldStop)) return undefined;
     return `Stopped ${STOP_REASON_TEXT.interrupted}: ${this.#out} was not written, because the table is too large to finish in time.`;
   }
 
@@ -115,13 +115,13 @@ export class SweepCheckpoint {
    * another sweep and is left alone.
    */
   remove(): void {
-    if (this.#writer === undefined && this.#before === undefined) return;
+    if (this.#writer === undefined && this.#resumed === undefined) return;
     rmSync(checkpointPath(this.#out), { force: true });
     unmarkPartial(this.#out);
   }
 
   /** A message that explains how to resume the sweep, or undefined if no rows are stored. */
-  get left(): string | undefined {
+  get resumeHint(): string | undefined {
     const rows = this.runs;
     if (rows === 0) return undefined;
     return `${checkpointPath(this.#out)} contains ${pluralize(rows, "run")}; repeat the command with --resume to continue`;
@@ -129,11 +129,11 @@ export class SweepCheckpoint {
 
   /** The number of stored rows. */
   get runs(): number {
-    return this.#writer?.rows ?? this.#before?.rows ?? 0;
+    return this.#writer?.rows ?? this.#resumed?.rows ?? 0;
   }
 
   #open(): RowsWriter {
-    this.#writer ??= new RowsWriter(checkpointPath(this.#out), this.#head, this.#before);
+    this.#writer ??= new RowsWriter(checkpointPath(this.#out), this.#header, this.#resumed);
     return this.#writer;
   }
 

@@ -45,9 +45,13 @@ export function describeSweep(
   const cells = all.filter((cell) => cell.runs > 0);
   const interval = `${formatPercent(options.confidence ?? CONFIDENCE)} interval`;
   const timeText = wallMs === undefined ? "" : `, in ${formatWallTime(wallMs)}`;
-  const cut = ended === undefined ? "" : STOP_REASON_TEXT[ended];
+  const stopReason = ended === undefined ? "" : STOP_REASON_TEXT[ended];
   if (runs === 0)
-    return [title, "", formatField("status", `stopped early: ${cut}, before the first run ended`)].join("\n");
+    return [
+      title,
+      "",
+      formatField("status", `stopped early: ${stopReason}, before the first run ended`),
+    ].join("\n");
   const { steady, undecided, varied } = partitionByPassRate(cells);
   const hasMetrics = Object.keys(cells[0]!.metrics).length > 0;
   const baseline = options.baseline === undefined ? "" : `; difference from ${options.baseline.join("=")}`;
@@ -69,7 +73,7 @@ export function describeSweep(
     ...(options.precision === undefined || !hasMetrics
       ? []
       : [formatField("precision", formatPrecisionStatus(options.precision, all))]),
-    ...(ended === undefined ? [] : [formatField("status", `stopped early: ${cut}`)]),
+    ...(ended === undefined ? [] : [formatField("status", `stopped early: ${stopReason}`)]),
     ...(steady.length === 0
       ? []
       : [
@@ -85,14 +89,16 @@ export function describeSweep(
       ? []
       : [formatField("undecided", `no run could decide ${undecided.join("; ")}`)]),
     ...Object.keys(cells[0]!.metrics).flatMap((name) => {
-      const only = constantValue(name, cells);
-      if (only !== undefined)
+      const constant = constantValue(name, cells);
+      if (constant !== undefined)
         return [
           "",
-          `${name}: ${formatMetric(name, only)} in every run; ${formatDifferingBound(name, cells)}`,
+          `${name}: ${formatMetric(name, constant)} in every run; ${formatDifferingBound(name, cells)}`,
         ];
-      const what = isBooleanMetric(name) ? "fraction of runs" : "mean over the runs";
-      return section(`${name}: ${what}, ${interval}${baseline}`, cells, (cell) => formatCell(name, cell));
+      const statistic = isBooleanMetric(name) ? "fraction of runs" : "mean over the runs";
+      return section(`${name}: ${statistic}, ${interval}${baseline}`, cells, (cell) =>
+        formatCell(name, cell),
+      );
     }),
     ...varied.flatMap((name) =>
       section(`${name.replace(/\.$/, "")}: fraction of runs in which it holds, ${interval}`, cells, (cell) =>
@@ -202,10 +208,10 @@ function formatRunCounts(cells: readonly CellResult[]): string {
 }
 
 function formatPrecisionStatus(precision: number, cells: readonly CellResult[]): string {
-  const wanted = formatPrecision(precision, Object.keys(cells[0]?.metrics ?? {}));
+  const target = formatPrecision(precision, Object.keys(cells[0]?.metrics ?? {}));
   const missing = cells.filter(({ isPrecise }) => isPrecise === false);
-  if (missing.length === 0) return `${wanted} reached`;
-  return `${wanted} not reached by ${missing.map((cell) => `${nameOf(cell)} (${formatUnattainable(cell).join(", ") || (cell.slowest ?? "no run")})`).join(", ")}`;
+  if (missing.length === 0) return `${target} reached`;
+  return `${target} not reached by ${missing.map((cell) => `${nameOf(cell)} (${formatUnattainable(cell).join(", ") || (cell.slowest ?? "no run")})`).join(", ")}`;
 }
 
 /**
@@ -248,10 +254,10 @@ function partitionByPassRate(
   };
   for (const name of Object.keys(passRatesOf(cells[0]!))) {
     const passRates = cells.map((cell) => passRatesOf(cell)[name]!);
-    const isSteady = passRates.every(
+    const alwaysPasses = passRates.every(
       ({ passed, runs }, index) => passed === runs && runs === cells[index]!.runs,
     );
-    const kind = isSteady ? "steady" : passRates.every(({ runs }) => runs === 0) ? "undecided" : "varied";
+    const kind = alwaysPasses ? "steady" : passRates.every(({ runs }) => runs === 0) ? "undecided" : "varied";
     if (!isPassingSelfCheck(name, passRates)) groups[kind].push(name);
   }
   return groups;

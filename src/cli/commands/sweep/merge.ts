@@ -41,13 +41,13 @@ async function merge(
   if (nameError !== undefined) return printInputErrors([nameError], json);
   const shards = await cancellation.startUp(() => ShardFiles.open(files));
   if (!shards.ok) return printInputErrors(shards.error, json);
-  const { source, question } = shards.value.head;
-  const record = recordOf(shards.value.head);
+  const { source, question } = shards.value.header;
+  const record = recordOf(shards.value.header);
   const prepared = await cancellation.startUp(() => readySweep(source, question));
   if (!prepared.ok) return printInputErrors(prepared.error, json);
   const { columns, cells } = prepared.value;
   const sink = rows ? new RowSink(columns, record, json) : undefined;
-  const known = shards.value.rows();
+  const shardRows = shards.value.rows();
   const stop = (): ExitCode => {
     sink?.close();
     printLine(
@@ -57,19 +57,19 @@ async function merge(
     if (json && !rows) printJson({ verdict: "unknown", ended: cancellation.why });
     return EXIT.unknown;
   };
-  const found = new RunWarnings();
+  const runWarnings = new RunWarnings();
   let code: ExitCode = EXIT.valid;
   for (let jobs = cells.next(); jobs.length > 0; jobs = cells.next()) {
     const computed: SweepRow[] = [];
     for (let left = jobs.length; left > 0; left -= ROWS_PER_BATCH) {
-      const batch = takeRows(known, Math.min(left, ROWS_PER_BATCH));
+      const batch = takeRows(shardRows, Math.min(left, ROWS_PER_BATCH));
       sink?.write(batch);
       computed.push(...batch);
       await pollSignals();
       if (cancellation.why !== undefined) return stop();
     }
     cells.take(computed);
-    found.take(computed);
+    runWarnings.take(computed);
     for (const { verdict } of computed) code = worstExitCode(code, exitCodeOf(verdict));
   }
   sink?.close();
@@ -84,12 +84,12 @@ async function merge(
     ))
   )
     return stop();
-  for (const line of formatWarnings(found.warnings())) printLine(line, true);
+  for (const line of formatWarnings(runWarnings.warnings())) printLine(line, true);
   return reportSweep(
     prepared.value,
     question,
     record,
-    { code, skippedFaultRuns: found.skippedFaultRuns },
+    { code, skippedFaultRuns: runWarnings.skippedFaultRuns },
     { rows, json },
   );
 }

@@ -17,18 +17,19 @@ export function reportSweep(
   question: SweepQuestion,
   record: ResultRecord,
   outcome: SweepOutcome,
-  as: { readonly json?: boolean; readonly rows?: boolean },
+  format: { readonly json?: boolean; readonly rows?: boolean },
 ): ExitCode {
   const results = cells.result();
-  if (as.rows !== true && as.json === true)
+  if (format.rows !== true && format.json === true)
     printJson({
       title,
       ...record,
       ...toJson(question, columns, results, outcome),
     });
-  else if (as.rows !== true) printLine(describeSweep({ title, untilUs }, question, results, outcome), false);
+  else if (format.rows !== true)
+    printLine(describeSweep({ title, untilUs }, question, results, outcome), false);
   for (const line of explainExitCode(violations, results))
-    printLine(line, as.rows === true || as.json === true);
+    printLine(line, format.rows === true || format.json === true);
   const isComplete = outcome.ended === undefined && results.every(({ isPrecise }) => isPrecise !== false);
   return worstExitCode(outcome.code, isComplete ? EXIT.valid : EXIT.unknown);
 }

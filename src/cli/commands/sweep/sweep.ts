@@ -1,7 +1,7 @@
 import { Option, type Command } from "commander";
 import { pluralize, type InputError } from "../../../base/index.ts";
 import {
-  MOST_RUNS,
+  MAX_EXPERIMENT_RUNS,
   readySweep,
   ShardRuns,
   type ReadySweep,
@@ -42,7 +42,12 @@ export function defineSweep(command: Command, exit: (code: ExitCode) => void): v
     .addOption(sampleOption())
     .addOption(settingsOption())
     .addOption(metricOption())
-    .option("--seeds <n>", "Run each combination with the seeds 1 to n", integerParser(MOST_RUNS), 10)
+    .option(
+      "--seeds <n>",
+      "Run each combination with the seeds 1 to n",
+      integerParser(MAX_EXPERIMENT_RUNS),
+      10,
+    )
     .addOption(
       new Option(
         "--precision <percent>",
@@ -54,7 +59,7 @@ export function defineSweep(command: Command, exit: (code: ExitCode) => void): v
     .option(
       "--max-runs <n>",
       "Maximum number of runs per combination with --precision",
-      integerParser(MOST_RUNS),
+      integerParser(MAX_EXPERIMENT_RUNS),
       10_000,
     )
     .addOption(confidenceOption())
@@ -114,12 +119,12 @@ async function sweep(name: string, flags: SweepFlags, command: Command): Promise
     deadlineMs,
   );
   if (!prepared.ok) return printInputErrors(prepared.error, json);
-  const head = createRowsHeader(source.value, options, shard);
-  const checkpoint = out === undefined ? undefined : SweepCheckpoint.open(out, head, resume);
+  const header = createRowsHeader(source.value, options, shard);
+  const checkpoint = out === undefined ? undefined : SweepCheckpoint.open(out, header, resume);
   if (checkpoint?.ok === false) return printInputErrors(checkpoint.error, json);
   const timeLimitMs = deadlineMs && Math.max(0, deadlineMs - performance.now());
   try {
-    return await executeSweep(prepared.value, options, recordOf(head), checkpoint?.value, timeLimitMs);
+    return await executeSweep(prepared.value, options, recordOf(header), checkpoint?.value, timeLimitMs);
   } catch (error) {
     if (!(error instanceof DamagedRowsError)) throw error;
     return printInputErrors([error.problem], json);
@@ -142,8 +147,8 @@ async function executeSweep(
     options,
     {
       timeLimitMs,
-      known: checkpoint?.known,
-      onResults: (more) => (checkpoint ?? sink)?.write(more),
+      resumedRows: checkpoint?.resumedRows,
+      onResults: (newRows) => (checkpoint ?? sink)?.write(newRows),
     },
   );
   const { errors } = outcome;
@@ -162,8 +167,8 @@ async function executeSweep(
   if (notice !== undefined) printLine(notice, true);
   const ended = outcome.ended ?? (notice === undefined ? undefined : "interrupted");
   if (ended === undefined) checkpoint?.remove();
-  if (ended === "time") checkpoint?.end();
-  if (ended !== undefined && checkpoint?.left !== undefined) printLine(checkpoint.left, true);
+  if (ended === "time") checkpoint?.closeAtTimeLimit();
+  if (ended !== undefined && checkpoint?.resumeHint !== undefined) printLine(checkpoint.resumeHint, true);
   return reportSweep(
     prepared,
     options,
@@ -184,11 +189,11 @@ function endShard(
 ): ExitCode {
   const { runs } = checkpoint;
   if (ended === undefined) checkpoint.finish();
-  const what = `shard ${shard!.number} of ${shard!.of}`;
+  const label = `shard ${shard!.number} of ${shard!.of}`;
   if (json) printJson({ shard, runs, ...(ended === undefined ? { out } : { ended }), wallMs });
-  else if (ended === undefined) printLine(`${out!}: ${what}, ${pluralize(runs, "run")}`, false);
+  else if (ended === undefined) printLine(`${out!}: ${label}, ${pluralize(runs, "run")}`, false);
   if (ended === undefined) return EXIT.valid;
-  printLine(checkpoint.left ?? `${what} has no runs yet`, true);
+  printLine(checkpoint.resumeHint ?? `${label} has no runs yet`, true);
   return EXIT.unknown;
 }
 

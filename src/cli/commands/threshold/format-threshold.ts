@@ -24,7 +24,7 @@ import { formatWallTime } from "../../output/format-number.ts";
 interface FormatContext {
   readonly scenario: Pick<Scenario, "title">;
   /** Whether the varied parameter takes only integers. */
-  readonly isWhole: boolean;
+  readonly isInteger: boolean;
   readonly ended: StopReason | undefined;
   readonly wallMs: number;
   readonly command: string;
@@ -33,7 +33,7 @@ interface FormatContext {
 export function describeThresholdResult(
   options: ThresholdFlags,
   result: ThresholdResult,
-  { scenario, isWhole, ended, wallMs, command }: FormatContext,
+  { scenario, isInteger, ended, wallMs, command }: FormatContext,
 ): string {
   const { trials, runs, undecided, undecidedReason, extended } = result;
   return [
@@ -41,7 +41,7 @@ export function describeThresholdResult(
     "",
     ...[
       ...safeFinding(options, result),
-      ...findings(options, result, isWhole),
+      ...findings(options, result, isInteger),
       ...contradictions(options, result),
       ...backlogWarning(options, result),
       ...(result.longRunsSkipped === undefined
@@ -86,9 +86,9 @@ function safeFinding(
   result: ThresholdResult,
 ): string[] {
   const { safe, noSafeValue, holds, confidence, untilUs } = result;
-  const often = `at least ${formatPercent(safeProbability(probability))} of runs`;
+  const frequency = `at least ${formatPercent(safeProbability(probability))} of runs`;
   if (noSafeValue === "unreliable")
-    return [`No safe value: at no value in the range could the condition be shown to hold in ${often}.`];
+    return [`No safe value: at no value in the range could the condition be shown to hold in ${frequency}.`];
   if (noSafeValue === "too-few-runs") return ["No safe value yet: confirming one needs more runs."];
   if (safe === undefined) return [];
   const setting = `${parameter} = ${rangeValue(range, safe.value)}`;
@@ -97,7 +97,7 @@ function safeFinding(
   const side = !hasDirection ? "at" : holds === "up-to" ? "up to" : "from";
   const failures = formatFailedRequests(setting, result.requestsAtSafe);
   return [
-    `Safe ${side} ${setting}${formatScope(result)}: the condition holds in ${often}, with ${formatPercent(confidence)} confidence (${formatThousands(safe.passed)} of ${formatThousands(safe.runs)}).`,
+    `Safe ${side} ${setting}${formatScope(result)}: the condition holds in ${frequency}, with ${formatPercent(confidence)} confidence (${formatThousands(safe.passed)} of ${formatThousands(safe.runs)}).`,
     ...(untilUs === undefined ? [] : [formatConfirmation(safe.longRuns)]),
     ...(failures === undefined ? [] : [failures]),
   ];
@@ -126,7 +126,7 @@ function contradictions({ vary: [parameter, range] }: ThresholdFlags, result: Th
 function findings(
   { vary, probability = DEFAULT_THRESHOLD_PROBABILITY, precision }: ThresholdFlags,
   result: ThresholdResult,
-  isWhole: boolean,
+  isInteger: boolean,
 ): string[] {
   const [parameter, range] = vary;
   const { kind, low, high, point, confidence, isPrecise, undecided, reversal } = result;
@@ -138,12 +138,12 @@ function findings(
     show(round(Number((value / step).toPrecision(12))) * step);
   const isTemporary = result.contradictions.some(({ contradiction }) => contradiction === "fails-later");
   const scope = `${formatScope(result)}${isTemporary ? " only" : ""}`;
-  const whole = `from ${show(range.low)} to ${show(range.high)}`;
+  const rangeText = `from ${show(range.low)} to ${show(range.high)}`;
   switch (kind) {
     case "everywhere":
     case "nowhere":
       return [
-        `There is no threshold ${whole}${scope}: the condition holds in ${kind === "everywhere" ? "at least" : "less than"} ${formatPercent(probability)} of runs throughout (${formatPassed(result.trials)}).`,
+        `There is no threshold ${rangeText}${scope}: the condition holds in ${kind === "everywhere" ? "at least" : "less than"} ${formatPercent(probability)} of runs throughout (${formatPassed(result.trials)}).`,
         "Try a different range or condition.",
       ];
     case "undecided":
@@ -163,7 +163,7 @@ function findings(
       const fraction = `${formatPercent(1 - probability)} of runs`;
       const interval = `${formatBounds(from, to)} with ${formatPercent(confidence)} confidence`;
       // Omit the point estimate for an integer parameter, because it may fall between two valid values.
-      const location = isWhole ? interval : `at about ${rounded(point!)} (${interval})`;
+      const location = isInteger ? interval : `at about ${rounded(point!)} (${interval})`;
       const isOpen = low === undefined || high === undefined;
       const threshold = `as ${parameter} ${result.holds === "up-to" ? "rises" : "falls"}, the condition starts to fail in more than ${fraction} ${location}`;
       return [

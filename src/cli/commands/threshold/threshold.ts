@@ -6,7 +6,7 @@ import {
   ThresholdSearch,
   formatThresholdCsv,
   conditionSettings,
-  MOST_RUNS,
+  MAX_EXPERIMENT_RUNS,
   parseRange,
   planThreshold,
   RANGE_FORMS,
@@ -79,7 +79,12 @@ export function defineThreshold(command: Command, exit: (code: ExitCode) => void
         .default(DEFAULT_THRESHOLD_PRECISION, "2%"),
     )
     .addOption(confidenceOption())
-    .option("--max-runs <n>", "Maximum number of runs", integerParser(MOST_RUNS), DEFAULT_THRESHOLD_RUNS)
+    .option(
+      "--max-runs <n>",
+      "Maximum number of runs",
+      integerParser(MAX_EXPERIMENT_RUNS),
+      DEFAULT_THRESHOLD_RUNS,
+    )
     .addOption(timeLimitOption())
     .option("--out <file>", "Write the number of passing runs at each value to a .csv file")
     .addOption(jsonOption())
@@ -99,8 +104,8 @@ async function runThreshold(name: string, options: ThresholdFlags): Promise<Exit
   if (!plan.ok) return printInputErrors(asThresholdErrors(plan.error, options, condition), json);
   const timeLimitMs = parseTimeLimit(timeLimit);
   if (!timeLimitMs.ok) return printInputErrors([timeLimitMs.error], json);
-  const unwritable = out === undefined ? undefined : checkTable(out);
-  if (unwritable !== undefined) return printInputErrors([unwritable], json);
+  const outputError = out === undefined ? undefined : checkTable(out);
+  if (outputError !== undefined) return printInputErrors([outputError], json);
   const search = new ThresholdSearch(plan.value.plan);
   const { errors, ended, wallMs, skippedFaultRuns } = await executeRuns(search, source, options, {
     timeLimitMs: timeLimitMs.value,
@@ -120,7 +125,7 @@ async function runThreshold(name: string, options: ThresholdFlags): Promise<Exit
       parameter: options.vary[0],
       range: options.vary[1],
       condition: condition.text,
-      probability: plan.value.plan.share,
+      probability: plan.value.plan.probability,
       ...result,
       skippedFaultRuns,
       ...(ended === undefined ? {} : { ended }),
@@ -132,16 +137,16 @@ async function runThreshold(name: string, options: ThresholdFlags): Promise<Exit
     printLine(
       describeThresholdResult(options, result, {
         scenario,
-        isWhole: plan.value.plan.isWhole,
+        isInteger: plan.value.plan.isInteger,
         ended,
         wallMs,
         command,
       }),
       false,
     );
-  const isKnown =
+  const isConclusive =
     result.kind === "found" && result.isPrecise && result.safe !== undefined && ended === undefined;
-  return isKnown ? EXIT.valid : EXIT.unknown;
+  return isConclusive ? EXIT.valid : EXIT.unknown;
 }
 
 function saveTable(out: string, table: string, record: ResultRecord, isComplete: boolean): void {

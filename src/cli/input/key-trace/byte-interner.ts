@@ -21,9 +21,9 @@ export class ByteInterner {
     const mask = this.#table.length - 1;
     let cell = hash & mask;
     for (;;) {
-      const number = this.#table[cell]! - 1;
-      if (number < 0) return this.#add(cell, hash, start, end);
-      if (this.#hashes[number] === hash && this.#isSame(number, start, end)) return number;
+      const id = this.#table[cell]! - 1;
+      if (id < 0) return this.#add(cell, hash, start, end);
+      if (this.#hashes[id] === hash && this.#isSame(id, start, end)) return id;
       cell = (cell + 1) & mask;
     }
   }
@@ -39,17 +39,17 @@ export class ByteInterner {
 
   #grow(): void {
     const table = new Int32Array(2 * this.#table.length);
-    for (const [number, hash] of this.#hashes.entries()) {
+    for (const [id, hash] of this.#hashes.entries()) {
       let cell = hash & (table.length - 1);
       while (table[cell] !== 0) cell = (cell + 1) & (table.length - 1);
-      table[cell] = number + 1;
+      table[cell] = id + 1;
     }
     this.#table = table;
   }
 
-  #isSame(number: number, start: number, end: number): boolean {
-    const first = this.#starts[number]!;
-    if (this.#ends[number]! - first !== end - start) return false;
+  #isSame(id: number, start: number, end: number): boolean {
+    const first = this.#starts[id]!;
+    if (this.#ends[id]! - first !== end - start) return false;
     for (let at = start; at < end; at++)
       if (this.#bytes[at] !== this.#bytes[at - start + first]) return false;
     return true;

@@ -70,15 +70,15 @@ export class FieldReader implements Span {
    * Reads a record and sets `target` to the field in `column`, or to an empty span if there is none. Returns the number
    * of fields, or 0 for a line that is empty or only `*`.
    */
-  nextRecord(column: number, wanted: Span): number {
+  nextRecord(column: number, target: Span): number {
     let count = 0;
     let hasMore = true;
-    wanted.start = wanted.end = 0;
+    target.start = target.end = 0;
     while (hasMore) {
       hasMore = this.next();
       if (++count !== column) continue;
-      wanted.start = this.start;
-      wanted.end = this.end;
+      target.start = this.start;
+      target.end = this.end;
     }
     const length = this.end - this.start;
     return count === 1 && (length === 0 || (length === 1 && this.#bytes[this.start] === STAR)) ? 0 : count;

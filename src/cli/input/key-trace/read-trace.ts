@@ -10,7 +10,7 @@ export interface KeyTrace {
   /** The key of the first request. In a table, this may actually be the column header. */
   readonly first: string;
   /** The number of rows skipped because their key column is empty. */
-  readonly passedOver: number;
+  readonly skippedRows: number;
 }
 
 /** The maximum key length in bytes. A longer key suggests that the file is not a trace. */
@@ -99,12 +99,12 @@ function internKeys(
   fields: FieldReader,
   column: number,
 ): ParseResult<KeyTrace> {
-  const numbers = new ByteInterner(bytes);
+  const interner = new ByteInterner(bytes);
   const keys = new Int32Array(bytes.reduce((count, byte) => count + (byte === LINE_END ? 1 : 0), 1));
   const key = { start: 0, end: 0 };
   let first = "";
   let requests = 0;
-  let passedOver = 0;
+  let skippedRows = 0;
   while (!fields.isAtEnd) {
     const count = fields.nextRecord(column, key);
     const problem = fields.problem ?? validateKey(key, bytes);
@@ -112,14 +112,14 @@ function internKeys(
       return traceError(file, fields.line, problem, "text with one short key per line");
     if (count === 0) continue;
     if (key.start === key.end) {
-      passedOver++;
+      skippedRows++;
       continue;
     }
     if (requests === 0) first = textOf(key, bytes);
-    keys[requests++] = numbers.intern(key.start, key.end);
+    keys[requests++] = interner.intern(key.start, key.end);
   }
   if (requests === 0) return traceError(file, 0, "the file contains no keys", "text with one key per line");
-  return ok({ keys: keys.subarray(0, requests), distinct: numbers.count, first, passedOver });
+  return ok({ keys: keys.subarray(0, requests), distinct: interner.count, first, skippedRows });
 }
 
 function validateKey({ start, end }: Span, bytes: Uint8Array): string | undefined {

@@ -28,8 +28,8 @@ export function textOf(value: Value | undefined): Value {
 
 export function errorOf(output: Value | undefined): string | undefined {
   if (output === undefined) return "never returned";
-  const { Error: error, ClientError: refused } = toFields(output);
-  const text = error ?? refused;
+  const { Error: error, ClientError: clientError } = toFields(output);
+  const text = error ?? clientError;
   return typeof text === "string" && text !== "" ? text : undefined;
 }
 

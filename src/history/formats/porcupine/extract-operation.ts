@@ -36,17 +36,18 @@ const GENERIC_TYPE = /^(?:op|operation|event|record|call)$/i;
 export function extractOperation(record: ReadonlyMap<string, { readonly value: Value }>): ExtractedOperation {
   if (record.size === PORCUPINE_FIELDS.length && PORCUPINE_FIELDS.every((name) => record.has(name))) {
     const [client, input, output] = PORCUPINE_FIELDS.map((name) => record.get(name)!.value);
-    return { client: client!, input: fromList(input!), output: output! };
+    return { client: client!, input: fromTuple(input!), output: output! };
   }
   const fields = new Map<string, Value>();
   for (const [name, { value }] of record) fields.set(name, value);
   const transaction = extractTransaction(fields);
   if (transaction !== undefined) return transaction;
   const list = fields.get("value");
-  const isList = list !== undefined && isListed(list) && firstOf(fields, FIELD_ALIASES.f) === undefined;
-  const given = firstOf(fields, INPUTS) ?? (isList ? list : undefined);
+  const isList =
+    list !== undefined && isOperationTuple(list) && firstOf(fields, FIELD_ALIASES.f) === undefined;
+  const rawInput = firstOf(fields, INPUTS) ?? (isList ? list : undefined);
   const response = firstOf(fields, OUTPUTS);
-  const inputFields = fieldsOf(given);
+  const inputFields = fieldsOf(rawInput);
   const client = firstOf(fields, CLIENTS) ?? (inputFields && firstOf(inputFields, CLIENTS)) ?? 0;
   const rest = new Map(
     Array.from(fields).filter(([name, value]) => {
@@ -55,19 +56,19 @@ export function extractOperation(record: ReadonlyMap<string, { readonly value: V
     }),
   );
   const isNamed = firstOf(rest, FIELD_ALIASES.f) !== undefined;
-  if (given !== undefined && !isNamed)
-    return { client, input: fromList(given), output: withOutcomeFields(rest, response, given) };
+  if (rawInput !== undefined && !isNamed)
+    return { client, input: fromTuple(rawInput), output: withOutcomeFields(rest, response, rawInput) };
   const whole = Object.fromEntries(rest);
   const input =
-    given === undefined
+    rawInput === undefined
       ? whole
-      : { ...whole, ...(inputFields ? Object.fromEntries(inputFields) : { value: given }) };
+      : { ...whole, ...(inputFields ? Object.fromEntries(inputFields) : { value: rawInput }) };
   // A response such as "ok" is the operation's outcome if another field holds its value. Otherwise, the word itself is
   // the value that was read.
-  const isOutcome = entryTypeOf(response) !== undefined && (rest.has("value") || given !== undefined);
+  const isOutcome = entryTypeOf(response) !== undefined && (rest.has("value") || rawInput !== undefined);
   if (isOutcome) return { client, input, output: { ...whole, outcome: response! } };
-  const hasInputOrOutput = response !== undefined || given !== undefined;
-  return { client, input, output: hasInputOrOutput ? withOutcomeFields(rest, response, given) : input };
+  const hasInputOrOutput = response !== undefined || rawInput !== undefined;
+  return { client, input, output: hasInputOrOutput ? withOutcomeFields(rest, response, rawInput) : input };
 }
 
 /** Extracts a transaction from an object with a list of steps, each of which holds its own input and result. */
@@ -85,12 +86,12 @@ function extractTransaction(fields: ReadonlyMap<string, Value>): ExtractedOperat
 function withOutcomeFields(
   rest: ReadonlyMap<string, Value>,
   response: Value | undefined,
-  given: Value | undefined,
+  rawInput: Value | undefined,
 ): Value {
   const outcomeFields = Object.fromEntries(
     Array.from(rest).filter(([name]) => OUTCOME_FIELDS.includes(name)),
   );
-  const value = response ?? listedResult(given);
+  const value = response ?? tupleResult(rawInput);
   if (Object.keys(outcomeFields).length === 0) return value ?? null;
   const fields = fieldsOf(value);
   if (fields !== undefined) return { ...outcomeFields, ...Object.fromEntries(fields) };
@@ -98,16 +99,20 @@ function withOutcomeFields(
 }
 
 /** Converts a list such as `["put", "x", 1]` to an operation, key and value. */
-function fromList(given: Value): Value {
-  if (!isListed(given)) return given;
-  const [f, key, value = null] = given;
+function fromTuple(rawInput: Value): Value {
+  if (!isOperationTuple(rawInput)) return rawInput;
+  const [f, key, value = null] = rawInput;
   return { f: f!, key: key!, value };
 }
 
-function listedResult(given: Value | undefined): Value | undefined {
-  return given !== undefined && isListed(given) ? given[2] : undefined;
+function tupleResult(rawInput: Value | undefined): Value | undefined {
+  return rawInput !== undefined && isOperationTuple(rawInput) ? rawInput[2] : undefined;
 }
 
-function isListed(given: Value): given is readonly Value[] {
-  return Array.isArray(given) && typeof given[0] === "string" && (given.length === 2 || given.length === 3);
+function isOperationTuple(rawInput: Value): rawInput is readonly Value[] {
+  return (
+    Array.isArray(rawInput) &&
+    typeof rawInput[0] === "string" &&
+    (rawInput.length === 2 || rawInput.length === 3)
+  );
 }

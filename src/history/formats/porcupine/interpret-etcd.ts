@@ -6,15 +6,15 @@ import { addToGroup } from "../../../base/index.ts";
 /** A call and one operation derived from it. A call may yield several key-value operations, or none. */
 export interface InterpretedCall {
   readonly call: RecordedCall;
-  readonly meaning: CallInterpretation;
+  readonly interpretation: CallInterpretation;
 }
 
 export interface EtcdInterpretation {
-  readonly meant: readonly InterpretedCall[];
+  readonly interpreted: readonly InterpretedCall[];
   /** The number of requests omitted because they reveal nothing about current values. */
-  readonly left: number;
+  readonly omittedCount: number;
   /** The number of multi-key requests. */
-  readonly joint: number;
+  readonly multiKeyCount: number;
 }
 
 /**
@@ -28,18 +28,18 @@ export interface EtcdInterpretation {
  */
 export function interpretEtcdCalls(calls: readonly RecordedCall[]): EtcdInterpretation {
   const history = readEtcdHistory(calls);
-  const meant: InterpretedCall[] = [];
-  let left = 0;
-  let joint = 0;
+  const interpreted: InterpretedCall[] = [];
+  let omittedCount = 0;
+  let multiKeyCount = 0;
   for (const call of calls) {
     const isRevocation = toFields(call.input).Type === "leaseRevoke";
-    const meanings = interpretCall(call, history);
-    if (meanings.length === 0) left++;
-    if (meanings.length > 1 && !isRevocation) joint++;
-    for (const [part, meaning] of meanings.entries())
-      meant.push({ call: isRevocation ? openCall(call) : partOfCall(call, part), meaning });
+    const interpretations = interpretCall(call, history);
+    if (interpretations.length === 0) omittedCount++;
+    if (interpretations.length > 1 && !isRevocation) multiKeyCount++;
+    for (const [part, interpretation] of interpretations.entries())
+      interpreted.push({ call: isRevocation ? openCall(call) : partOfCall(call, part), interpretation });
   }
-  return { meant, left, joint };
+  return { interpreted, omittedCount, multiKeyCount };
 }
 
 /**
@@ -93,8 +93,8 @@ function foundIn(
   if (typeof start !== "string" || typeof end !== "string") return [];
   if (end === "") return [[start, found[0] === undefined ? null : textOf(found[0].Value)]];
   const values = new Map(found.map(({ Key: key, Value: value }) => [key, textOf(value)]));
-  const isWhole = typeof count !== "number" || count <= found.length;
-  const last = isWhole ? undefined : (found.at(-1)?.Key ?? "");
+  const isComplete = typeof count !== "number" || count <= found.length;
+  const last = isComplete ? undefined : (found.at(-1)?.Key ?? "");
   const isInRange = (key: string): boolean =>
     key >= start && (end === "\0" || key < end) && (typeof last !== "string" || key <= last);
   return keys.filter(isInRange).map((key) => [key, values.get(key) ?? null]);
@@ -102,8 +102,8 @@ function foundIn(
 
 /** The values that a transaction observed at a key and wrote to it. Each is undefined if unknown. */
 interface Effect {
-  readonly found?: Value;
-  readonly left?: Value;
+  readonly observed?: Value;
+  readonly written?: Value;
 }
 
 function transactionOf(
@@ -116,11 +116,12 @@ function transactionOf(
   const isConditionFalse = hasFailed === true && error === undefined;
   const expected = toList(conditions).map(toFields);
   const effects = new Map<string, Effect>();
-  const see = (key: Value | undefined, found: Value | undefined): void => {
-    if (typeof key === "string" && found !== undefined && !effects.has(key)) effects.set(key, { found });
+  const observe = (key: Value | undefined, observed: Value | undefined): void => {
+    if (typeof key === "string" && observed !== undefined && !effects.has(key))
+      effects.set(key, { observed });
   };
   if (!isConditionFalse)
-    for (const condition of expected) see(condition.Key, expectedValue(condition, history));
+    for (const condition of expected) observe(condition.Key, expectedValue(condition, history));
   for (const [at, step] of toList(isConditionFalse ? onFailure : onSuccess)
     .map(toFields)
     .entries()) {
@@ -128,11 +129,11 @@ function transactionOf(
     const key = keyOf(step);
     if (step.Type === "range-operation") {
       if (error !== undefined) continue;
-      for (const [one, value] of foundIn(toFields(step.Range), response, history.keys)) see(one, value);
+      for (const [one, value] of foundIn(toFields(step.Range), response, history.keys)) observe(one, value);
     } else if (step.Type === "delete-operation" && error === undefined && response.Deleted === 0) {
-      see(key, null);
+      observe(key, null);
     } else if (typeof key === "string") {
-      effects.set(key, { ...effects.get(key), left: writtenBy(step) });
+      effects.set(key, { ...effects.get(key), written: writtenBy(step) });
     }
   }
   const interpreted = Array.from(effects).flatMap(([key, effect]) => interpretEffect(key, effect, error));
@@ -143,16 +144,17 @@ function transactionOf(
 
 function interpretEffect(
   key: string,
-  { found, left }: Effect,
+  { observed, written }: Effect,
   error: string | undefined,
 ): CallInterpretation[] {
-  if (left === undefined) return found === undefined || error !== undefined ? [] : [readOf(key, found)];
+  if (written === undefined)
+    return observed === undefined || error !== undefined ? [] : [readOf(key, observed)];
   const type = error === undefined ? "ok" : "info";
-  const meaning =
-    found === undefined
-      ? ({ f: "write", key, input: left, type, output: left } as const)
-      : casOf(key, found, left, type);
-  return [error === undefined ? meaning : { ...meaning, error }];
+  const interpretation =
+    observed === undefined
+      ? ({ f: "write", key, input: written, type, output: written } as const)
+      : casOf(key, observed, written, type);
+  return [error === undefined ? interpretation : { ...interpretation, error }];
 }
 
 /** Converts a transaction whose only condition did not hold to a failed cas. */

@@ -48,7 +48,7 @@ const NO_ERROR = /^(?:ok|none|nil|null|)$/i;
  * false, its absence means false. Returns each such field name, prefixed by its operation name.
  */
 export function findOmittedFlags(calls: readonly RecordedCall[]): ReadonlySet<string> {
-  const said = new Map<string, boolean>();
+  const recorded = new Map<string, boolean>();
   for (const { input, output } of calls) {
     if (!Object.values(output ?? {}).some((value) => typeof value === "boolean")) continue;
     const [inputFields, fields] = [fieldsOf(input), fieldsOf(output)];
@@ -57,10 +57,10 @@ export function findOmittedFlags(calls: readonly RecordedCall[]): ReadonlySet<st
       const value = fields.get(name);
       if (typeof value !== "boolean") continue;
       const flag = `${operationOf(inputFields)} ${name}`;
-      said.set(flag, value && (said.get(flag) ?? true));
+      recorded.set(flag, value && (recorded.get(flag) ?? true));
     }
   }
-  return new Set([...said].filter(([, isAlwaysTrue]) => isAlwaysTrue).map(([flag]) => flag));
+  return new Set([...recorded].filter(([, isAlwaysTrue]) => isAlwaysTrue).map(([flag]) => flag));
 }
 
 /**
@@ -120,9 +120,9 @@ function operationOf(inputFields: ReadonlyMap<string, Value>): string | undefine
  */
 function inputOf(f: string, inputFields: ReadonlyMap<string, Value>): Value | undefined {
   if (isRead(f)) return null;
-  const given = firstOf(inputFields, FIELD_ALIASES.value);
-  if (given === undefined && !returnsValue(f)) return isDeletion(inputFields) ? null : undefined;
-  const value = given ?? null;
+  const argument = firstOf(inputFields, FIELD_ALIASES.value);
+  if (argument === undefined && !returnsValue(f)) return isDeletion(inputFields) ? null : undefined;
+  const value = argument ?? null;
   if (f === TRANSACTION) return normalizeTransactionSteps(value);
   if (f !== "cas" || (Array.isArray(value) && value.length === 2)) return value;
   const pair = [firstOf(inputFields, FIELD_ALIASES.expected), firstOf(inputFields, FIELD_ALIASES.next)];
@@ -153,19 +153,19 @@ function interpretOutput(
   const error = firstOf(fields, FIELD_ALIASES.error) ?? null;
   const text =
     typeof error === "string" ? error : error === null || error === false ? "" : toCanonicalJson(error);
-  const said = firstOf(fields, FIELD_ALIASES.outcome);
-  const isThere = flagOf(FIELD_ALIASES.isThere);
-  const isEmpty = isThere === false || isKeyNotFound(text) || isKeyNotFound(said);
-  const outcome = firstOf(fields, FIELD_ALIASES.isUnknown) === true ? "info" : entryTypeOf(said);
+  const recorded = firstOf(fields, FIELD_ALIASES.outcome);
+  const exists = flagOf(FIELD_ALIASES.isThere);
+  const isEmpty = exists === false || isKeyNotFound(text) || isKeyNotFound(recorded);
+  const outcome = firstOf(fields, FIELD_ALIASES.isUnknown) === true ? "info" : entryTypeOf(recorded);
   if (outcome === "info" || outcome === "fail")
     return { type: outcome, output: null, error: text || outcome };
   if (isRead(f) && isEmpty) return { type: "ok", output: missing };
   // A write that ended with an error is indeterminate.
   if (!NO_ERROR.test(text)) return { type: isRead(f) ? "fail" : "info", output: null, error: text };
-  const isDone = flagOf(FIELD_ALIASES.isDone);
-  if (f === "cas" && isDone !== undefined) return interpretBareOutput(f, input, isDone);
+  const succeeded = flagOf(FIELD_ALIASES.isDone);
+  if (f === "cas" && succeeded !== undefined) return interpretBareOutput(f, input, succeeded);
   // Go's `omitempty` also omits empty strings, so a read that found the key but has no value returned "".
-  const value = firstOf(fields, FIELD_ALIASES.output) ?? (isRead(f) && isThere === true ? "" : null);
+  const value = firstOf(fields, FIELD_ALIASES.output) ?? (isRead(f) && exists === true ? "" : null);
   return interpretBareOutput(f, input, value);
 }
 

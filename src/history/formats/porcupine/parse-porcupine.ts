@@ -58,9 +58,11 @@ export function parsePorcupine(
   for (const { name, text } of files) {
     const locations = createSourceLocator(name, text);
     try {
-      const raws = readObjects(text);
+      const parsedObjects = readObjects(text);
       const read =
-        format === "porcupine-events" ? joinEvents(raws, locations) : readOperations(raws, locations);
+        format === "porcupine-events"
+          ? joinEvents(parsedObjects, locations)
+          : readOperations(parsedObjects, locations);
       isTimed &&= read.hasTimes;
       for (const call of read.calls) calls.push(call);
     } catch (problem) {
@@ -69,10 +71,10 @@ export function parsePorcupine(
     }
   }
   if (errors.length > 0) return err(errors);
-  const meaning = interpretCalls(calls, files[0]!.name);
-  if (!meaning.ok) return meaning;
-  const { entries, overlapping } = toTimeline(meaning.value.meant);
-  const notes = [...meaning.value.notes, ...overlapping.flatMap(describeOverlapping)];
+  const interpretation = interpretCalls(calls, files[0]!.name);
+  if (!interpretation.ok) return interpretation;
+  const { entries, overlapping } = toTimeline(interpretation.value.interpreted);
+  const notes = [...interpretation.value.notes, ...overlapping.flatMap(describeOverlapping)];
   const timed = isTimed ? entries : entries.map(withoutTime);
   const isCourse = calls.length > 0 && isCourseInput(calls[0]!.input);
   return ok({ format, entries: timed, notes, ...(isCourse ? { initial: "" } : {}) });
@@ -92,7 +94,7 @@ interface ParsedCalls {
 }
 
 interface InterpretedCalls {
-  readonly meant: readonly InterpretedCall[];
+  readonly interpreted: readonly InterpretedCall[];
   readonly notes: readonly string[];
 }
 
@@ -101,22 +103,22 @@ function interpretCalls(
   file: string,
 ): Result<InterpretedCalls, InputError[]> {
   if (calls.some(({ input }) => isEtcdRequest(input))) {
-    const { meant, left, joint } = interpretEtcdCalls(calls);
+    const { interpreted, omittedCount, multiKeyCount } = interpretEtcdCalls(calls);
     const notes = [
-      `${left} requests are omitted because they do not involve current values, such as lease requests and reads of old revisions.`,
-      `${joint} requests span several keys and are checked per key; their atomicity is not checked.`,
+      `${omittedCount} requests are omitted because they do not involve current values, such as lease requests and reads of old revisions.`,
+      `${multiKeyCount} requests span several keys and are checked per key; their atomicity is not checked.`,
     ];
-    return ok({ meant, notes: notes.filter((_, at) => [left, joint][at]! > 0) });
+    return ok({ interpreted, notes: notes.filter((_, at) => [omittedCount, multiKeyCount][at]! > 0) });
   }
   const meant: InterpretedCall[] = [];
   const omitted = findOmittedFlags(calls);
   for (const call of calls) {
-    const meaning = interpretPlainCall(call, omitted);
-    if (meaning === undefined)
+    const interpretation = interpretPlainCall(call, omitted);
+    if (interpretation === undefined)
       return err([invalidCallError(call, file, "this operation is missing its request or its response")]);
-    meant.push({ call, meaning });
+    meant.push({ call, interpretation });
   }
-  return ok({ meant, notes: [] });
+  return ok({ interpreted: meant, notes: [] });
 }
 
 function invalidCallError({ input, line, column }: RecordedCall, file: string, problem: string): InputError {

@@ -10,12 +10,12 @@ import type { InterpretedCall } from "./interpret-etcd.ts";
  * Porcupine does not require client IDs, and recorders that omit them report 0 for every call. A client with
  * overlapping calls therefore carries no session information, so each of its calls gets its own process.
  */
-export function toTimeline(meant: readonly InterpretedCall[]): {
+export function toTimeline(interpreted: readonly InterpretedCall[]): {
   entries: LocatedEntry[];
   overlapping: Value[];
 } {
   const byClient = new Map<string, InterpretedCall[]>();
-  const sorted = meant.toSorted((a, b) => a.call.calledAt - b.call.calledAt);
+  const sorted = interpreted.toSorted((a, b) => a.call.calledAt - b.call.calledAt);
   for (const one of sorted) {
     const name = toKeyString(one.call.client);
     const calls = byClient.get(name);
@@ -23,17 +23,18 @@ export function toTimeline(meant: readonly InterpretedCall[]): {
     else calls.push(one);
   }
   const numbers = [...byClient.values()].map(([first]) => first!.call.client);
-  let free = numbers.reduce<number>((most, client) => Math.max(most, isNumber(client) ? client : -1), -1) + 1;
+  let nextProcess =
+    numbers.reduce<number>((max, client) => Math.max(max, isNumber(client) ? client : -1), -1) + 1;
   const entries: LocatedEntry[] = [];
   const overlapping: Value[] = [];
   for (const calls of byClient.values()) {
     const { client } = calls[0]!.call;
     const isOverlapping = calls.some(({ call }, at) => at > 0 && call.calledAt < endOf(calls[at - 1]!));
     if (isOverlapping) overlapping.push(client);
-    const process = isNumber(client) ? client : free++;
+    const process = isNumber(client) ? client : nextProcess++;
     const name = isNumber(client) || isOverlapping ? {} : { processName: toKeyString(client) };
     for (const [at, one] of calls.entries())
-      addEntries(one, { process: isOverlapping && at > 0 ? free++ : process, ...name }, entries);
+      addEntries(one, { process: isOverlapping && at > 0 ? nextProcess++ : process, ...name }, entries);
   }
   return { entries: sortByTime(entries), overlapping };
 }
@@ -47,24 +48,24 @@ function endOf({ call }: InterpretedCall): number {
 }
 
 function addEntries(
-  { call, meaning }: InterpretedCall,
+  { call, interpretation }: InterpretedCall,
   caller: Pick<LocatedEntry, "process" | "processName">,
   entries: LocatedEntry[],
 ): void {
-  const { f, key, input, type, output, error } = meaning;
+  const { f, key, input, type, output, error } = interpretation;
   const { calledAt, returnedAt, line, column } = call;
   const { process, processName } = caller;
-  const add = (ended: LocatedEntry["type"], value: Value, timeNs: number): void => {
+  const add = (entryType: LocatedEntry["type"], value: Value, timeNs: number): void => {
     const timeUs = timeNs / 1000;
     // Use an object literal for the common case, because spreads are much slower.
     if (processName === undefined && key !== undefined)
-      entries.push({ type: ended, process, f, key, value, timeUs, line, column });
+      entries.push({ type: entryType, process, f, key, value, timeUs, line, column });
     else {
       const named = {
         ...(processName === undefined ? {} : { processName }),
         ...(key === undefined ? {} : { key }),
       };
-      entries.push({ type: ended, process, ...named, f, value, timeUs, line, column });
+      entries.push({ type: entryType, process, ...named, f, value, timeUs, line, column });
     }
   };
   add("invoke", input, calledAt);

@@ -53,10 +53,10 @@ export function findTimestampFields(fields: ReadonlyMap<string, OtherField>): {
 
 function findTimestampField(
   fields: ReadonlyMap<string, OtherField>,
-  own: string,
+  porcupineName: string,
   names: RegExp,
 ): TimestampField | undefined {
-  const exact = fields.get(own);
+  const exact = fields.get(porcupineName);
   if (exact !== undefined && isTime(exact)) return { ...exact, unit: 1 };
   for (const [name, written] of fields) {
     const match = names.exec(name);

@@ -30,8 +30,8 @@ export function readCobraLog(bytes: Uint8Array, session: number | string): Sessi
   let omittedReads = 0;
   while (!reader.isAtEnd) {
     const line = transactions.length + 1;
-    const { steps, isCommitted, left } = readTransaction(reader, `transaction ${line}`, times);
-    omittedReads += left;
+    const { steps, isCommitted, omittedCount } = readTransaction(reader, `transaction ${line}`, times);
+    omittedReads += omittedCount;
     transactions.push({ session, type: isCommitted ? "ok" : "info", steps, line, column: 1 });
   }
   const notes = [
@@ -47,63 +47,63 @@ interface ParsedTransaction {
   readonly steps: readonly MicroOperation[];
   readonly isCommitted: boolean;
   /** The number of omitted reads. */
-  readonly left: number;
+  readonly omittedCount: number;
 }
 
-function readTransaction(reader: ByteReader, what: string, isTimed: boolean): ParsedTransaction {
+function readTransaction(reader: ByteReader, label: string, isTimed: boolean): ParsedTransaction {
   const steps: MicroOperation[] = [];
-  let left = 0;
-  const number = readBoundary(reader, RECORD.start, what, isTimed);
+  let omittedCount = 0;
+  const number = readBoundary(reader, RECORD.start, label, isTimed);
   while (!reader.isAtEnd) {
     const start = reader.offset;
-    const letter = reader.byte(what);
-    if (letter === RECORD.write) steps.push(readWrite(reader, what));
+    const letter = reader.byte(label);
+    if (letter === RECORD.write) steps.push(readWrite(reader, label));
     else if (letter === RECORD.read) {
-      const step = readRead(reader, what);
-      if (step === undefined) left++;
+      const step = readRead(reader, label);
+      if (step === undefined) omittedCount++;
       else steps.push(step);
     } else {
       reader.offset = start;
-      const committed = readBoundary(reader, RECORD.commit, what, isTimed);
-      if (committed === number) return { steps, isCommitted: true, left };
+      const committed = readBoundary(reader, RECORD.commit, label, isTimed);
+      if (committed === number) return { steps, isCommitted: true, omittedCount };
       throw new HistorySyntaxError(
         start,
-        `${what} has ID ${number}, but its commit record has ID ${committed}`,
+        `${label} has ID ${number}, but its commit record has ID ${committed}`,
       );
     }
   }
-  return { steps, isCommitted: false, left };
+  return { steps, isCommitted: false, omittedCount };
 }
 
 /** Reads a start or commit record and returns its transaction ID. */
-function readBoundary(reader: ByteReader, letter: number, what: string, isTimed: boolean): number | string {
+function readBoundary(reader: ByteReader, letter: number, label: string, isTimed: boolean): number | string {
   const start = reader.offset;
-  const found = reader.byte(what);
+  const found = reader.byte(label);
   if (found !== letter) {
     const accepted = [letter === RECORD.start ? "S" : "R, W or C"];
     const byte = `byte 0x${found.toString(16).padStart(2, "0")}`;
-    throw new HistorySyntaxError(start, `${byte} is not a valid record type in ${what}`, {
+    throw new HistorySyntaxError(start, `${byte} is not a valid record type in ${label}`, {
       found: byte,
       accepted,
     });
   }
-  const number = reader.integer(what);
-  if (isTimed) reader.integer(what);
+  const number = reader.integer(label);
+  if (isTimed) reader.integer(label);
   return number;
 }
 
-function readWrite(reader: ByteReader, what: string): MicroOperation {
-  const write = reader.integer(what);
-  const key = reader.integer(what);
-  reader.integer(what);
+function readWrite(reader: ByteReader, label: string): MicroOperation {
+  const write = reader.integer(label);
+  const key = reader.integer(label);
+  reader.integer(label);
   return ["w", key, write];
 }
 
-function readRead(reader: ByteReader, what: string): MicroOperation | undefined {
-  reader.integer(what);
-  const write = reader.integer(what);
-  const key = reader.integer(what);
-  reader.integer(what);
+function readRead(reader: ByteReader, label: string): MicroOperation | undefined {
+  reader.integer(label);
+  const write = reader.integer(label);
+  const key = reader.integer(label);
+  reader.integer(label);
   if (UNKNOWN_WRITER.includes(write)) return undefined;
   return ["r", key, NO_WRITER.includes(write) ? null : write];
 }

@@ -10,7 +10,7 @@ const EVENT_BYTES = 18;
 export function isDbcopBinary(bytes: Uint8Array): boolean {
   const reader = new ByteReader(bytes, "little-endian");
   try {
-    readHead(reader);
+    readHeader(reader);
     return true;
   } catch (problem) {
     if (!(problem instanceof HistorySyntaxError)) throw problem;
@@ -24,7 +24,7 @@ export function isDbcopBinary(bytes: Uint8Array): boolean {
  */
 export function readDbcopBinary(bytes: Uint8Array): SessionHistory {
   const reader = new ByteReader(bytes, "little-endian");
-  readHead(reader);
+  readHeader(reader);
   const transactions: SessionTransaction[] = [];
   const sessions = reader.count("the list of sessions", 8);
   for (let session = 1; session <= sessions; session++) {
@@ -38,8 +38,9 @@ export function readDbcopBinary(bytes: Uint8Array): SessionHistory {
   return { transactions, initial: 0, notes: [] };
 }
 
-function readHead(reader: ByteReader): void {
-  for (const what of ["the history ID", "nodes", "variables", "transactions", "events"]) reader.integer(what);
+function readHeader(reader: ByteReader): void {
+  for (const label of ["the history ID", "nodes", "variables", "transactions", "events"])
+    reader.integer(label);
   reader.text("the info string");
   for (const what of ["the start date", "the end date"]) {
     const start = reader.offset;
@@ -49,21 +50,21 @@ function readHead(reader: ByteReader): void {
 }
 
 function readTransaction(reader: ByteReader, number: number): Pick<SessionTransaction, "type" | "steps"> {
-  const what = `transaction ${number}`;
-  const events = reader.count(what, EVENT_BYTES);
+  const label = `transaction ${number}`;
+  const events = reader.count(label, EVENT_BYTES);
   const steps: MicroOperation[] = [];
   for (let index = 0; index < events; index++) {
-    const isWrite = readFlag(reader, what);
-    const key = reader.integer(what);
-    const value = reader.integer(what);
+    const isWrite = readFlag(reader, label);
+    const key = reader.integer(label);
+    const value = reader.integer(label);
     // An unsuccessful event has no effect.
-    if (readFlag(reader, what)) steps.push([isWrite ? "w" : "r", key, value]);
+    if (readFlag(reader, label)) steps.push([isWrite ? "w" : "r", key, value]);
   }
-  return { steps, type: readFlag(reader, what) ? "ok" : "fail" };
+  return { steps, type: readFlag(reader, label) ? "ok" : "fail" };
 }
 
-function readFlag(reader: ByteReader, what: string): boolean {
-  const byte = reader.byte(what);
+function readFlag(reader: ByteReader, label: string): boolean {
+  const byte = reader.byte(label);
   if (byte <= 1) return byte === 1;
-  throw new HistorySyntaxError(reader.offset - 1, `expected 0 or 1 in ${what}, but found ${byte}`);
+  throw new HistorySyntaxError(reader.offset - 1, `expected 0 or 1 in ${label}, but found ${byte}`);
 }

@@ -22,8 +22,8 @@ export function parseReadWriteLines(text: string): SessionHistory {
   const open = new Map<string, MicroOperation[]>();
   let line = 0;
   for (let start = 0; start < text.length;) {
-    const feed = text.indexOf("\n", start);
-    const end = feed < 0 ? text.length : feed;
+    const newline = text.indexOf("\n", start);
+    const end = newline < 0 ? text.length : newline;
     line++;
     const match = LINE.exec(text.slice(start, end));
     if (match !== null) {
@@ -33,10 +33,10 @@ export function parseReadWriteLines(text: string): SessionHistory {
       const isAborted = number!.trim() === ABORTED;
       const steps = isAborted ? undefined : open.get(name);
       if (steps === undefined) {
-        const begun: MicroOperation[] = [step];
-        open.set(name, begun);
+        const newSteps: MicroOperation[] = [step];
+        open.set(name, newSteps);
         const type = isAborted ? "fail" : "ok";
-        transactions.push({ session: toSession(session!), type, steps: begun, line, column: 1 });
+        transactions.push({ session: toSession(session!), type, steps: newSteps, line, column: 1 });
       } else {
         steps.push(step);
       }

@@ -14,7 +14,7 @@ interface Ghost {
    * how often that log had been truncated at the time of the check.
    */
   readonly compared: number[];
-  readonly cuts: number[];
+  readonly truncations: number[];
 }
 
 export const durability: Invariant<ChainState, Ghost> = {
@@ -25,16 +25,16 @@ export const durability: Invariant<ChainState, Ghost> = {
   ghost: (nodes) => ({
     acknowledged: createAppendList(),
     compared: new Array<number>(nodes).fill(0),
-    cuts: new Array<number>(nodes).fill(0),
+    truncations: new Array<number>(nodes).fill(0),
   }),
-  check({ acknowledged, compared, cuts }, state, node, names) {
+  check({ acknowledged, compared, truncations }, state, node, names) {
     if (state.kind === "master") return undefined;
     const { log, configuration } = state;
     for (let index = acknowledged.length + 1; index <= state.acknowledged; index++)
       pushTo(acknowledged, { epoch: epochAt(log, index), inChain: configuration.number });
     if (!state.isCurrent) return undefined;
-    if (cuts[node] !== log.cuts) {
-      cuts[node] = log.cuts;
+    if (truncations[node] !== log.truncations) {
+      truncations[node] = log.truncations;
       compared[node] = 0;
     }
     for (let at = compared[node]!; at < acknowledged.length; at++) {
@@ -46,8 +46,8 @@ export const durability: Invariant<ChainState, Ghost> = {
     }
     return undefined;
   },
-  onRestart: ({ compared, cuts }, node) => {
+  onRestart: ({ compared, truncations }, node) => {
     compared[node] = 0;
-    cuts[node] = 0;
+    truncations[node] = 0;
   },
 };

@@ -3,7 +3,7 @@ import { entryAt, type Entry } from "../../replicated-log/log.ts";
 import { isSameRequest } from "../../replicated-log/same-request.ts";
 import type { ChainState, ServerState } from "../state.ts";
 
-const NO_LOG = { cuts: 0, cutFrom: 0 };
+const NO_LOG = { truncations: 0, truncatedFrom: 0 };
 
 /** Log matching, checked on durable entries only. A head does not forward an entry until it is durable. */
 export const logMatching = createLogMatching<ChainState, Entry>(

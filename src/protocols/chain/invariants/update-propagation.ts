@@ -14,7 +14,7 @@ import type { ChainState, ServerState } from "../state.ts";
 interface Seen {
   /** The server's configuration number and its position in the chain. The position is −1 unless it has caught up. */
   readonly number: number;
-  readonly place: number;
+  readonly position: number;
 }
 
 interface Ghost {
@@ -40,13 +40,13 @@ export const updatePropagation: Invariant<ChainState, Ghost> = {
   check(ghost, state, node, names) {
     if (state.kind === "master") return undefined;
     const { configuration, isCurrent, log } = state;
-    const place = isCurrent ? configuration.members.indexOf(node) : -1;
+    const position = isCurrent ? configuration.members.indexOf(node) : -1;
     const before = ghost.seen[node];
-    const isSameChain = before?.number === configuration.number && before.place === place;
+    const isSameChain = before?.number === configuration.number && before.position === position;
     if (isSameChain && isScanned(ghost.scan, log, log.durable, node)) return undefined;
-    if (!isSameChain) ghost.seen[node] = { number: configuration.number, place };
+    if (!isSameChain) ghost.seen[node] = { number: configuration.number, position };
     scanHistory(ghost, state, node);
-    return place < 0 ? undefined : compareWithNeighbors(ghost, state, place, names);
+    return position < 0 ? undefined : compareWithNeighbors(ghost, state, position, names);
   },
   onRestart: ({ scan, seen }, node) => {
     resetScan(scan, node);
@@ -64,15 +64,15 @@ function scanHistory({ scan, histories }: Ghost, { log }: ServerState, node: num
 function compareWithNeighbors(
   { histories, seen }: Ghost,
   { configuration: { number, members } }: ServerState,
-  place: number,
+  position: number,
   names: NodeNames,
 ): string | undefined {
   for (const [earlier, later] of [
-    [members[place - 1], members[place]],
-    [members[place], members[place + 1]],
+    [members[position - 1], members[position]],
+    [members[position], members[position + 1]],
   ]) {
     if (earlier === undefined || later === undefined) continue;
-    if ([earlier, later].some((node) => seen[node]?.number !== number || seen[node].place < 0)) continue;
+    if ([earlier, later].some((node) => seen[node]?.number !== number || seen[node].position < 0)) continue;
     const last = histories[later]!.length - 1;
     if (last < 0 || valueAt(histories[earlier]!, last) === valueAt(histories[later]!, last)) continue;
     return `${names(later)} has update ${last + 1}, which its predecessor ${names(earlier)} in chain ${number} lacks`;

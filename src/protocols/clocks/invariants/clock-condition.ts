@@ -28,7 +28,7 @@ function checkReceiveOrder(state: ClocksState, name: string, names: NodeNames): 
   const { received, stamp, from, options } = state;
   const clock = CLOCKS[options.clock];
   if (received === null || clock.compare(received, stamp) === "before") return undefined;
-  return `${name} received a message at ${clock.text(stamp)} that ${names(from)} had sent at ${clock.text(received)}`;
+  return `${name} received a message at ${clock.format(stamp)} that ${names(from)} had sent at ${clock.format(received)}`;
 }
 
 function checkLocalOrder(
@@ -37,5 +37,5 @@ function checkLocalOrder(
 ): string | undefined {
   const clock = CLOCKS[options.clock];
   if (events < 2 || clock.compare(previous, stamp) === "before") return undefined;
-  return `${name} gave event ${events} the timestamp ${clock.text(stamp)}, but its previous event has ${clock.text(previous)}`;
+  return `${name} gave event ${events} the timestamp ${clock.format(stamp)}, but its previous event has ${clock.format(previous)}`;
 }

@@ -5,7 +5,7 @@ import type { HybridStamp } from "../../timestamps/hybrid.ts";
 
 /** The highest reading of any physical clock so far, in microseconds. */
 interface Ghost {
-  greatestUs: number;
+  maxPhysicalUs: number;
 }
 
 /**
@@ -18,14 +18,14 @@ export const hybridBound: Invariant<ClocksState, Ghost, ClocksState["options"]> 
     "A hybrid clock is never behind its node's physical clock, nor ahead of the highest physical clock reading of any node.",
   source: "Kulkarni et al., OPODIS 2014, Theorems 2 and 3, Corollary 1",
   inapplicableReason: ({ clock }) => (clock === "hybrid" ? undefined : `the clocks are ${clock}, not hybrid`),
-  ghost: () => ({ greatestUs: Number.MIN_SAFE_INTEGER }),
-  check(ghost, { stamp, physicalUs, greatestUs }, node, names) {
-    ghost.greatestUs = Math.max(ghost.greatestUs, greatestUs);
+  ghost: () => ({ maxPhysicalUs: Number.MIN_SAFE_INTEGER }),
+  check(ghost, { stamp, physicalUs, maxPhysicalUs }, node, names) {
+    ghost.maxPhysicalUs = Math.max(ghost.maxPhysicalUs, maxPhysicalUs);
     const { l } = stamp as HybridStamp;
     if (l < physicalUs)
       return `${names(node)} is at ${formatClockTime(l)}, behind its physical clock at ${formatClockTime(physicalUs)}`;
-    if (l > ghost.greatestUs)
-      return `${names(node)} is at ${formatClockTime(l)}, and no physical clock has shown more than ${formatClockTime(ghost.greatestUs)}`;
+    if (l > ghost.maxPhysicalUs)
+      return `${names(node)} is at ${formatClockTime(l)}, and no physical clock has shown more than ${formatClockTime(ghost.maxPhysicalUs)}`;
     return undefined;
   },
 };

@@ -10,7 +10,7 @@ import type { RaftState } from "../state.ts";
  */
 interface Ghost {
   readonly term: number[];
-  readonly cuts: number[];
+  readonly truncations: number[];
   readonly length: number[];
 }
 
@@ -20,7 +20,7 @@ export const leaderAppendOnly: Invariant<RaftState, Ghost> = {
   source: "Ongaro & Ousterhout 2014, Figure 3, §5.3",
   ghost: (nodes) => ({
     term: new Array<number>(nodes).fill(-1),
-    cuts: new Array<number>(nodes).fill(0),
+    truncations: new Array<number>(nodes).fill(0),
     length: new Array<number>(nodes).fill(0),
   }),
   check(ghost, state, node, names) {
@@ -29,9 +29,9 @@ export const leaderAppendOnly: Invariant<RaftState, Ghost> = {
     const length = lastIndex(log);
     if (ghost.term[node] !== currentTerm) {
       ghost.term[node] = currentTerm;
-      ghost.cuts[node] = log.cuts;
-    } else if (ghost.cuts[node] !== log.cuts || length < ghost.length[node]!) {
-      return `${names(node)}, leader of term ${currentTerm}, truncated its log from entry ${log.cutFrom}`;
+      ghost.truncations[node] = log.truncations;
+    } else if (ghost.truncations[node] !== log.truncations || length < ghost.length[node]!) {
+      return `${names(node)}, leader of term ${currentTerm}, truncated its log from entry ${log.truncatedFrom}`;
     }
     ghost.length[node] = length;
     return undefined;

@@ -7,7 +7,7 @@ import type { SpannerState } from "../state.ts";
  */
 interface Ghost {
   readonly promised: number[];
-  readonly given: number[];
+  readonly lastAssigned: number[];
 }
 
 /**
@@ -21,16 +21,16 @@ export const preparedAfterPromise: Invariant<SpannerState, Ghost> = {
   source: "Corbett et al., OSDI 2012, §4.1.3 (safe time)",
   ghost: (nodes) => ({
     promised: new Array<number>(nodes).fill(0),
-    given: new Array<number>(nodes).fill(0),
+    lastAssigned: new Array<number>(nodes).fill(0),
   }),
   check(ghost, { shard }, node, names) {
     const promised = ghost.promised[node]!;
-    const given = ghost.given[node]!;
+    const lastAssigned = ghost.lastAssigned[node]!;
     ghost.promised[node] = Math.max(promised, shard.promised);
-    if (shard.lastTimestamp === given) return undefined;
-    ghost.given[node] = shard.lastTimestamp;
-    for (const { phase, timestamp } of shard.parts.values()) {
-      if (phase === "logging" && timestamp > given && timestamp <= promised)
+    if (shard.lastTimestamp === lastAssigned) return undefined;
+    ghost.lastAssigned[node] = shard.lastTimestamp;
+    for (const { phase, timestamp } of shard.participations.values()) {
+      if (phase === "logging" && timestamp > lastAssigned && timestamp <= promised)
         return `${names(node)} prepares at ${timestamp}, but has already admitted a read at ${promised}`;
     }
     return undefined;

@@ -69,7 +69,7 @@ export const CONTROL_MARGIN_US = 2_000_000;
 export interface CheckedRun {
   readonly cluster: Cluster;
   readonly options: ExtraRunOptions | undefined;
-  readonly copies: Map<string, Cluster>;
+  readonly cachedRuns: Map<string, Cluster>;
 }
 
 export interface Comparison {
@@ -245,7 +245,7 @@ function withBusyControl(run: CheckedRun, evidence: RecoveryEvidence): RecoveryE
     ...evidence,
     controlSystems: control.systems,
     ...(normalUs - matchUs >= WINDOW_US && match),
-    ...(lull !== undefined && normalSince(control) !== faultEndUs && { lullFromUs: lull.fromUs }),
+    ...(lull !== undefined && normalSince(control) !== faultEndUs && { firstNormalFromUs: lull.fromUs }),
   };
 }
 
@@ -545,9 +545,9 @@ export function harmAfterRecovery(
 }
 
 /** Returns the control run for `key`, creating it from `spec` on first use. */
-function controlOf({ cluster, copies }: CheckedRun, key: string, spec: Cluster["spec"]): Cluster {
-  if (!copies.has(key)) copies.set(key, createControl(cluster, { ...spec, sampling: "recovery" }));
-  return copies.get(key)!;
+function controlOf({ cluster, cachedRuns }: CheckedRun, key: string, spec: Cluster["spec"]): Cluster {
+  if (!cachedRuns.has(key)) cachedRuns.set(key, createControl(cluster, { ...spec, sampling: "recovery" }));
+  return cachedRuns.get(key)!;
 }
 
 /**

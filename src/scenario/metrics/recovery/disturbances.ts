@@ -64,7 +64,7 @@ export interface Disturbance {
    */
   readonly plan?: readonly PlannedFault[];
   /** For an admin command, the nodes in its `target`. */
-  readonly about?: readonly number[];
+  readonly commandTargets?: readonly number[];
   /** The affected nodes. Empty if the disturbance names none. */
   readonly nodes: readonly number[];
   readonly fromUs: number;
@@ -78,7 +78,7 @@ export interface Disturbance {
    */
   readonly addedRates?: readonly { readonly node: number; readonly perUs: number }[];
   /** For a reconfiguration or load reduction that is later undone, the time span in which it is in full effect. */
-  readonly held?: { readonly fromUs: number; readonly toUs: number };
+  readonly activeSpan?: { readonly fromUs: number; readonly toUs: number };
   /** For a reconfiguration or load change, the IDs of the earlier reconfigurations or load changes that it ends. */
   readonly replaces?: readonly (number | undefined)[];
   readonly hadEffect: boolean;
@@ -90,13 +90,15 @@ export function disturbancesOf(cluster: Cluster, toUs: number): Disturbance[] {
     .all.filter(({ id, fromUs }) => (id === undefined ? fromUs < toUs : fromUs <= toUs))
     .sort((a, b) => a.fromUs - b.fromUs)
     .map((one) =>
-      one.held !== undefined && toUs < Math.min(one.held.toUs, cluster.spec.untilUs) ? beforeUndo(one) : one,
+      one.activeSpan !== undefined && toUs < Math.min(one.activeSpan.toUs, cluster.spec.untilUs)
+        ? beforeUndo(one)
+        : one,
     );
 }
 
 /** Returns a reconfiguration or load reduction as it appears before it is undone: as a permanent change. */
 export function beforeUndo(one: Disturbance): Disturbance {
-  return { ...one, toUs: one.held!.fromUs, isLasting: true };
+  return { ...one, toUs: one.activeSpan!.fromUs, isLasting: true };
 }
 
 /**
@@ -204,19 +206,22 @@ function derive(cluster: Cluster): Derived {
   const steps = [...loadSteps(cluster, started, endsUs), ...changeSteps(cluster, started)];
   const settings = new Map(started.filter(isSetting).map((note) => [note.value, note]));
   const firstFaultUs = faults.find((one) => one.hadEffect)?.fromUs ?? Infinity;
-  const isOnTop = overBackground(cluster, steps);
+  const hasBackgroundLoad = overBackground(cluster, steps);
   // Ignore a burst that is the only load on its system. Such a burst is the workload itself, so there is no normal
   // state to recover to.
   const changes = settingChanges(steps, firstFaultUs).flatMap((excursions) =>
     fromExcursions(excursions, settings.get(excursions[0]!.step.id ?? -1), cluster).filter(
       (one) =>
-        one.isLasting || one.kind !== "load" || excursions.some(({ before }) => before !== 0) || isOnTop(one),
+        one.isLasting ||
+        one.kind !== "load" ||
+        excursions.some(({ before }) => before !== 0) ||
+        hasBackgroundLoad(one),
     ),
   );
   const surges = loadWindows(cluster).filter(
     (one) =>
       (one.isLasting ? one.fromUs >= firstFaultUs : !isWarmUp(one.fromUs, one.toUs, firstFaultUs)) &&
-      isOnTop(one),
+      hasBackgroundLoad(one),
   );
   const whole = new Set(faults.filter(({ plan }) => plan === undefined).map(({ id }) => id));
   const replaced = [
@@ -279,7 +284,7 @@ export function scheduledFaults({
   kernel: { queue },
 }: Cluster): { timeUs: number; text: string; id: number; fault: Fault | undefined }[] {
   return queue
-    .waiting((slot) => queue.kind[slot] === EventKind.fault)
+    .pendingSlots((slot) => queue.kind[slot] === EventKind.fault)
     .map((slot) => {
       const { text, id, planned } = queue.payload[slot] as FaultPayload;
       return { timeUs: queue.time[slot]!, text, id, fault: planned?.fault };
@@ -410,7 +415,7 @@ function fromPeriod(period: FaultPeriod, cluster: Cluster): Disturbance {
     kind: fault.do,
     fault,
     ...(plan && { plan }),
-    ...(fault.do === "admin" && { about: ids(targets.map(([, about]) => about)) }),
+    ...(fault.do === "admin" && { commandTargets: ids(targets.map(([, about]) => about)) }),
     // The last group of an `isolate` fault holds the replicas that were not isolated, so leave it out.
     nodes: fault.do === "isolate" ? groups!.slice(0, -1).flat() : targets.length > 0 ? affected : nodes,
     hadEffect: !isAlwaysHidden && entries.some((one) => hadEffect(one.note, cluster)),
@@ -684,5 +689,5 @@ function toDisturbance(excursions: readonly Excursion[]): Omit<Disturbance, "key
   const ended = { ...common, toUs: last.toUs, isLasting: false };
   return excursions.some(isRise)
     ? ended
-    : { ...ended, held: { fromUs: Math.min(toUs, last.fromUs), toUs: last.fromUs } };
+    : { ...ended, activeSpan: { fromUs: Math.min(toUs, last.fromUs), toUs: last.fromUs } };
 }

@@ -7,7 +7,7 @@ import { findExceededLimit, nextLimitCheck, type RunLimits } from "../../run/lim
 
 export interface ExtraRunOptions {
   /** The limits, which apply to each additional run separately. */
-  readonly budget?: RunLimits;
+  readonly limits?: RunLimits;
   /** Polled every few thousand events. Returning true stops the additional run. */
   readonly shouldStop?: (() => boolean) | undefined;
   /**
@@ -39,9 +39,9 @@ export function runExtra(
   untilUs: number,
   maxEvents = Infinity,
 ): Stop | undefined {
-  const { budget, shouldStop, limitName, onProgress } = options ?? {};
-  const stop = (what: string, advice: string, isAtMaxEvents = false): Stop => ({
-    reason: `the ${name} ${what}`,
+  const { limits, shouldStop, limitName, onProgress } = options ?? {};
+  const stop = (problem: string, advice: string, isAtMaxEvents = false): Stop => ({
+    reason: `the ${name} ${problem}`,
     advice,
     isAtMaxEvents,
   });
@@ -50,9 +50,9 @@ export function runExtra(
       return limitName === undefined
         ? stop("was interrupted", "Use `lightcone run` without a time limit")
         : stop(`reached ${limitName}`, "Use `lightcone run`, or reduce the load or run.until");
-    if (cluster.run(untilUs, Math.min(maxEvents, budget?.events ?? Infinity, nextLimitCheck(cluster.events))))
+    if (cluster.run(untilUs, Math.min(maxEvents, limits?.events ?? Infinity, nextLimitCheck(cluster.events))))
       return undefined;
-    const exceeded = budget && findExceededLimit({ limits: budget }, cluster);
+    const exceeded = limits && findExceededLimit({ limits }, cluster);
     if (exceeded !== undefined) return stop(`exceeded the limit of ${exceeded}`, RAISE_LIMITS_ADVICE);
     if (cluster.events >= maxEvents) return stop(`exceeded ${maxEvents} events`, "Increase run.until", true);
     onProgress?.(name, cluster, untilUs);

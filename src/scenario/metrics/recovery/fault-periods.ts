@@ -183,14 +183,14 @@ const HIDDEN_BY: Partial<Record<Fault["do"], readonly Fault["do"][]>> = Object.f
  */
 function endWhenHidden(periods: readonly FaultPeriod[], cluster: Cluster): FaultPeriod[] {
   const linksIn = cachedLinks(cluster);
-  const hides = ({ note, targets }: FaultPeriod, [node, other]: Target): boolean =>
+  const masks = ({ note, targets }: FaultPeriod, [node, other]: Target): boolean =>
     targets.length === 0
       ? hasLink(linksIn(note) ?? [], node, other!)
       : // If connections are simulated, a crash does not mask a link fault, because the link fault also prevents peers from noticing the crash.
         (other === undefined || cluster.connections === undefined) &&
         targets.some(([id]) => id === node || id === other);
   const latestFirst = periods.toSorted((a, b) => b.fromUs - a.fromUs);
-  const hidersOf = new Map(
+  const maskingPeriodsByKind = new Map(
     Object.entries(HIDDEN_BY).map(([kind, by]) => [
       kind,
       latestFirst.filter(
@@ -202,13 +202,14 @@ function endWhenHidden(periods: readonly FaultPeriod[], cluster: Cluster): Fault
   );
   return periods.map((period) => {
     const { note, fault, targets, fromUs, toUs } = period;
-    const hiders = hidersOf.get(fault.do)?.filter((one) => one.fromUs < toUs && one.toUs > fromUs) ?? [];
+    const maskingPeriods =
+      maskingPeriodsByKind.get(fault.do)?.filter((one) => one.fromUs < toUs && one.toUs > fromUs) ?? [];
     // Leave a period alone if it has not ended yet, because a repair may still end it earlier.
-    if (hiders.length === 0 || toUs > cluster.nowUs) return period;
+    if (maskingPeriods.length === 0 || toUs > cluster.nowUs) return period;
     let sinceUs: number | undefined;
     for (const target of targets.length > 0 ? targets : eachLink(linksIn(note) ?? [])) {
-      const us = hiders.reduce(
-        (since, one) => (one.fromUs < since && since <= one.toUs && hides(one, target) ? one.fromUs : since),
+      const us = maskingPeriods.reduce(
+        (since, one) => (one.fromUs < since && since <= one.toUs && masks(one, target) ? one.fromUs : since),
         toUs,
       );
       if (us === toUs) return period;

@@ -199,7 +199,7 @@ export function drain(view: RunView): RunView {
   if (drains.has(view)) return drains.get(view)!;
   const cluster = copyOf(view, view.cluster.nowUs + MAX_DRAIN_US);
   const { queue } = cluster.kernel;
-  for (const slot of queue.waiting((one) => queue.kind[one] === EventKind.fault)) queue.cancel(slot);
+  for (const slot of queue.pendingSlots((one) => queue.kind[one] === EventKind.fault)) queue.cancel(slot);
   for (const { id, program, state, status } of cluster.nodes)
     if (status === "up") program.client?.onLoad?.(state, { perUs: 0, rampUs: 0 }, cluster.contexts[id]!);
   cluster.samples.nextUs = Infinity;

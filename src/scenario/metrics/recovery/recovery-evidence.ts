@@ -97,7 +97,7 @@ export function recoveryEvidence(
   const staged = [...relief, ...disturbances];
   const baseline = laterBaseline(cluster, evidence, disturbances, evidenceBefore);
   const firstUs = earliest(staged);
-  const stageEndsUs = Array.from(new Set(staged.flatMap((one) => [one.fromUs, one.held?.toUs ?? 0])))
+  const stageEndsUs = Array.from(new Set(staged.flatMap((one) => [one.fromUs, one.activeSpan?.toUs ?? 0])))
     .filter((us) => fromUs === undefined && us > firstUs && us <= toUs)
     .sort((a, b) => a - b);
   if (stageEndsUs.length >= MAX_STAGES) return { ...evidence, ...baseline, earlierStages: undefined };
@@ -366,9 +366,10 @@ function describeScheduled({ text, timeUs }: { text: string; timeUs: number }): 
  * name.
  */
 function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
-  const { fromUs, toUs, key, kind, fault, nodes, about = [], isLasting, held } = one;
+  const { fromUs, toUs, key, kind, fault, nodes, commandTargets = [], isLasting, activeSpan } = one;
   const request = fault?.do === "admin" ? ["to", fault.request] : [];
-  const subjects = about.length > 0 ? [`(${formatList(namesOf(about, cluster), " ")})`] : [];
+  const subjects =
+    commandTargets.length > 0 ? [`(${formatList(namesOf(commandTargets, cluster), " ")})`] : [];
   const names = formatLinkEnds(one, cluster)?.join(" ") ?? formatList(namesOf(nodes, cluster), " ");
   // A `rate` curve or a client group with `from` changes the load without a `load` fault.
   const event =
@@ -381,7 +382,7 @@ function toInterval(one: Disturbance, cluster: Cluster): FaultInterval {
       : isLasting || toUs === fromUs
         ? event
         : `the end of ${one.isEndHidden ? "the effect of " : ""}${event}`;
-  const withoutUndo = held && !isLasting && { withoutUndo: toInterval(beforeUndo(one), cluster) };
+  const withoutUndo = activeSpan && !isLasting && { withoutUndo: toInterval(beforeUndo(one), cluster) };
   return {
     fromUs,
     toUs,
@@ -739,14 +740,14 @@ export function discardsOf(view: RunView): Discards[] {
     };
     const outcomes = { ...byName.get(name)?.outcomes };
     const values = measureNode(node, untilUs);
-    Object.values(program.metrics?.measures ?? {}).forEach(({ fate }, index) => {
+    Object.values(program.metrics?.measures ?? {}).forEach(({ outcome }, index) => {
       const count = values[index]!;
-      if (fate === undefined || count === 0) return;
-      if (fate === "refused") counts.rejected += count;
-      else if (fate === "unflushed" || fate === "unconfirmed") counts[fate] += count;
+      if (outcome === undefined || count === 0) return;
+      if (outcome === "refused") counts.rejected += count;
+      else if (outcome === "unflushed" || outcome === "unconfirmed") counts[outcome] += count;
       else {
         counts.discarded += count;
-        outcomes[fate] = (outcomes[fate] ?? 0) + count;
+        outcomes[outcome] = (outcomes[outcome] ?? 0) + count;
       }
     });
     byName.set(name, { ...counts, outcomes });
@@ -796,7 +797,7 @@ function collectSystemEvidence(
     SystemEvidence &
       Record<"backlog" | "lag" | "inFlight" | "warmth" | "burst" | "completed" | "dropped", number[]> & {
         waits: Waits;
-        droppedByFate: Map<string, number[]>;
+        droppedByOutcome: Map<string, number[]>;
         unconfirmed?: number[];
       }
   >();
@@ -824,7 +825,7 @@ function collectSystemEvidence(
         burst: zeros(),
         completed: zeros(),
         dropped: zeros(),
-        droppedByFate: new Map(),
+        droppedByOutcome: new Map(),
         waits: [],
       });
     byName.get(name)!.waits.push(...(waits.get(id) ?? []));
@@ -834,15 +835,15 @@ function collectSystemEvidence(
   samples.columns.forEach(({ node, name }, column) => {
     if (!ids.has(node)) return;
     const { isReplica, program, spec } = nodes[node]!;
-    const { role, fate = "lost", whilePaused } = program.metrics?.measures?.[name] ?? {};
+    const { role, outcome = "lost", whilePaused } = program.metrics?.measures?.[name] ?? {};
     const system = byName.get(nameOf({ isReplica, spec }))!;
-    if (fate === "unconfirmed" && system.isAsync)
+    if (outcome === "unconfirmed" && system.isAsync)
       system.unconfirmed = rows.map((values, row) => values[column]! + (system.unconfirmed?.[row] ?? 0));
     if (role === undefined) return;
     if (role === "dropped" && system.isAsync) {
-      const others = system.droppedByFate.get(fate);
-      system.droppedByFate.set(
-        fate,
+      const others = system.droppedByOutcome.get(outcome);
+      system.droppedByOutcome.set(
+        outcome,
         rows.map((values, row) => values[column]! + (others?.[row] ?? 0)),
       );
     }
@@ -854,8 +855,9 @@ function collectSystemEvidence(
     const pausedRow =
       (role === "backlog" || role === "in-flight" ? abandoned?.get(node) : undefined) ?? rows.length;
     // A paused replica that still receives requests has not been abandoned by its callers.
-    const isFrozen = rows[Math.floor((pausedRow + 3 * rows.length) / 4)]?.[column] === rows.at(-1)?.[column];
-    const counted = taken.slice(0, isFrozen ? pausedRow : rows.length);
+    const isAbandoned =
+      rows[Math.floor((pausedRow + 3 * rows.length) / 4)]?.[column] === rows.at(-1)?.[column];
+    const counted = taken.slice(0, isAbandoned ? pausedRow : rows.length);
     counted.forEach((sample, row) => {
       const value = sample.values[column]! + atCpu(sample);
       sums[row] = role === "lag" ? Math.max(sums[row]!, value) : sums[row]! + value;
@@ -1072,13 +1074,13 @@ function delayedMessage(
   const linkWaitsUs = new Map(
     waits.filter(({ resource }) => resource === "network").map(({ node, waitUs }) => [node, waitUs]),
   );
-  const [message] = queue.waiting(
+  const [message] = queue.pendingSlots(
     (one) =>
       queue.kind[one] === EventKind.deliver &&
       isIn(nodes[queue.node[one]!]!, names) &&
-      queue.time[one]! - queue.since[one]! >
+      queue.time[one]! - queue.scheduledAtUs[one]! >
         Math.max(observedUs / 4, linkWaitsUs.get(queue.peer[one]!) ?? 0) &&
-      queue.since[one]! <= faultEndUs + observedUs / 2,
+      queue.scheduledAtUs[one]! <= faultEndUs + observedUs / 2,
   );
   if (message !== undefined)
     return `a message to ${nodes[queue.node[message]!]!.name} does not arrive until ${formatEarliest(queue.time[message]!)}`;
@@ -1158,13 +1160,13 @@ export function pendingTimer(
   names: ReadonlySet<string> | undefined,
   matches: (sinceUs: number, name: string, node: Node) => boolean,
 ): string | undefined {
-  const slots = queue.waiting((one) => {
+  const slots = queue.pendingSlots((one) => {
     if (queue.kind[one] !== EventKind.timer) return false;
     const node = nodes[queue.node[one]!]!;
     const name = tagNames[queue.tag[one]!]!;
     // For a client, consider only RPC timers. Its other timers generate its load.
     if (!node.isReplica && !RPC_TIMERS.includes(name)) return false;
-    return isIn(node, names) && matches(queue.since[one]!, name, node);
+    return isIn(node, names) && matches(queue.scheduledAtUs[one]!, name, node);
   });
   const byName = new Map<string, string>();
   for (const slot of slots) {

@@ -7,7 +7,7 @@ import {
   countRequests,
   describeImpact,
   describeOnset,
-  describeRespite,
+  describeHealthyPeriod,
   endOfRetries,
   findAbnormalSignals,
   findGrowingBacklog,
@@ -118,7 +118,7 @@ export const recoveryMetrics: readonly Metric[] = [
     ...common,
     name: "recovery-time",
     unit: "ms",
-    says: `Time from the end of a fault until the system has recovered; with several faults, the longest such time. A reconfiguration or load change counts as a fault. Of several faults in one incident, those that neither degrade the system on their own nor clearly prolong the outage are ignored, and the others count as one if they overlap. A later fault does not restart the time unless the system was normal before it. ${CRITERIA}. None if it does not recover, if the run is inconclusive, if a longer run gives a very different time, or if it has too many faults.`,
+    description: `Time from the end of a fault until the system has recovered; with several faults, the longest such time. A reconfiguration or load change counts as a fault. Of several faults in one incident, those that neither degrade the system on their own nor clearly prolong the outage are ignored, and the others count as one if they overlap. A later fault does not restart the time unless the system was normal before it. ${CRITERIA}. None if it does not recover, if the run is inconclusive, if a longer run gives a very different time, or if it has too many faults.`,
     compute(view) {
       const recovery = recoveryOfView(view);
       return recovery?.kind === "recovered" &&
@@ -152,7 +152,7 @@ export const recoveryMetrics: readonly Metric[] = [
     ...common,
     name: "recovered",
     unit: "1 or 0",
-    says: `1 if the system recovers after the last fault, reconfiguration or load change; 0 if it stays degraded and is not improving. ${CRITERIA}. None if the run has no fault or is inconclusive, for example while a backlog is still draining.`,
+    description: `1 if the system recovers after the last fault, reconfiguration or load change; 0 if it stays degraded and is not improving. ${CRITERIA}. None if the run has no fault or is inconclusive, for example while a backlog is still draining.`,
     compute(view) {
       const kind = recoveryOfView(view)?.kind;
       return kind === "recovered" ? 1 : kind === "not-recovered" ? 0 : null;
@@ -290,7 +290,7 @@ interface Analysis extends CheckedRun {
 function analyze(view: RunView, fromUs: number | undefined, toUs: number): Recovery | undefined {
   const { cluster, extraRuns } = view;
   if (cluster.samples.nextUs === Infinity) return undefined;
-  const run: Analysis = { view, cluster, fromUs, options: extraRuns, copies: new Map() };
+  const run: Analysis = { view, cluster, fromUs, options: extraRuns, cachedRuns: new Map() };
   const isAffected = (one: RecoveryEvidence): boolean => one.isDisturbed && !one.isWithoutEffect;
   // Sort the longest observation first. Break ties by name, so that the order in the scenario does not matter.
   const firstName = ({ names }: RecoveryEvidence): string => Array.from(names).sort()[0] ?? "";
@@ -549,7 +549,7 @@ function checkVerdict(run: Analysis, evidence: RecoveryEvidence, signals: Recove
     const { faultEndUs, endUs } = evidence;
     const respite = control.isHealthy
       ? undefined
-      : describeRespite(evidence, faultEndUs, endUs - faultEndUs, controlSymptom !== undefined);
+      : describeHealthyPeriod(evidence, faultEndUs, endUs - faultEndUs, controlSymptom !== undefined);
     if (respite !== undefined)
       return inconclusive(
         evidence,
@@ -619,7 +619,7 @@ function withoutLaterRespite(
   { latest, later }: Continuation,
 ): Recovery {
   if (recovery.kind !== "not-recovered" || later.kind !== "not-recovered") return recovery;
-  const respite = describeRespite(latest, initial.endUs, initial.endUs - initial.faultEndUs);
+  const respite = describeHealthyPeriod(latest, initial.endUs, initial.endUs - initial.faultEndUs);
   return respite === undefined
     ? recovery
     : inconclusive(
@@ -874,8 +874,8 @@ function continueRun(run: Analysis, initial: RecoveryEvidence, recovery: Recover
     if (factor * events > maxEvents) break;
     const untilUs = factor * spec.untilUs;
     const key = `lookahead to ${untilUs}`;
-    const cluster = run.copies.get(key) ?? copyOf({ ...run.view, cluster: reached.cluster }, untilUs);
-    run.copies.set(key, cluster);
+    const cluster = run.cachedRuns.get(key) ?? copyOf({ ...run.view, cluster: reached.cluster }, untilUs);
+    run.cachedRuns.set(key, cluster);
     let stop = runExtra("lookahead", cluster, run.options, untilUs, maxEvents);
     if (stop !== undefined && !isRequired) break;
     for (;;) {

@@ -34,13 +34,13 @@ export const deliveryMetrics: readonly Metric[] = [
   ),
 ];
 
-function anomalyMetric(name: string, anomaly: Anomaly, says: string): Metric {
+function anomalyMetric(name: string, anomaly: Anomaly, description: string): Metric {
   const why = (view: RunView): string | undefined =>
     whyIncomplete(view) ?? whyUndercounted(deliveriesIn(view), anomaly);
   return unknownIfUninspected(why, {
     name,
     unit: "",
-    says: `${says} Summed over the stores with a log that clients' updates reach, so an update can count once for each. For one store: \`${name} of bank\`.`,
+    description: `${description} Summed over the stores with a log that clients' updates reach, so an update can count once for each. For one store: \`${name} of bank\`.`,
     hasWindow: false,
     needsHistory: true,
     scope: "replicas",
@@ -68,9 +68,9 @@ function whyIncomplete({ cluster, replicas }: RunView): string | undefined {
 
 /** Names the stores that `updates-undelivered` leaves out because the writes of some or all clients can bypass them. */
 function describeBypassedStores({ cluster, replicas }: RunView): string {
-  const names = entrySystemsOf(cluster).flatMap((front) => {
-    const reached = reachedByEveryWrite(front, cluster);
-    return reachableStores(front, cluster)
+  const names = entrySystemsOf(cluster).flatMap((entrySystem) => {
+    const reached = reachedByEveryWrite(entrySystem, cluster);
+    return reachableStores(entrySystem, cluster)
       .filter((members) => !reached.has(members[0]!) && members.some(({ id }) => replicas?.has(id) !== false))
       .map(([first]) => `"${first!.spec.group!}"`);
   });

@@ -3,7 +3,7 @@ import type { Operation } from "../../../history/index.ts";
 import { findMissing, traceUpdates, type StoreTrace } from "../../evaluate/missing-updates.ts";
 import { acknowledgedAt } from "../../evaluate/pending-updates.ts";
 import { publishedTo } from "../../topology/published-stores.ts";
-import { frontsOf, updatedFronts } from "../../evaluate/store-histories.ts";
+import { entrySystemLookup, updatedEntrySystems } from "../../evaluate/store-histories.ts";
 import { describeSplitBrain, receiptsFromLog, receiptsFromTimestamps } from "../../evaluate/store-logs.ts";
 import { writtenStores } from "../../topology/request-paths.ts";
 import { reachableStores, calledReplicas, dataReplicasOf } from "../../topology/stores.ts";
@@ -20,7 +20,7 @@ import type { RunView } from "../metric.ts";
 const missingUpdates = unknownIfUninspected(whyIncomplete, {
   name: "discarded-writes",
   unit: "",
-  says:
+  description:
     "Acknowledged updates that the store discarded, whether or not they were later overwritten. Stores with a log: those that are missing in the " +
     "log of the latest leader or, while there is none, in the longest log that continues it. Unknown while replicas have committed conflicting logs. Stores that keep the write with the latest timestamp: " +
     "a lower bound, which counts writes that never reached the store, or were executed once and superseded by a write that had been acknowledged before they began. It is unknown instead of 0 if other writes are missing from the final state. None if another kind of store receives updates, unless some are known to be discarded.",
@@ -34,7 +34,9 @@ const missingUpdates = unknownIfUninspected(whyIncomplete, {
     const traces = traceStores(whole).filter(({ store }) => reached.has(store));
     if (traces.length === 0) return null;
     const found = new Set([
-      ...traces.flatMap((trace) => findMissing(trace).filter((one) => one.type === "ok" && trace.isDue(one))),
+      ...traces.flatMap((trace) =>
+        findMissing(trace).filter((one) => one.type === "ok" && trace.mustReceive(one)),
+      ),
       ...findLosers(whole, traces).certain,
     ]);
     const count = view.operations.filter((operation) => found.has(operation)).length;
@@ -50,11 +52,11 @@ export const discardedWritesMetric = unknownIfSkipped(missingUpdates);
  */
 function hasUntracedUpdates({ cluster, operations }: RunView, traces: readonly StoreTrace[]): boolean {
   const traced = new Set(traces.map(({ store }) => store.spec.group));
-  const fronts = new Set(
-    operations.filter(({ f, type }) => f !== "read" && type === "ok").map(frontsOf(cluster)),
+  const entrySystems = new Set(
+    operations.filter(({ f, type }) => f !== "read" && type === "ok").map(entrySystemLookup(cluster)),
   );
-  return Array.from(fronts).some((front) =>
-    writtenStores(front, cluster).some((store) => !traced.has(store)),
+  return Array.from(entrySystems).some((entrySystem) =>
+    writtenStores(entrySystem, cluster).some((store) => !traced.has(store)),
   );
 }
 
@@ -64,7 +66,9 @@ function hasUntracedUpdates({ cluster, operations }: RunView, traces: readonly S
  */
 function whyIncomplete(view: RunView): string | undefined {
   const { cluster } = view;
-  const updated = new Set(updatedFronts(cluster).flatMap((front) => reachableStores(front, cluster).flat()));
+  const updated = new Set(
+    updatedEntrySystems(cluster).flatMap((entrySystem) => reachableStores(entrySystem, cluster).flat()),
+  );
   const stores = reachedStores(view).filter((node) => view.clients !== undefined || updated.has(node));
   const hasDrops = discardsOf(view).some((one) => one.discarded + one.unflushed > 0);
   return (
@@ -101,8 +105,10 @@ function describeDoubtfulWrite(view: RunView, replicas: readonly Node[]): string
 /** Returns the replicas that store the data of the view's clients. */
 function storesOfClients({ cluster, clients }: RunView): readonly Node[] {
   if (clients === undefined) return calledReplicas(cluster);
-  const fronts = new Set(Array.from(clients, (id) => cluster.nodes[id]!.spec.calls));
-  return [...new Set(Array.from(fronts).flatMap((front) => dataReplicasOf(front, cluster)))];
+  const entrySystems = new Set(Array.from(clients, (id) => cluster.nodes[id]!.spec.calls));
+  return [
+    ...new Set(Array.from(entrySystems).flatMap((entrySystem) => dataReplicasOf(entrySystem, cluster))),
+  ];
 }
 
 /** Returns the replicas of {@link storesOfClients} and of the stores that they publish to. */
@@ -136,8 +142,12 @@ function findLosers(
   for (const { discard, node } of notes) {
     if (discard === undefined || !keepsLatestWrite(cluster.nodes[node]!)) continue;
     const trace = byStore.get(cluster.nodes[node]!.spec.group);
-    const [dropped, kept] = [operations[discard.dropped.operationId!], operations[discard.kept.operationId!]];
-    if (dropped?.type !== "ok" || kept === undefined || acknowledgedAt(kept) > dropped.invokeEntry) continue;
+    const [dropped, winner] = [
+      operations[discard.dropped.operationId!],
+      operations[discard.kept.operationId!],
+    ];
+    if (dropped?.type !== "ok" || winner === undefined || acknowledgedAt(winner) > dropped.invokeEntry)
+      continue;
     if (trace === undefined || trace.pending.has(dropped.index)) continue;
     ((trace.received.get(dropped.index)?.length ?? 0) > 1 ? doubtful : certain).add(dropped);
   }

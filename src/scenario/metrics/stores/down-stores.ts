@@ -33,7 +33,7 @@ export function unknownIfUninspected(
 ): Metric {
   return {
     ...metric,
-    says: `${metric.says} Unknown instead of 0 if a store has no running node at the end.`,
+    description: `${metric.description} Unknown instead of 0 if a store has no running node at the end.`,
     compute(view) {
       const count = metric.compute(view);
       return count === 0 && whyUninspected(view) !== undefined ? null : count;
@@ -50,7 +50,7 @@ export function unknownIfSkipped(metric: Metric): Metric {
   const isUnknown = (view: RunView): boolean => hasUnstoredWrites(view.cluster, view.clients);
   return {
     ...metric,
-    says: `${metric.says} Unknown if a call's \`probability\` or \`only\` lets writes bypass every store.`,
+    description: `${metric.description} Unknown if a call's \`probability\` or \`only\` lets writes bypass every store.`,
     compute: (view) => (isUnknown(view) ? null : metric.compute(view)),
     whyUnknown: (view) =>
       isUnknown(view)

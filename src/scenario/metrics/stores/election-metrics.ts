@@ -33,14 +33,15 @@ export const electionMetrics: readonly Metric[] = [
   {
     name: "split-votes",
     unit: "",
-    says: "Terms that had two or more candidates and no winner, and were followed by a later term.",
+    description: "Terms that had two or more candidates and no winner, and were followed by a later term.",
     hasWindow: true,
     compute: (view) => sum(systemViews(view, hasCandidates).map((system) => splitTerms(system).length)),
   },
   {
     name: "first-election-split",
     unit: "1 or 0",
-    says: "1 if the first term with a candidate ended in a split vote, 0 if a candidate won it. Its mean over seeds is the probability of a split vote.",
+    description:
+      "1 if the first term with a candidate ended in a split vote, 0 if a candidate won it. Its mean over seeds is the probability of a split vote.",
     hasWindow: true,
     compute(view) {
       const first = roleNotes(view).find(({ text }) => isCandidateRole(text));
@@ -64,7 +65,8 @@ export const electionMetrics: readonly Metric[] = [
   {
     name: "max-term",
     unit: "",
-    says: "The latest term that any node was in or was a candidate for; 0 before there was one. None for programs without leaders.",
+    description:
+      "The latest term that any node was in or was a candidate for; 0 before there was one. None for programs without leaders.",
     hasWindow: true,
     scope: "replicas",
     compute: (view) => max(systemViews(view, hasLeader).map(latestTerm)),
@@ -72,14 +74,16 @@ export const electionMetrics: readonly Metric[] = [
   {
     name: "term-increase",
     unit: "",
-    says: "The latest term minus the term of the first leader, which reflects later disruptions and elections.",
+    description:
+      "The latest term minus the term of the first leader, which reflects later disruptions and elections.",
     hasWindow: true,
     compute: (view) => max(systemViews(view, hasLeader).flatMap((system) => termIncrease(system) ?? [])),
   },
   {
     name: "leaderless",
     unit: "ms",
-    says: "Total time in which a system had no leader that was up. A paused leader is not up, but a partitioned one is. None for programs without leaders.",
+    description:
+      "Total time in which a system had no leader that was up. A paused leader is not up, but a partitioned one is. None for programs without leaders.",
     hasWindow: true,
     scope: "replicas",
     compute: (view) => timeWhile(view, (leaders) => leaders === 0),
@@ -87,7 +91,8 @@ export const electionMetrics: readonly Metric[] = [
   {
     name: "split-brain",
     unit: "ms",
-    says: "Total time in which one system had two or more running leaders. None for programs without leaders.",
+    description:
+      "Total time in which one system had two or more running leaders. None for programs without leaders.",
     hasWindow: true,
     scope: "replicas",
     compute: (view) => timeWhile(view, (leaders) => leaders > 1),
@@ -155,14 +160,14 @@ function max(values: readonly number[]): number | null {
 /** Defines a count that is summed over the systems to which it applies. */
 function perSystemCountMetric(
   name: string,
-  says: string,
+  description: string,
   appliesTo: (node: Node) => boolean,
   count: (view: SystemView) => number,
 ): Metric {
   return {
     name,
     unit: "",
-    says,
+    description,
     hasWindow: true,
     scope: "replicas",
     compute: (view) => sum(systemViews(view, appliesTo).map(count)),
@@ -175,7 +180,7 @@ function perSystemCountMetric(
  */
 function timeToLeader(
   name: string,
-  says: string,
+  description: string,
   endUs: (view: SystemView, election: Note) => number | undefined,
   appliesTo: (view: RunView, node: Node) => boolean = () => true,
 ): Metric {
@@ -209,7 +214,7 @@ function timeToLeader(
   return {
     name,
     unit: "ms",
-    says,
+    description,
     hasWindow: true,
     scope: "replicas",
     compute(view) {
@@ -295,13 +300,13 @@ function leaderKnownUs(
  * the start of the span.
  */
 function roleNotes({ notes, whole, fromUs, replicas }: RunView): Note[] {
-  const held = new Map<NodeId, Note>();
+  const initialRoles = new Map<NodeId, Note>();
   for (const note of whole?.notes ?? []) {
     if (note.timeUs >= fromUs) break;
-    if (note.kind === "role") held.set(note.node, note);
-    else if (note.kind === "status" && note.text === "down") held.delete(note.node);
+    if (note.kind === "role") initialRoles.set(note.node, note);
+    else if (note.kind === "status" && note.text === "down") initialRoles.delete(note.node);
   }
-  const roles = [...held.values(), ...notes.filter(({ kind }) => kind === "role")];
+  const roles = [...initialRoles.values(), ...notes.filter(({ kind }) => kind === "role")];
   return replicas === undefined ? roles : roles.filter(({ node }) => replicas.has(node));
 }
 

@@ -4,7 +4,7 @@ import { toCanonicalJson, type Operation, type Value } from "../../../history/in
 import { copiesOf, copiesWith, type Copy } from "../../evaluate/copies.ts";
 import { isUpdate } from "../../evaluate/missing-updates.ts";
 import { pendingUpdates } from "../../evaluate/pending-updates.ts";
-import { frontsOf, keyNames } from "../../evaluate/store-histories.ts";
+import { entrySystemLookup, keyNames } from "../../evaluate/store-histories.ts";
 import { describeSplitBrain, executedEntries, logOf } from "../../evaluate/store-logs.ts";
 import { entrySystemsReaching, reachedByEveryWrite, writtenStores } from "../../topology/request-paths.ts";
 import { calledReplicas, entrySystemsOf } from "../../topology/stores.ts";
@@ -19,7 +19,7 @@ import { findLatestLeader } from "./role-history.ts";
 const missingUpdates = unknownIfUninspected(whyIncomplete, {
   name: "lost-updates",
   unit: "",
-  says:
+  description:
     "Acknowledged updates that are certainly missing from every running replica at the end. Registers: writes that started after " +
     "the last write of each replica's final value was acknowledged. Sets: added elements that no client tried to remove. Counters: the amount " +
     "by which the highest replica is below the acknowledged total, assuming that every indeterminate subtraction took effect. " +
@@ -66,9 +66,10 @@ export function findMissingWrites(
   const ids = new Set(replicas.map(({ id }) => id));
   const found = { certain: [] as Operation[], doubtful: [] as Operation[] };
   let stale: ReadonlySet<string | undefined> | undefined;
-  for (const { updates, copies, held, pendingEntry } of finalKeys(view, copiesOf(view.cluster)) ?? []) {
+  for (const { updates, copies, finalValues, pendingEntry } of finalKeys(view, copiesOf(view.cluster)) ??
+    []) {
     if (rules[updates[0]!.f] !== lostWrites || !copies.every(({ id }) => ids.has(id))) continue;
-    for (const write of findLostWrites(updates, held, pendingEntry)) {
+    for (const write of findLostWrites(updates, finalValues, pendingEntry)) {
       const isStale = copies.some(({ id }) =>
         (stale ??= findStaleStores(view)).has(view.cluster.nodes[id]!.spec.group),
       );
@@ -99,10 +100,10 @@ function findStaleStores({ cluster, notes }: RunView): ReadonlySet<string | unde
 
 /** Counts the acknowledged updates that all of the given copies lack. Returns null if the count is not defined. */
 function countLostUpdates(view: RunView, copies: readonly Copy[]): number | null {
-  const counts = finalKeys(view, copies)?.map(({ updates, held, pendingEntry }) => {
+  const counts = finalKeys(view, copies)?.map(({ updates, finalValues, pendingEntry }) => {
     const [first] = updates as [Operation];
     const rule = rules[first.f === "add" && view.kindOf?.(first) === "counter" ? "counter" : first.f];
-    return rule?.(updates, held, pendingEntry) ?? 0;
+    return rule?.(updates, finalValues, pendingEntry) ?? 0;
   });
   return counts?.reduce((sum, count) => sum + count, 0) ?? null;
 }
@@ -111,7 +112,7 @@ function countLostUpdates(view: RunView, copies: readonly Copy[]): number | null
 interface FinalKey {
   readonly updates: Operation[];
   readonly copies: readonly Copy[];
-  readonly held: readonly ReplicaValue[];
+  readonly finalValues: readonly ReplicaValue[];
   readonly pendingEntry: number;
 }
 
@@ -121,7 +122,7 @@ interface FinalKey {
 function finalKeys({ cluster, operations }: RunView, copies: readonly Copy[]): FinalKey[] | undefined {
   if (copies.length === 0 || operations.some(({ f }) => f === "txn")) return undefined;
   // A store that receives only reads says nothing about the writes.
-  const written = entrySystemsOf(cluster).map((front) => reachedByEveryWrite(front, cluster));
+  const written = entrySystemsOf(cluster).map((entrySystem) => reachedByEveryWrite(entrySystem, cluster));
   const isWritten = ({ id }: Copy): boolean => written.some((nodes) => nodes.has(cluster.nodes[id]!));
   if (written.length > 0 && !copies.some(isWritten)) return undefined;
   const all = operations.filter((operation) => isUpdate(operation) && operation.type !== "fail");
@@ -130,25 +131,28 @@ function finalKeys({ cluster, operations }: RunView, copies: readonly Copy[]): F
   const isOpen = ({ index }: Operation): boolean => pending.has(index) || unapplied.has(index);
   // An acknowledged update that the store has not applied yet is indeterminate, like one without a response. So is a
   // compare-and-set that a queue or stream has acknowledged, because its comparison may still fail.
-  const [frontOf, brokered] = [frontsOf(cluster), findBrokeredFronts(cluster, copies)];
+  const [entrySystemOf, brokered] = [entrySystemLookup(cluster), findBrokeredEntrySystems(cluster, copies)];
   const isIndeterminate = (one: Operation): boolean =>
-    isOpen(one) || (one.f === "cas" && brokered.has(frontOf(one)));
+    isOpen(one) || (one.f === "cas" && brokered.has(entrySystemOf(one)));
   const updates = all.map((one): Operation => (isIndeterminate(one) ? { ...one, type: "info" } : one));
   const pendingUntil = new Map<string, number>();
   for (const { key = "", type, completeEntry } of all.filter(isOpen))
     pendingUntil.set(key, Math.max(type === "ok" ? completeEntry : Infinity, pendingUntil.get(key) ?? -1));
   return Array.from(groupBy(updates, ({ key = "" }) => key)).flatMap(([key, group]) => {
     const own = copiesWith(copies, key);
-    const held = own.map(({ contents }) => contents.get(key));
+    const finalValues = own.map(({ contents }) => contents.get(key));
     // If every replica of this key is down, nothing is known about it.
     return own.length === 0
       ? []
-      : { updates: group, copies: own, held, pendingEntry: pendingUntil.get(key) ?? -1 };
+      : { updates: group, copies: own, finalValues, pendingEntry: pendingUntil.get(key) ?? -1 };
   });
 }
 
 /** Returns the client-facing systems whose updates can reach one of the copies through a queue or stream. */
-function findBrokeredFronts(cluster: Cluster, copies: readonly Copy[]): ReadonlySet<string | undefined> {
+function findBrokeredEntrySystems(
+  cluster: Cluster,
+  copies: readonly Copy[],
+): ReadonlySet<string | undefined> {
   const stores = new Set(copies.map(({ id }) => cluster.nodes[id]!.spec.group));
   const brokers = new Set(
     cluster.nodes.flatMap(({ program, spec }) => (program.forwarding?.isAsync ? (spec.group ?? []) : [])),
@@ -234,10 +238,10 @@ const rules: Readonly<Record<string, Rule>> = {
 
 function lostWrites(
   writes: readonly Operation[],
-  held: readonly ReplicaValue[],
+  finalValues: readonly ReplicaValue[],
   pendingEntry: number,
 ): number {
-  return findLostWrites(writes, held, pendingEntry).length;
+  return findLostWrites(writes, finalValues, pendingEntry).length;
 }
 
 /**
@@ -249,10 +253,10 @@ function lostWrites(
  */
 function findLostWrites(
   writes: readonly Operation[],
-  held: readonly ReplicaValue[],
+  finalValues: readonly ReplicaValue[],
   pendingEntry: number,
 ): Operation[] {
-  const finals = new Set(held.map((value) => toCanonicalJson(value ?? null)));
+  const finals = new Set(finalValues.map((value) => toCanonicalJson(value ?? null)));
   const writers = writes.filter((write) => finals.has(toCanonicalJson(writtenBy(write))));
   const explained = new Set(["null", ...writers.map((write) => toCanonicalJson(writtenBy(write)))]);
   if (writers.some(({ type }) => type !== "ok") || Array.from(finals).some((final) => !explained.has(final)))
@@ -267,27 +271,29 @@ function writtenBy({ f, input }: Pick<Operation, "f" | "input">): Value {
   return f === "cas" ? (input as readonly Value[])[1]! : input;
 }
 
-function lostElements(updates: readonly Operation[], held: readonly ReplicaValue[]): number {
-  const kept = new Set(
-    held.flatMap((value) => (Array.isArray(value) ? (value as readonly Value[]).map(toCanonicalJson) : [])),
+function lostElements(updates: readonly Operation[], finalValues: readonly ReplicaValue[]): number {
+  const accountedFor = new Set(
+    finalValues.flatMap((value) =>
+      Array.isArray(value) ? (value as readonly Value[]).map(toCanonicalJson) : [],
+    ),
   );
-  for (const { f, input } of updates) if (f === "remove") kept.add(toCanonicalJson(input));
+  for (const { f, input } of updates) if (f === "remove") accountedFor.add(toCanonicalJson(input));
   const added = updates
     .filter(({ f, type }) => f === "add" && type === "ok")
     .map(({ input }) => toCanonicalJson(input));
-  return Array.from(new Set(added)).filter((element) => !kept.has(element)).length;
+  return Array.from(new Set(added)).filter((element) => !accountedFor.has(element)).length;
 }
 
-function lostAmount(updates: readonly Operation[], held: readonly ReplicaValue[]): number {
+function lostAmount(updates: readonly Operation[], finalValues: readonly ReplicaValue[]): number {
   const amounts = updates.map(({ type, input }) =>
     type === "ok" ? Number(input) : Math.min(0, Number(input)),
   );
   const minTotal = amounts.reduce((sum, amount) => sum + amount, 0);
-  const highest = held.reduce<number>((max, value) => Math.max(max, Number(value ?? 0)), -Infinity);
+  const highest = finalValues.reduce<number>((max, value) => Math.max(max, Number(value ?? 0)), -Infinity);
   return Math.max(0, minTotal - highest);
 }
 
-function lostCharacters(updates: readonly Operation[], held: readonly ReplicaValue[]): number {
+function lostCharacters(updates: readonly Operation[], finalValues: readonly ReplicaValue[]): number {
   const missing = new Map<string, number>();
   const count = (text: ReplicaValue, by: number): void => {
     for (const character of charactersOf(text)) missing.set(character, (missing.get(character) ?? 0) + by);
@@ -299,13 +305,14 @@ function lostCharacters(updates: readonly Operation[], held: readonly ReplicaVal
     else if (type === "ok") count((input as readonly Value[])[1], 1);
   }
   let lost = 0;
-  for (const [character, number] of missing) lost += Math.max(0, number - maxOccurrences(character, held));
+  for (const [character, number] of missing)
+    lost += Math.max(0, number - maxOccurrences(character, finalValues));
   return Math.max(0, lost - doubtful);
 }
 
 /** Returns the maximum number of occurrences of a character in any replica's text. */
-function maxOccurrences(character: string, held: readonly ReplicaValue[]): number {
-  return held.reduce<number>((highest, text) => {
+function maxOccurrences(character: string, finalValues: readonly ReplicaValue[]): number {
+  return finalValues.reduce<number>((highest, text) => {
     const count = charactersOf(text).filter((one) => one === character).length;
     return Math.max(highest, count);
   }, 0);

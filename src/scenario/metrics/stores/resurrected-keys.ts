@@ -7,7 +7,7 @@ import { whyUnmeasured } from "./staleness-metrics.ts";
 export const resurrectedKeys: Metric = {
   name: "resurrected-keys",
   unit: "",
-  says:
+  description:
     "Keys that were read with an old value after they had been deleted: the deletion began after that value's write was " +
     "acknowledged, and was itself acknowledged before the read began. None if `stale-reads` is none.",
   hasWindow: true,

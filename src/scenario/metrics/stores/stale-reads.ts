@@ -8,7 +8,7 @@ import { measureWindow, whyUnmeasured } from "./staleness-metrics.ts";
 export const staleReads: Metric = {
   name: "stale-reads",
   unit: "",
-  says:
+  description:
     "Reads that returned a value that was certainly stale: another write began after that value's write was acknowledged, and was " +
     "itself acknowledged before the read began. Reads that are only possibly stale are not counted. None if reads succeeded but none returned " +
     "the value of a single write, as with sets, counters, texts, siblings, transactions and services without a store.",
@@ -28,7 +28,8 @@ export const freshReads: Metric = {
   name: "fresh-reads",
   unit: "",
   isFraction: true,
-  says: "Of the reads that returned the value of a single write or the initial value, the fraction that were not stale, 0 to 1: see stale-reads.",
+  description:
+    "Of the reads that returned the value of a single write or the initial value, the fraction that were not stale, 0 to 1: see stale-reads.",
   hasWindow: true,
   needsHistory: true,
   scope: "clients",

@@ -30,14 +30,14 @@ export const stalenessMetrics: readonly Metric[] = SUMMARIES.flatMap((statistic)
 function summary(
   name: string,
   unit: Metric["unit"],
-  says: string,
+  description: string,
   valueOf: (staleness: Staleness) => number,
   statistic: string,
 ): Metric {
   return {
     name,
     unit,
-    says,
+    description,
     hasWindow: true,
     needsHistory: true,
     scope: "clients",

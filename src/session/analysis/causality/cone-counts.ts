@@ -17,10 +17,10 @@ export function coneCounts(
   let future = 0;
   let all = 0;
   for (let node = 0; node < cone.past.length; node++) {
-    const here = eventsBefore(classes, node, end);
+    const nodeEvents = eventsBefore(classes, node, end);
     past += eventsBefore(classes, node, Math.min(end, cone.past[node]! + 1));
-    future += here - eventsBefore(classes, node, Math.min(end, cone.future[node]!));
-    all += here;
+    future += nodeEvents - eventsBefore(classes, node, Math.min(end, cone.future[node]!));
+    all += nodeEvents;
   }
   const isCounted =
     cone.event < end &&

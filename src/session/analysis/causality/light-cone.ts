@@ -16,9 +16,9 @@ export interface LightCone {
   /** Each node's first record in the causal future, or `NEVER` if none has been found yet. */
   readonly future: Float64Array;
   /** Lowest record that the backward scan for the causal past has reached. It is 0 when the scan is complete. */
-  reached: number;
+  pastScannedTo: number;
   /** Highest record that the forward scan for the causal future has reached. */
-  scanned: number;
+  futureScannedTo: number;
 }
 
 const NEVER = Infinity;
@@ -38,7 +38,7 @@ export function coneOf(columns: Columns, event: number, nodes: number, maxRecord
   }
   const first = columns.cause[event]!;
   if (first !== NO_CAUSE) raise(past, columns.node[first]!, first);
-  const cone = { event, past, future, reached: event + 1, scanned: event };
+  const cone = { event, past, future, pastScannedTo: event + 1, futureScannedTo: event };
   extendPast(cone, columns, maxRecords);
   return cone;
 }
@@ -46,9 +46,9 @@ export function coneOf(columns: Columns, event: number, nodes: number, maxRecord
 /** Scans up to `maxRecords` more records for the causal past. Returns true when the past is complete. */
 export function extendPast(cone: LightCone, columns: Columns, maxRecords: number): boolean {
   const { past } = cone;
-  const end = Math.max(0, cone.reached - maxRecords);
+  const end = Math.max(0, cone.pastScannedTo - maxRecords);
   let floor = lowest(past);
-  let record = cone.reached - 1;
+  let record = cone.pastScannedTo - 1;
   for (; record >= end; record--) {
     // Stop at the lowest bound in `past`. Causes precede their effects, so no earlier record can raise any node's
     // bound.
@@ -57,12 +57,12 @@ export function extendPast(cone: LightCone, columns: Columns, maxRecords: number
     const cause = columns.cause[record]!;
     if (cause !== NO_CAUSE && raise(past, columns.node[cause]!, cause)) floor = lowest(past);
   }
-  cone.reached = record + 1;
-  return cone.reached === 0;
+  cone.pastScannedTo = record + 1;
+  return cone.pastScannedTo === 0;
 }
 
 function finishPast(cone: LightCone): true {
-  cone.reached = 0;
+  cone.pastScannedTo = 0;
   return true;
 }
 
@@ -70,9 +70,9 @@ function finishPast(cone: LightCone): true {
 export function extendCone(cone: LightCone, columns: Columns, end: number): void {
   const { future } = cone;
   // Once every node has an event in the causal future, further records cannot change the bounds.
-  const isEverywhere = future.every((first) => first <= cone.scanned);
+  const isEverywhere = future.every((first) => first <= cone.futureScannedTo);
   for (
-    let record = isEverywhere ? end + 1 : cone.scanned + 1;
+    let record = isEverywhere ? end + 1 : cone.futureScannedTo + 1;
     record < Math.min(end + 1, columns.length);
     record++
   ) {
@@ -83,7 +83,7 @@ export function extendCone(cone: LightCone, columns: Columns, end: number): void
     const isCaused = cause === cone.event || (future[columns.node[cause]!] ?? NEVER) <= cause;
     if (isCaused) future[node] = record;
   }
-  cone.scanned = Math.max(cone.scanned, Math.min(end, columns.length - 1));
+  cone.futureScannedTo = Math.max(cone.futureScannedTo, Math.min(end, columns.length - 1));
 }
 
 export function isInPast(cone: LightCone, columns: Columns, record: number): boolean {

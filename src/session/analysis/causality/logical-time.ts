@@ -69,7 +69,7 @@ export class LogicalTime {
     const known = this.#pasts.get(event);
     if (known !== undefined) return known;
     if (this.#pasts.size >= MAX_CACHED_VECTORS) this.#pasts.clear();
-    const past = this.#joined(event) ?? this.#walked(event);
+    const past = this.#pastByMerging(event) ?? this.#pastByScanning(event);
     this.#pasts.set(event, past);
     return past;
   }
@@ -78,7 +78,7 @@ export class LogicalTime {
    * Computes an event's causal past by merging those of its cause and of the previous event on the same node. Returns
    * undefined if the previous event's past is not cached.
    */
-  #joined(event: number): Int32Array | undefined {
+  #pastByMerging(event: number): Int32Array | undefined {
     const { columns } = this.#data;
     const node = columns.node[event]!;
     const before = this.#pasts.get(this.#lastBefore(node, event));
@@ -94,7 +94,7 @@ export class LogicalTime {
     return past;
   }
 
-  #walked(event: number): Int32Array {
+  #pastByScanning(event: number): Int32Array {
     const cone = coneOf(this.#data.columns, event, this.#nodes);
     extendPast(cone, this.#data.columns, Infinity);
     return cone.past;

@@ -9,10 +9,10 @@ const MAX_NARRATED_PER_KIND = 60;
 
 /** Returns the kinds of key events to narrate for a run. */
 export function narratedKinds(keyEvents: Pick<KeyEventIndex, "count">): readonly KeyEventKind[] {
-  const few = (["annotation", "operation"] as const).filter(
+  const infrequentKinds = (["annotation", "operation"] as const).filter(
     (kind) => keyEvents.count(kind) <= MAX_NARRATED_PER_KIND,
   );
-  return [...MAJOR_EVENT_KINDS, ...few];
+  return [...MAJOR_EVENT_KINDS, ...infrequentKinds];
 }
 
 /** Returns the most recent key events at or before `event`, in chronological order. */

@@ -19,10 +19,10 @@ export class Alerts {
   firings: readonly Firing[] = [];
   readonly #groups: readonly {
     series: GroupSeries;
-    answers: ResponseCountSeries;
-    watch: BurnRateMonitor;
+    responses: ResponseCountSeries;
+    monitor: BurnRateMonitor;
   }[];
-  readonly #answersByNode = new Map<number, ResponseCountSeries>();
+  readonly #responsesByNode = new Map<number, ResponseCountSeries>();
   #rows = 0;
   #entries = 0;
 
@@ -36,9 +36,13 @@ export class Alerts {
   ) {
     const all = clients.flatMap(({ loads }) => loads);
     this.#groups = clients.map(({ series, nodes, objective, loads }) => {
-      const answers = new ResponseCountSeries();
-      for (const node of nodes) this.#answersByNode.set(node, answers);
-      return { series, answers, watch: new BurnRateMonitor(answers, objective, priorRateOf(loads, all)) };
+      const responses = new ResponseCountSeries();
+      for (const node of nodes) this.#responsesByNode.set(node, responses);
+      return {
+        series,
+        responses,
+        monitor: new BurnRateMonitor(responses, objective, priorRateOf(loads, all)),
+      };
     });
   }
 
@@ -47,16 +51,16 @@ export class Alerts {
     for (; this.#rows < length; this.#rows++) {
       const timeUs = timesUs[this.#rows]!;
       this.#addCompletions(history, timeUs);
-      for (const { series, answers } of this.#groups) {
+      for (const { series, responses } of this.#groups) {
         const total = (measure: string): number => series.at(measure, this.#rows) ?? 0;
-        answers.addSample(timeUs, total("ok"), total("failed") + total("unknown"));
+        responses.addSample(timeUs, total("ok"), total("failed") + total("unknown"));
       }
     }
     this.#addCompletions(history, Infinity);
-    for (const { watch } of this.#groups) watch.extend();
+    for (const { monitor } of this.#groups) monitor.extend();
     const merged: Firing[] = [];
     for (const firing of this.#groups
-      .flatMap(({ watch }) => watch.firings)
+      .flatMap(({ monitor: watch }) => watch.firings)
       .sort((a, b) => a.fromUs - b.fromUs)) {
       const index = merged.findLastIndex(({ alert }) => alert === firing.alert);
       const last = merged[index];
@@ -71,7 +75,7 @@ export class Alerts {
       const entry = history[this.#entries]!;
       if (entry.type === "invoke" || (entry.update?.position ?? "last") !== "last") continue;
       const succeeded = Number(isSuccess(entry));
-      this.#answersByNode.get(entry.node)?.addCompletions(entry.timeUs, succeeded, 1 - succeeded);
+      this.#responsesByNode.get(entry.node)?.addCompletions(entry.timeUs, succeeded, 1 - succeeded);
     }
   }
 }

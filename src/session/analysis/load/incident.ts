@@ -23,18 +23,18 @@ export function latestIncidentFaults(
   data: RunData,
   service: string,
   untilUs: number,
-  missedIds: readonly number[] | undefined,
+  skippedIds: readonly number[] | undefined,
 ): readonly FaultSpan[] {
-  const missed = new Set(missedIds);
-  const begun = data.faults.spans.filter(({ id, startUs }) => startUs <= untilUs && !missed.has(id));
-  let first = begun.length - 1;
+  const skipped = new Set(skippedIds);
+  const started = data.faults.spans.filter(({ id, startUs }) => startUs <= untilUs && !skipped.has(id));
+  let first = started.length - 1;
   const continuesIncident = (): boolean => {
-    const { startUs } = begun[first]!;
+    const { startUs } = started[first]!;
     const isBusy = (load.series(service).at("queued", load.rowAt(startUs)) ?? 0) > 0;
-    return isBusy || startUs - (begun[first - 1]!.endUs ?? Infinity) < INCIDENT_GAP_US;
+    return isBusy || startUs - (started[first - 1]!.endUs ?? Infinity) < INCIDENT_GAP_US;
   };
   while (first > 0 && continuesIncident()) first--;
-  return begun.slice(Math.max(0, first));
+  return started.slice(Math.max(0, first));
 }
 
 /** The sample rows at which the symptoms of overload began. A row is undefined if the symptom did not begin. */

@@ -7,7 +7,7 @@ export const BIN_US = 100_000;
 
 /** Latencies of a client group's successful requests, binned by completion time. */
 export class Latencies {
-  readonly #tookUs = new Map<number, number[]>();
+  readonly #latenciesUsByBin = new Map<number, number[]>();
   /**
    * Start time of each unfinished read-modify-write update, by ID. All reads and compare-and-sets of an update count as
    * one request, as they do in the metrics.
@@ -24,13 +24,14 @@ export class Latencies {
     }
     if (update !== undefined) this.#updateStartsUs.delete(update.id);
     if (isSuccess(completion))
-      addToGroup(this.#tookUs, Math.floor(completeUs / BIN_US), completeUs - startUs);
+      addToGroup(this.#latenciesUsByBin, Math.floor(completeUs / BIN_US), completeUs - startUs);
   }
 
   /** Returns the unsorted latencies in bins [from, to), in microseconds. */
   between(from: number, to: number): readonly number[] {
     const all: number[] = [];
-    for (let bin = from; bin < to; bin++) for (const us of this.#tookUs.get(bin) ?? []) all.push(us);
+    for (let bin = from; bin < to; bin++)
+      for (const us of this.#latenciesUsByBin.get(bin) ?? []) all.push(us);
     return all;
   }
 }

@@ -24,8 +24,8 @@ export function clientLatencyBreakdown(
   );
   const sumOf = (measure: string): number =>
     clients.reduce((sum, { name }) => sum + (load.rate(name, measure, row) ?? 0), 0);
-  const answered = sumOf("ok");
-  return LATENCY_COMPONENTS.map((name) => ({ name, us: sumOf(`${name}-time`) / answered })).filter(
+  const successRate = sumOf("ok");
+  return LATENCY_COMPONENTS.map((name) => ({ name, us: sumOf(`${name}-time`) / successRate })).filter(
     ({ us }) => us > 0,
   );
 }
@@ -55,9 +55,9 @@ export function residenceTimeBreakdown(
   // happen with a periodic workload.
   const isUnknown =
     calls.length > 0 && Math.max(sampled / inFlight, inFlight / sampled) > MAX_SAMPLING_FACTOR;
-  const hasFreeCalls =
+  const hasNonBlockingCalls =
     !isUnknown && calls.length > 0 && sampled > waiting + load.meanOf(name, "active", row) + 1e-9;
-  const queueUs = hasFreeCalls ? Math.min(restUs, waiting * usPerRequest) : restUs;
+  const queueUs = hasNonBlockingCalls ? Math.min(restUs, waiting * usPerRequest) : restUs;
   return [
     { name: isUnknown ? "queue or calls" : "queue", us: queueUs },
     { name: "in service", us: slotUs },

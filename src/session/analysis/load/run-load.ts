@@ -111,7 +111,7 @@ export class RunLoad {
   readonly #latencies = new Map<string, Latencies>();
   readonly #latenciesByNode = new Map<number, Latencies>();
   /** Running maximum of the queue length at each row, for each service, queue, and stream. */
-  readonly #longest = new Map<string, number[]>();
+  readonly #maxQueueLengths = new Map<string, number[]>();
   /** Highest request rate to or from any group in the run so far, per second. */
   peak = 0;
   readonly #maxLoads = new Map<string, number>();
@@ -144,7 +144,7 @@ export class RunLoad {
         this.#latencies.set(name, latencies);
         for (const node of nodes) this.#latenciesByNode.set(node, latencies);
       }
-      if (kind === "service" || kind === "queue" || kind === "stream") this.#longest.set(name, []);
+      if (kind === "service" || kind === "queue" || kind === "stream") this.#maxQueueLengths.set(name, []);
     }
     const clients = this.groups.filter(({ kind }) => kind === "clients");
     this.alerts = new Alerts(
@@ -372,7 +372,7 @@ export class RunLoad {
 
   /** Returns the maximum queue length up to a row. */
   maxQueueLength(group: string, row: number): number {
-    return this.#longest.get(group)?.[row] ?? 0;
+    return this.#maxQueueLengths.get(group)?.[row] ?? 0;
   }
 
   /** Returns a client group's highest target arrival rate in the run so far, per second. */
@@ -630,7 +630,7 @@ export class RunLoad {
       if (load > this.maxLoad(name)) this.#maxLoads.set(name, load);
       this.peak = Math.max(this.peak, rate(series, "begun") + rate(series, "resent"));
     }
-    for (const [name, longest] of this.#longest) {
+    for (const [name, longest] of this.#maxQueueLengths) {
       const series = this.series(name);
       this.peak = Math.max(this.peak, rate(series, "offered"), rate(series, "sent"));
       longest.push(Math.max(longest[row - 1] ?? 0, series.at("queued", row) ?? 0));

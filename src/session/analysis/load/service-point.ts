@@ -40,8 +40,8 @@ export function servicePoint(load: RunLoad, service: string, row: number, meanUs
   const groups = clientsOf(load, service);
   const now = load.service(service, row, meanUs);
   const clients = groups.map(({ name }) => load.clients(name, row, meanUs));
-  const sumOf = (what: "ok" | "failed" | "completedAttempts"): number =>
-    clients.reduce((sum, one) => sum + one[what], 0);
+  const sumOf = (field: "ok" | "failed" | "completedAttempts"): number =>
+    clients.reduce((sum, one) => sum + one[field], 0);
   const [ok, failed] = [sumOf("ok"), sumOf("failed")];
   const { capacity } = load.service(service, row);
   const endUs = load.timeAt(row);

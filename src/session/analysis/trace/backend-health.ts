@@ -18,13 +18,13 @@ export class BackendHealthHistory {
   readonly #changes = new Map<string, Map<number, Change[]>>();
 
   add({ kind, text, node, timeUs }: Note): void {
-    const [, name, what] = (kind === "health" && HEALTH.exec(text)) || [];
+    const [, name, transition] = (kind === "health" && HEALTH.exec(text)) || [];
     if (name === undefined) return;
     const byBalancer = this.#changes.get(name) ?? new Map<number, Change[]>();
     this.#changes.set(name, byBalancer);
     const changes = byBalancer.get(node) ?? [];
     byBalancer.set(node, changes);
-    changes.push({ timeUs, isOut: what !== "is back in rotation" });
+    changes.push({ timeUs, isOut: transition !== "is back in rotation" });
   }
 
   /** Returns whether any load balancer has the backend out of rotation at the given time. */

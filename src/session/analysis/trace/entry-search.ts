@@ -29,21 +29,21 @@ export async function findEntryTransition(
 ): Promise<number> {
   const now = await frameAt(lastEventWhileUp(data, entry.node, event));
   if (!hasEntryState(now, entry, state)) return -1;
-  let without = -1;
-  let having = event;
-  while (having - without > 1) {
-    const middle = (without + having) >>> 1;
+  let lastWithout = -1;
+  let firstWith = event;
+  while (firstWith - lastWithout > 1) {
+    const middle = (lastWithout + firstWith) >>> 1;
     // A node's state changes only at its own records.
     const at = data.lanes.previous(entry.node, middle + 1);
-    if (at <= without) {
-      without = middle;
+    if (at <= lastWithout) {
+      lastWithout = middle;
       continue;
     }
     const frame = await frameAt(lastEventWhileUp(data, entry.node, at));
-    if (hasEntryState(frame, entry, state)) having = at;
-    else without = middle;
+    if (hasEntryState(frame, entry, state)) firstWith = at;
+    else lastWithout = middle;
   }
-  return having;
+  return firstWith;
 }
 
 /** Returns `event`, or the last event before the crash if the node is down, since a crashed node exposes no log. */

@@ -52,7 +52,7 @@ export class Operations {
   readonly all: Operation[] = [];
   readonly #byNode = new Map<number, Operation[]>();
   /** Clients that have used more than one process ID in the history. */
-  readonly #several = new Set<number>();
+  readonly #multiProcessClients = new Set<number>();
   readonly #open = new Map<number, Operation>();
   /** Indexed by history entry. Undefined for a completion without a matching invocation. */
   readonly #byEntry: (Operation | undefined)[] = [];
@@ -73,7 +73,7 @@ export class Operations {
 
   /** Returns whether a client has more than one process. A sequential client has only one. */
   hasMultipleProcesses(node: number): boolean {
-    return this.#several.has(node);
+    return this.#multiProcessClients.has(node);
   }
 
   /** Returns a client's outcome counts, or undefined if none of its operations has completed. */
@@ -112,7 +112,7 @@ export class Operations {
     const lane = this.#byNode.get(entry.node);
     if (lane === undefined) this.#byNode.set(entry.node, [operation]);
     else lane.push(operation);
-    if (lane !== undefined && lane[0]!.process !== entry.process) this.#several.add(entry.node);
+    if (lane !== undefined && lane[0]!.process !== entry.process) this.#multiProcessClients.add(entry.node);
     return operation;
   }
 
@@ -153,8 +153,8 @@ export function formatClientOperation(operation: Operation, outcome: Outcome): s
       ? formatTransactionSteps(output as Value, true)
       : formatTransactionSteps(input as Value, false);
   if (f === "write" && input === null) return `delete ${key}`;
-  const what = [f, key, formatInput(f, input)].filter((word) => word !== "");
-  return what.join(" ") + (outcome === "ok" ? formatResult(f, output) : "");
+  const parts = [f, key, formatInput(f, input)].filter((word) => word !== "");
+  return parts.join(" ") + (outcome === "ok" ? formatResult(f, output) : "");
 }
 
 function formatInput(f: string, input: unknown): string {

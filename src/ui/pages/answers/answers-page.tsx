@@ -96,7 +96,7 @@ function SubmitAnswers({ answers }: { readonly answers: Answers }): ReactNode {
         <div className="answers-actions">
           <div>
             <p>
-              <CopyButton className="primary" text={text} what="your answers">
+              <CopyButton className="primary" text={text} itemName="your answers">
                 Copy as text
               </CopyButton>
               <ExportButtons all={[answers]} />
@@ -106,7 +106,7 @@ function SubmitAnswers({ answers }: { readonly answers: Answers }): ReactNode {
               {!isFile() && " Or let your teacher scan the code: it opens the class page with your answers."}
             </p>
           </div>
-          {!isFile() && <QrCode text={link} what="The link that submits your answers" />}
+          {!isFile() && <QrCode text={link} label="The link that submits your answers" />}
         </div>
       )}
     </section>
@@ -117,7 +117,7 @@ function useSubmissionCode(answers: Answers): string {
   const [text, setText] = useState("");
   useEffect(() => {
     let isCurrent = true;
-    void encodeAnswers(answers).then((made) => isCurrent && setText(made));
+    void encodeAnswers(answers).then((code) => isCurrent && setText(code));
     return () => {
       isCurrent = false;
     };
@@ -130,16 +130,16 @@ const MAX_CHARACTERS = 1_000;
 
 interface Props {
   readonly text: string;
-  readonly what: string;
+  readonly label: string;
 }
 
 /** Renders a QR code. It is dark on light in every theme because scanners expect that. */
-function QrCode({ text, what }: Props): ReactNode {
+function QrCode({ text, label }: Props): ReactNode {
   if (text.length > MAX_CHARACTERS) return <p className="quiet">Too long for a QR code. Send the text.</p>;
   return (
     <img
       className="qr-code"
-      alt={what}
+      alt={label}
       src={`data:image/svg+xml,${encodeURIComponent(renderSVG(text, { border: 2 }))}`}
     />
   );

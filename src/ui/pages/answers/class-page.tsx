@@ -31,7 +31,7 @@ export function ClassPage({ added = "" }: { readonly added?: string }): ReactNod
             to once its question is answered. Their answers are counted in this browser and never uploaded.
           </p>
         )}
-        <output>{imported !== undefined && <ImportStatus taken={imported} />}</output>
+        <output>{imported !== undefined && <ImportStatus result={imported} />}</output>
         {groups.length > 1 && (
           <label>
             Class{" "}
@@ -88,7 +88,7 @@ function PasteForm({ onImport }: { readonly onImport: (taken: ImportResult) => v
   );
 }
 
-function ImportStatus({ taken: { students, errors } }: { readonly taken: ImportResult }): ReactNode {
+function ImportStatus({ result: { students, errors } }: { readonly result: ImportResult }): ReactNode {
   const uniqueKey = createUniqueKeys();
   return (
     <>

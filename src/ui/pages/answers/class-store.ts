@@ -24,11 +24,11 @@ export async function importSubmissions(text: string): Promise<ImportResult> {
     else errors.push(`${candidates[0]!.slice(0, 12)}… cannot be read: ${read.error}.`);
   }
   const isRetained = (old: Answers): boolean => !imported.some((one) => isSameStudent(one, old));
-  const last = imported.filter(
+  const latestPerStudent = imported.filter(
     (one, index) => imported.findLastIndex((other) => isSameStudent(one, other)) === index,
   );
-  useClass.setState({ all: [...useClass.getState().all.filter(isRetained), ...last] });
-  return { students: last.length, errors };
+  useClass.setState({ all: [...useClass.getState().all.filter(isRetained), ...latestPerStudent] });
+  return { students: latestPerStudent.length, errors };
 }
 
 /** Compares names as well as IDs, because several students may use the same browser. */

@@ -15,12 +15,12 @@ export interface ResolvedAnswer {
   readonly isRight: boolean;
 }
 
-export function resolveAnswer({ lesson, choice, question: own }: GivenAnswer): ResolvedAnswer {
+export function resolveAnswer({ lesson, choice, question: customQuestion }: GivenAnswer): ResolvedAnswer {
   // An answer that carries its own question does not belong to a built-in lesson. Its `lesson` is then only a title and
   // must not be looked up, even if a built-in lesson has that name.
-  const exercise = own === undefined ? findExercise(lesson.replace(/^mistake\//, "")) : undefined;
-  const scenario = own === undefined ? findScenario(lesson) : undefined;
-  const question = own ?? exercise?.question ?? details[lesson]?.predict;
+  const exercise = customQuestion === undefined ? findExercise(lesson.replace(/^mistake\//, "")) : undefined;
+  const scenario = customQuestion === undefined ? findScenario(lesson) : undefined;
+  const question = customQuestion ?? exercise?.question ?? details[lesson]?.predict;
   return {
     title: exercise?.title ?? scenario?.title ?? lesson,
     hash: exercise === undefined ? scenario && runHash({ name: lesson }) : exerciseHash(exercise.name),

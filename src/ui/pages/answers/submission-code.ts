@@ -9,12 +9,12 @@ import type { Answers } from "../../run/state/answers-store.ts";
 const CODE_PREFIX = "LCA1-";
 
 const shortString = z.string().max(1_000);
-const ownQuestion = z.object({
+const customQuestionSchema = z.object({
   ask: z.string(),
   choices: z.array(z.string()).max(1_000),
   answer: z.int().positive(),
 });
-const answer = z.tuple([shortString, z.int().positive(), shortString, ownQuestion.optional()]);
+const answer = z.tuple([shortString, z.int().positive(), shortString, customQuestionSchema.optional()]);
 const submissionSchema = z.tuple([shortString, shortString, shortString, z.array(answer).max(1_000)]);
 
 export async function encodeAnswers({ id, student, group, given }: Answers): Promise<string> {

@@ -84,7 +84,7 @@ export function CoursePage({ packed }: { readonly packed: string }): ReactNode {
         {validated.ok && (
           <p className="course-actions">
             {!isFile() && (
-              <CopyButton className="primary" text={link} what="the link to this course">
+              <CopyButton className="primary" text={link} itemName="the link to this course">
                 Copy link
               </CopyButton>
             )}
@@ -142,7 +142,7 @@ function StepEditor({ step, isFirst, onChange, onUp, onRemove }: StepProps): Rea
 function AddLesson({ onAdd }: { readonly onAdd: (lesson: string, title?: string) => void }): ReactNode {
   const [link, setLink] = useState("");
   const [title, setTitle] = useState("");
-  const own = /#\/(?:x|run)\/.+$/.exec(link)?.[0];
+  const lessonHash = /#\/(?:x|run)\/.+$/.exec(link)?.[0];
   return (
     <div className="course-add">
       <select aria-label="Add a lesson" value="" onChange={(event) => onAdd(event.currentTarget.value)}>
@@ -162,8 +162,8 @@ function AddLesson({ onAdd }: { readonly onAdd: (lesson: string, title?: string)
         <button
           type="button"
           className="outline"
-          disabled={own === undefined || title.trim() === ""}
-          onClick={() => onAdd(own!, title.trim())}
+          disabled={lessonHash === undefined || title.trim() === ""}
+          onClick={() => onAdd(lessonHash!, title.trim())}
         >
           Add it
         </button>

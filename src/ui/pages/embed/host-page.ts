@@ -26,7 +26,7 @@ export function connectToHost(): () => void {
     }, STATE_INTERVAL_MS);
   };
   addEventListener("message", onMessage);
-  const stops = [
+  const unsubscribers = [
     useRun.subscribe((now, before) => {
       if (now.info !== undefined && before.info !== now.info) report(readyMessage());
       if (now.errors.length > 0 && now.errors !== before.errors)
@@ -43,7 +43,7 @@ export function connectToHost(): () => void {
   return () => {
     removeEventListener("message", onMessage);
     clearTimeout(timer);
-    for (const stop of stops) stop();
+    for (const stop of unsubscribers) stop();
   };
 }
 

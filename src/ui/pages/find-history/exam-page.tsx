@@ -15,7 +15,7 @@ import "../handout/handout.css";
 export function ExamPage(): ReactNode {
   const [count, setCount] = useState(4);
   const [hasKey, setKey] = useState(false);
-  const [ready, setReady] = useState(0);
+  const [readyCount, setReadyCount] = useState(0);
   const [sheet, setSheet] = useState(0);
   return (
     <>
@@ -37,27 +37,27 @@ export function ExamPage(): ReactNode {
             type="button"
             className="outline"
             onClick={() => {
-              setReady(0);
+              setReadyCount(0);
               setSheet(sheet + 1);
             }}
           >
             Another sheet
           </button>
-          <button type="button" className="primary" disabled={ready < count} onClick={() => print()}>
+          <button type="button" className="primary" disabled={readyCount < count} onClick={() => print()}>
             Print
           </button>
           <output className="quiet">
-            {ready < count && `Searching for history ${ready + 1} of ${count}…`}
+            {readyCount < count && `Searching for history ${readyCount + 1} of ${count}…`}
           </output>
         </p>
         <ol className="exam">
           {/* Run one search at a time. */}
-          {examSheet(sheet, Math.min(count, ready + 1)).map((wanted, index) => (
+          {examSheet(sheet, Math.min(count, readyCount + 1)).map((wanted, index) => (
             <li key={`${wanted.holds} ${wanted.broken}`}>
               <Question
-                wanted={wanted}
-                hasKey={hasKey}
-                onReady={() => setReady((now) => Math.max(now, index + 1))}
+                query={wanted}
+                showsAnswerKey={hasKey}
+                onReady={() => setReadyCount((now) => Math.max(now, index + 1))}
               />
             </li>
           ))}
@@ -68,14 +68,14 @@ export function ExamPage(): ReactNode {
 }
 
 interface QuestionProps {
-  readonly wanted: HistoryQuery;
-  readonly hasKey: boolean;
+  readonly query: HistoryQuery;
+  readonly showsAnswerKey: boolean;
   readonly onReady: () => void;
 }
 
-function Question({ wanted, hasKey, onReady }: QuestionProps): ReactNode {
+function Question({ query, showsAnswerKey, onReady }: QuestionProps): ReactNode {
   // No time limit: a sheet must have the same questions on every machine.
-  const search = useSearch(wanted, Infinity);
+  const search = useSearch(query, Infinity);
   const isOver = search.phase === "done" || search.phase === "failed";
   useEffect(() => {
     if (isOver) onReady();
@@ -87,11 +87,11 @@ function Question({ wanted, hasKey, onReady }: QuestionProps): ReactNode {
   if (found.kind !== "found") return <p>No small history distinguishes these two models.</p>;
   return (
     <>
-      <p className="read">{formatExamQuestion(wanted.family, wanted.holds, wanted.broken)}</p>
-      <WitnessDrawing witness={toPageWitness(found, hasKey)} callerOf={callerOf} />
-      {hasKey && (
+      <p className="read">{formatExamQuestion(query.family, query.holds, query.broken)}</p>
+      <WitnessDrawing witness={toPageWitness(found, showsAnswerKey)} callerOf={callerOf} />
+      {showsAnswerKey && (
         <div className="find-result">
-          <HistoryExplanation found={found} {...wanted} />
+          <HistoryExplanation found={found} {...query} />
         </div>
       )}
     </>

@@ -37,17 +37,17 @@ export function FindPage(urlParams: FindUrlParams): ReactNode {
   const isQuestion = urlParams.question !== undefined;
   const family = familyOf(props.family);
   const names = levelsOf(family).map(({ name }) => name);
-  const known = (name: string | undefined, fallback: string): string =>
+  const modelOrDefault = (name: string | undefined, fallback: string): string =>
     name !== undefined && names.includes(name) ? name : fallback;
-  const holds = known(props.holds, DEFAULT_MODELS[family].holds);
-  const broken = known(props.broken, DEFAULT_MODELS[family].broken);
+  const holds = modelOrDefault(props.holds, DEFAULT_MODELS[family].holds);
+  const broken = modelOrDefault(props.broken, DEFAULT_MODELS[family].broken);
   const search = useSearch({ family, holds, broken });
-  const choose = (more: Partial<FindUrlParams>): void => {
-    location.hash = findHash({ family, holds, broken, ...more });
+  const choose = (changes: Partial<FindUrlParams>): void => {
+    location.hash = findHash({ family, holds, broken, ...changes });
   };
   return (
     <>
-      <PageHead here="#/find" />
+      <PageHead currentHash="#/find" />
       <main className="find-page">
         <h1>{isQuestion ? "A question" : "Compare consistency models"}</h1>
         {!isQuestion && (
@@ -143,7 +143,7 @@ function SearchResult({ search, ...models }: ResultProps): ReactNode {
           <progress aria-label="Searching" />{" "}
           {search.progress === undefined
             ? "Searching…"
-            : `Histories of ${search.progress.operations} reads and writes, ${formatInteger(search.progress.looked)} checked.`}{" "}
+            : `Histories of ${search.progress.operations} reads and writes, ${formatInteger(search.progress.checked)} checked.`}{" "}
           <button type="button" className="textual" onClick={search.cancel}>
             Cancel
           </button>
@@ -177,10 +177,10 @@ function explainNoResult(
       ? "A history cannot both satisfy a model and violate it."
       : `There is none: every history that satisfies ${inlineModelTitle(family, holds)} satisfies ${inlineModelTitle(family, broken)} as well. Swap the two.`;
   }
-  const looked = formatInteger(found.looked);
+  const checkedCount = formatInteger(found.checked);
   return found.kind === "none"
-    ? `None of the ${looked} histories of up to ${found.operations} reads and writes on two keys does both.`
-    : `Nothing was found among ${looked} histories; the search timed out at ${found.operations} reads and writes.`;
+    ? `None of the ${checkedCount} histories of up to ${found.operations} reads and writes on two keys does both.`
+    : `Nothing was found among ${checkedCount} histories; the search timed out at ${found.operations} reads and writes.`;
 }
 
 interface FoundProps {
@@ -196,7 +196,7 @@ function FoundHistory({ found, family, holds, broken, isQuestion }: FoundProps &
         <WitnessDrawing witness={toPageWitness(found, !isQuestion)} callerOf={callerOf} />
         {!isQuestion && (
           <p className="quiet xs">
-            No smaller history exists: {formatInteger(found.looked)} histories were checked.
+            No smaller history exists: {formatInteger(found.checked)} histories were checked.
           </p>
         )}
         <div className="find-actions">
@@ -209,12 +209,12 @@ function FoundHistory({ found, family, holds, broken, isQuestion }: FoundProps &
               As an exam question
             </a>
           )}
-          <CopyButton className="outline" what="history" text={historyLines(found)}>
+          <CopyButton className="outline" itemName="history" text={historyLines(found)}>
             Copy history
           </CopyButton>
           <CopyButton
             className="outline"
-            what="operations as text"
+            itemName="operations as text"
             text={[...operationLines(found), "", question].join("\n")}
           >
             Copy question

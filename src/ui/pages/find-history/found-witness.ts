@@ -72,10 +72,10 @@ export function operationLines({ operations }: FoundHistory): string[] {
   const isInSequence = operations.every(
     ({ invokeUs }, index) => index === 0 || invokeUs! > operations[index - 1]!.completeUs!,
   );
-  const inTime = isInSequence
+  const realTimeOrder = isInSequence
     ? "Each ends before the next begins."
     : "The processes run concurrently, and each runs its transactions in order.";
-  return [...lines, inTime];
+  return [...lines, realTimeOrder];
 }
 
 function formatStep(kind: string, key: string, value: Value): string {

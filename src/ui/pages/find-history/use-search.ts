@@ -19,17 +19,17 @@ const INITIAL_SEARCH: Search = { phase: "searching", progress: undefined, cancel
 
 /** Runs the search in a worker and restarts it whenever the models change. */
 export function useSearch({ family, holds, broken }: HistoryQuery, budgetMs = TIME_LIMIT_MS): Search {
-  const [known, setKnown] = useState({ of: "", search: INITIAL_SEARCH });
+  const [state, setState] = useState({ of: "", search: INITIAL_SEARCH });
   const of = `${family} ${holds} ${broken}`;
   useEffect(() => {
     const pool = startWorkerPool(1);
-    let isOver = false;
+    let isStopped = false;
     const end = (): void => {
-      isOver = true;
+      isStopped = true;
       pool.stop();
     };
     const show = (search: Search): void => {
-      if (!isOver) setKnown({ of, search });
+      if (!isStopped) setState({ of, search });
     };
     const cancel = (): void => {
       show({ phase: "idle" });
@@ -50,5 +50,5 @@ export function useSearch({ family, holds, broken }: HistoryQuery, budgetMs = TI
       );
     return end;
   }, [of, family, holds, broken, budgetMs]);
-  return known.of === of ? known.search : INITIAL_SEARCH;
+  return state.of === of ? state.search : INITIAL_SEARCH;
 }

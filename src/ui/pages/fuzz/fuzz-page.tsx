@@ -16,7 +16,7 @@ export function FuzzPage({ of, query }: { readonly of: string; readonly query: s
   const [urlParams] = useState(() => parseFuzzUrl(of, query));
   const search = useFailures(urlParams);
   const { document, found, phase, error } = search;
-  const hasNoProperties = document !== undefined && checkedProperties(document.subject).length === 0;
+  const hasNoProperties = document !== undefined && checkedProperties(document.target).length === 0;
   if (phase === "failed")
     return (
       <>
@@ -56,13 +56,13 @@ function formatHeadline({ phase, found }: FailureSearch): string {
 }
 
 function Progress({ search }: { readonly search: ReturnType<typeof useFailures> }): ReactNode {
-  const { phase, found, spentMs, stop, searchAgain } = search;
+  const { phase, found, elapsedMs, stop, searchAgain } = search;
   const runs = pluralize(found?.runs ?? 0, "run");
   if (phase === "running")
     return (
       <p className="threshold-progress">
-        <progress max={SEARCH_MS} value={spentMs} aria-label="Time searched" />
-        {runs}, {Math.max(0, Math.ceil((SEARCH_MS - spentMs) / 1_000))} s left
+        <progress max={SEARCH_MS} value={elapsedMs} aria-label="Time searched" />
+        {runs}, {Math.max(0, Math.ceil((SEARCH_MS - elapsedMs) / 1_000))} s left
         <button type="button" className="textual" onClick={stop}>
           Stop
         </button>
@@ -70,7 +70,7 @@ function Progress({ search }: { readonly search: ReturnType<typeof useFailures> 
     );
   return (
     <p className="threshold-progress">
-      {runs} in {Math.round(spentMs / 1_000)} s
+      {runs} in {Math.round(elapsedMs / 1_000)} s
       <button type="button" className="textual" onClick={searchAgain}>
         Try another seed
       </button>
@@ -87,8 +87,8 @@ function SearchDetails({
 }): ReactNode {
   const { from, document, found } = search;
   if (from === undefined || document === undefined) return <p className="quiet">Reading the scenario…</p>;
-  const { skippedChecks } = document.subject;
-  const properties = checkedProperties(document.subject);
+  const { skippedChecks } = document.target;
+  const properties = checkedProperties(document.target);
   const settings = from.source.set
     .map(([path, value]) => ` --set ${shellQuote(`${path}=${value}`)}`)
     .join("");
@@ -117,7 +117,7 @@ function SearchDetails({
       {found !== undefined && <CoverageStats found={found} />}
       <h3>Same search from a terminal</h3>
       <pre className="mono">{command.replaceAll(" --", " \\\n  --")}</pre>
-      <CopyButton text={command} what="command" />
+      <CopyButton text={command} itemName="command" />
     </>
   );
 }
@@ -129,7 +129,7 @@ function CoverageStats({
   readonly found: FuzzResult;
 }): ReactNode {
   const faults = Object.entries(coverage.faults).sort(([, one], [, other]) => other - one);
-  const facts = [
+  const stats = [
     ...faults.map(([kind, count]) => [kind, formatInteger(count)] as const),
     ["leader changes", formatInteger(coverage.leaders)] as const,
     ["operations", formatInteger(coverage.operations["invoke"] ?? 0)] as const,
@@ -140,7 +140,7 @@ function CoverageStats({
     <>
       <h3>Coverage</h3>
       <dl>
-        {facts.map(([name, value]) => (
+        {stats.map(([name, value]) => (
           <div key={name}>
             <dt>{name}</dt>
             <dd>{value}</dd>

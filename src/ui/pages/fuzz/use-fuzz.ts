@@ -20,17 +20,17 @@ export interface FailureSearch {
   readonly document?: FuzzedScenario;
   readonly found?: FuzzResult;
   /** Elapsed wall-clock time. */
-  readonly spentMs: number;
+  readonly elapsedMs: number;
   readonly error?: string;
 }
 
-const START: FailureSearch = { phase: "running", spentMs: 0 };
+const INITIAL_SEARCH: FailureSearch = { phase: "running", elapsedMs: 0 };
 
 /**
  * The last search that found a failure. It is cached so that the results are still there when the user opens a failure
  * and then navigates back.
  */
-let last: { readonly of: string; readonly round: number; readonly search: FailureSearch } | undefined;
+let cachedSearch: { readonly of: string; readonly round: number; readonly search: FailureSearch } | undefined;
 
 interface Failures extends FailureSearch {
   /** Sequence number of the search, also used as its seed. */
@@ -41,35 +41,39 @@ interface Failures extends FailureSearch {
 }
 
 /** Lists the properties that the fuzzer checks in every run, for display. */
-export function checkedProperties({ demanded, workload }: FuzzTarget): readonly string[] {
-  return workload === undefined ? demanded : [...demanded, "operations succeed again after all faults end"];
+export function checkedProperties({ requiredChecks, workload }: FuzzTarget): readonly string[] {
+  return workload === undefined
+    ? requiredChecks
+    : [...requiredChecks, "operations succeed again after all faults end"];
 }
 
 /** Fuzzes the scenario identified by the URL for one minute, with the same runs as `lightcone fuzz --keep-going`. */
 export function useFailures(urlParams: ScenarioRef): Failures {
   const of = JSON.stringify(urlParams);
-  const [known] = useState(() => (last?.of === of ? last : undefined));
-  const [round, setRound] = useState(known?.round ?? 1);
-  const [search, setSearch] = useState(known?.search ?? START);
+  const [cached] = useState(() => (cachedSearch?.of === of ? cachedSearch : undefined));
+  const [round, setRound] = useState(cached?.round ?? 1);
+  const [search, setSearch] = useState(cached?.search ?? INITIAL_SEARCH);
   const stop = useRef<() => void>(() => undefined);
   useEffect(() => {
-    if ((search.found?.failures.length ?? 0) > 0) last = { of, round, search: { ...search, phase: "done" } };
+    if ((search.found?.failures.length ?? 0) > 0)
+      cachedSearch = { of, round, search: { ...search, phase: "done" } };
   }, [of, round, search]);
   useEffect(() => {
-    if (round === known?.round) return;
+    if (round === cached?.round) return;
     const pool = startWorkerPool();
     const startMs = performance.now();
-    let isOver = false;
+    let isStopped = false;
     const update = (patch: Partial<FailureSearch>): void => {
-      if (!isOver) setSearch((before) => ({ ...before, ...patch, spentMs: performance.now() - startMs }));
+      if (!isStopped)
+        setSearch((before) => ({ ...before, ...patch, elapsedMs: performance.now() - startMs }));
     };
     const end = (phase: FailureSearch["phase"], error?: string): void => {
       update({ phase, ...(error === undefined ? {} : { error }) });
-      isOver = true;
-      clearInterval(clock);
+      isStopped = true;
+      clearInterval(progressTimer);
       pool.stop();
     };
-    const clock = setInterval(() => {
+    const progressTimer = setInterval(() => {
       if (performance.now() - startMs > SEARCH_MS) end("done");
       else update({});
     }, 500);
@@ -81,8 +85,8 @@ export function useFailures(urlParams: ScenarioRef): Failures {
       const read = await pool.call((api) => api.readFuzzTarget(from.value.source));
       if (!read.ok) throw new Error(read.error.map(formatInputError).join("\n"));
       update({ document: read.value });
-      if (checkedProperties(read.value.subject).length === 0) return end("done");
-      const fuzzer = new Fuzzer({ subject: read.value.subject, seed: String(round), keepsGoing: true });
+      if (checkedProperties(read.value.target).length === 0) return end("done");
+      const fuzzer = new Fuzzer({ target: read.value.target, seed: String(round), keepsGoing: true });
       await runExperiment(fuzzer, pool.executor(FUZZ_JOBS), {
         signal: pool.signal,
         onProgress: () => update({ found: fuzzer.result() }),
@@ -94,7 +98,7 @@ export function useFailures(urlParams: ScenarioRef): Failures {
     // oxlint-disable-next-line react/exhaustive-deps
   }, [round]);
   const searchAgain = (): void => {
-    setSearch(START);
+    setSearch(INITIAL_SEARCH);
     setRound(round + 1);
   };
   return { ...search, round, stop: () => stop.current(), searchAgain };

@@ -13,10 +13,12 @@ interface Props {
 
 /** Renders a course in the gallery: its numbered lessons and a link to the first unread one. */
 export function CourseSection({ course, onBegin }: Props): ReactNode {
-  const read = useCompletedLessons((state) => state.names);
+  const completed = useCompletedLessons((state) => state.names);
   const { name, title, description, steps } = course;
-  const at = steps.findIndex((step) => stepOf(course, step) !== undefined && !read.includes(step.lesson));
-  const first = steps[Math.max(0, at)];
+  const firstUnreadIndex = steps.findIndex(
+    (step) => stepOf(course, step) !== undefined && !completed.includes(step.lesson),
+  );
+  const first = steps[Math.max(0, firstUnreadIndex)];
   const begin = first && stepOf(course, first);
   return (
     <section className="topic course" aria-label={title}>
@@ -28,7 +30,11 @@ export function CourseSection({ course, onBegin }: Props): ReactNode {
         </a>
         {begin !== undefined && (
           <a className="button outline" href={begin.href} onClick={onBegin}>
-            {at < 0 ? "Read again" : at === 0 ? "Begin" : `Continue with ${at + 1}`}
+            {firstUnreadIndex < 0
+              ? "Read again"
+              : firstUnreadIndex === 0
+                ? "Begin"
+                : `Continue with ${firstUnreadIndex + 1}`}
           </a>
         )}
       </header>
@@ -39,7 +45,7 @@ export function CourseSection({ course, onBegin }: Props): ReactNode {
               course={course}
               step={step}
               number={index + 1}
-              isRead={read.includes(step.lesson)}
+              isRead={completed.includes(step.lesson)}
               onOpen={onBegin}
             />
           </li>

@@ -110,11 +110,11 @@ export function GalleryPage(): ReactNode {
 
 /** Shows the introductory course, followed by the courses that the user created or imported. */
 function Courses(): ReactNode {
-  const own = useSavedCourses((state) => state.courses);
+  const savedCourses = useSavedCourses((state) => state.courses);
   return (
     <>
       {START_COURSE !== undefined && <CourseSection course={START_COURSE} />}
-      {own.map((course) => (
+      {savedCourses.map((course) => (
         <div key={course.name}>
           <CourseSection course={course} />
           <p className="gallery-own">
@@ -220,7 +220,7 @@ function Topic({
   readonly entries: readonly GalleryEntry[];
 }): ReactNode {
   const { title, description } = describeTopic(topic);
-  const read = useCompletedLessons((state) => state.names);
+  const completed = useCompletedLessons((state) => state.names);
   return (
     <section className="topic" aria-label={title}>
       <header>
@@ -236,7 +236,7 @@ function Topic({
               <Preview entry={entry} />
               <b>
                 {entry.title ?? entry.name}
-                {read.includes(entry.name) && <ReadMark />}
+                {completed.includes(entry.name) && <ReadMark />}
               </b>
               {entry.keywords?.[0] !== undefined && <span className="xs quiet">{entry.keywords[0]}</span>}
               {entry.summary !== undefined && <span className="second">{entry.summary}</span>}
@@ -266,14 +266,14 @@ function formatRunLength(until: string): string {
 
 /** Formats a scenario summary such as `5 nodes, raft, 10 s, seed 1`. */
 function formatDetails({ nodes, systems, until, program, seed }: GalleryEntry): string {
-  const words = [
+  const parts = [
     nodes === undefined ? "" : pluralize(nodes, "node"),
     systems === undefined ? "" : pluralize(systems, "system"),
     program ?? "",
     until === undefined ? "" : formatRunLength(until),
     `seed ${seed}`,
   ];
-  return words.filter((word) => word !== "").join(", ");
+  return parts.filter((word) => word !== "").join(", ");
 }
 
 interface Props {

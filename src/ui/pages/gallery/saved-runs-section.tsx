@@ -63,8 +63,8 @@ function useSavedRunList(): SavedRunList {
   const [runs, setRuns] = useState<readonly Row[]>([]);
   const [error, setErrorMessage] = useState<string>();
   useEffect(() => {
-    void listStoredRuns().then((kept) => {
-      if (kept.ok) setRuns(kept.value.map((run) => ({ run, isDeleted: false })));
+    void listStoredRuns().then((stored) => {
+      if (stored.ok) setRuns(stored.value.map((run) => ({ run, isDeleted: false })));
       // Ignore storage errors here. They matter only when the user tries to save a run.
     });
   }, []);

@@ -23,8 +23,10 @@ const TIME_LIMITS = [
 /** Form for the check options. Every change reruns the check. */
 export function CheckOptionsForm({ question, report, onChange }: Props): ReactNode {
   const { model = "", level, initial, independent, timeUs } = question;
-  const change = (more: { [K in keyof HistoryCheckOptions]?: HistoryCheckOptions[K] | undefined }): void => {
-    const entries = Object.entries({ ...question, ...more }).filter(([, value]) => value !== undefined);
+  const change = (changes: {
+    [K in keyof HistoryCheckOptions]?: HistoryCheckOptions[K] | undefined;
+  }): void => {
+    const entries = Object.entries({ ...question, ...changes }).filter(([, value]) => value !== undefined);
     onChange(Object.fromEntries(entries));
   };
   const guessed = report?.guess === undefined ? "" : `: ${report.model}`;

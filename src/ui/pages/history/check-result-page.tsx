@@ -38,7 +38,7 @@ export function CheckResultPage({ opened }: { readonly opened: LinkedHistory }):
   return (
     <CheckedHistory
       report={report}
-      question={
+      optionsForm={
         <>
           {form}
           {status}
@@ -53,7 +53,7 @@ export function CheckResultPage({ opened }: { readonly opened: LinkedHistory }):
           {isFile() ? "Links are unavailable in a local file" : "Too large for a link"}: send the report
         </span>
       ) : (
-        <CopyButton className="outline" what="link" text={location.href.replace(/#.*$/, hash)}>
+        <CopyButton className="outline" itemName="link" text={location.href.replace(/#.*$/, hash)}>
           Copy link
         </CopyButton>
       )}

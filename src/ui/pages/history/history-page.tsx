@@ -35,7 +35,7 @@ export function HistoryPage({ packed }: { readonly packed: string }): ReactNode 
   return (
     <>
       <DropFile />
-      <PageHead here="#/history" />
+      <PageHead currentHash="#/history" />
       <main className="history-page">
         {typeof opened === "object" ? (
           <CheckResultPage opened={opened} />

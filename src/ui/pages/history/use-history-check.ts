@@ -49,7 +49,7 @@ export function useHistoryCheck(request: LinkedHistory): HistoryCheckState {
         ...question,
         operations: MAX_DRAWN_OPERATIONS,
       }),
-      worker.death,
+      worker.crashed,
     ]).then(
       (result) =>
         finish(

@@ -25,7 +25,7 @@ export function formatCellLabels(cell: MatrixCell): CellLabels {
   const first = titles[0] ?? (hasUnknownVerdict ? "unknown" : "none of them");
   const strongest =
     abbreviateModels(cell.strongest) ?? (titles.length > 1 ? `${first} + ${titles.length - 1}` : first);
-  const availability = `${formatPercent(cell.answeredDuring, 0, Math.floor)} available`;
+  const availability = `${formatPercent(cell.availabilityDuringFault, 0, Math.floor)} available`;
   const p99 =
     cell.latencyP99Ms === null
       ? "no response"

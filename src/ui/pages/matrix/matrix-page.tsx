@@ -19,7 +19,7 @@ export function MatrixPage({ seed = "1" }: { readonly seed?: string }): ReactNod
   const matrix = useMatrix(seed);
   return (
     <>
-      <PageHead here="#/matrix" />
+      <PageHead currentHash="#/matrix" />
       <main className="matrix-page">
         <h1>The strongest consistency of each store under each fault</h1>
         <p className="read">
@@ -101,8 +101,8 @@ function MatrixTable({ cells }: { readonly cells: Matrix["cells"] }): ReactNode 
       <thead>
         <tr>
           <th scope="col">Store</th>
-          {MATRIX_FAULTS.map(({ id, title, about }) => (
-            <th key={id} scope="col" title={about}>
+          {MATRIX_FAULTS.map(({ id, title, description }) => (
+            <th key={id} scope="col" title={description}>
               {title}
             </th>
           ))}
@@ -115,11 +115,11 @@ function MatrixTable({ cells }: { readonly cells: Matrix["cells"] }): ReactNode 
         </tr>
       </thead>
       <tbody>
-        {MATRIX_STORES.map(({ id, title, about }) => (
+        {MATRIX_STORES.map(({ id, title, description }) => (
           <tr key={id}>
             <th scope="row">
               {title}
-              <span>{about}</span>
+              <span>{description}</span>
             </th>
             {MATRIX_FAULTS.map((fault) => (
               <td key={fault.id}>
@@ -131,8 +131,8 @@ function MatrixTable({ cells }: { readonly cells: Matrix["cells"] }): ReactNode 
               <b className="matrix-fault">PACELC</b>
               <PacelcCell
                 cells={MATRIX_FAULTS.flatMap((fault) => cells.get(cellId(id, fault.id)) ?? [])}
-                alone={cells.get(cellId(BASELINE_STORE, "none"))}
-                isAlone={id === BASELINE_STORE}
+                baseline={cells.get(cellId(BASELINE_STORE, "none"))}
+                isBaseline={id === BASELINE_STORE}
               />
             </td>
           </tr>
@@ -167,15 +167,15 @@ function Cell({ cell, of }: { readonly cell: MatrixCell | undefined; readonly of
   );
 }
 
-interface ChoiceProps {
+interface PacelcCellProps {
   readonly cells: readonly MatrixCell[];
-  readonly alone: MatrixCell | undefined;
-  readonly isAlone: boolean;
+  readonly baseline: MatrixCell | undefined;
+  readonly isBaseline: boolean;
 }
 
-function PacelcCell({ cells, alone, isAlone }: ChoiceProps): ReactNode {
-  if (isAlone) return <span className="matrix-choice">one copy: no choice</span>;
-  const choice = classifyCap(cells, alone);
+function PacelcCell({ cells, baseline, isBaseline }: PacelcCellProps): ReactNode {
+  if (isBaseline) return <span className="matrix-choice">one copy: no choice</span>;
+  const choice = classifyCap(cells, baseline);
   if (choice === undefined) return <span className="matrix-waiting">…</span>;
   const { partitioned, otherwise, why } = choice;
   return (
@@ -215,7 +215,15 @@ function MatrixGuide(): ReactNode {
 }
 
 /** Returns the URL fragment that opens a cell's run at its most informative time. */
-function cellHash({ store, fault, engine, text, seed, fingerprint, momentUs }: MatrixCell): Promise<string> {
+function cellHash({
+  store,
+  fault,
+  engine,
+  text,
+  seed,
+  fingerprint,
+  keyEventUs,
+}: MatrixCell): Promise<string> {
   return linkHash(
     {
       run: {
@@ -230,7 +238,7 @@ function cellHash({ store, fault, engine, text, seed, fingerprint, momentUs }: M
         shown: 0,
         fingerprint,
       },
-      position: { timeUs: momentUs, selection: { kind: "none" }, view: DEFAULT_SAVED_VIEW },
+      position: { timeUs: keyEventUs, selection: { kind: "none" }, view: DEFAULT_SAVED_VIEW },
     },
     undefined,
   );

@@ -23,15 +23,15 @@ export function useMatrix(
   seed: string,
 ): Matrix & { readonly cancel: () => void; readonly restart: () => void } {
   const [round, setRound] = useState(0);
-  const [known, setKnown] = useState({ of: "", matrix: empty });
+  const [known, setState] = useState({ of: "", matrix: empty });
   const end = useRef<() => void>(() => undefined);
   const of = `${round} ${seed}`;
   useEffect(() => {
     const update = (change: (matrix: Matrix) => Matrix): void =>
-      setKnown((before) => ({ of, matrix: change(before.of === of ? before.matrix : empty) }));
-    const ofSeed = of.slice(of.indexOf(" ") + 1);
+      setState((before) => ({ of, matrix: change(before.of === of ? before.matrix : empty) }));
+    const currentSeed = of.slice(of.indexOf(" ") + 1);
     end.current = computeAll(
-      ofSeed,
+      currentSeed,
       (cell) =>
         update((matrix) => ({
           ...matrix,
@@ -47,13 +47,13 @@ export function useMatrix(
   const matrix = known.of === of ? known.matrix : empty;
   const cancel = (): void => {
     end.current();
-    setKnown({ of, matrix: { cells: matrix.cells, phase: "canceled" } });
+    setState({ of, matrix: { cells: matrix.cells, phase: "canceled" } });
   };
   return { ...matrix, cancel, restart: () => setRound((one) => one + 1) };
 }
 
 /** Results by seed, cached for when the user navigates back from a run. */
-const computed = new Map<string, Map<string, MatrixCell>>();
+const cellCache = new Map<string, Map<string, MatrixCell>>();
 
 /** Starts the workers and returns a function that stops them. */
 function computeAll(
@@ -61,8 +61,8 @@ function computeAll(
   onCell: (cell: MatrixCell) => void,
   onEnd: (error?: string) => void,
 ): () => void {
-  const known = computed.get(seed) ?? new Map<string, MatrixCell>();
-  computed.set(seed, known);
+  const known = cellCache.get(seed) ?? new Map<string, MatrixCell>();
+  cellCache.set(seed, known);
   for (const cell of known.values()) onCell(cell);
   const jobs = JOBS.filter(([store, fault]) => !known.has(cellId(store, fault)));
   if (jobs.length === 0) {
@@ -70,21 +70,21 @@ function computeAll(
     return () => undefined;
   }
   const pool = startWorkerPool(jobs.length);
-  let isOver = false;
+  let isStopped = false;
   const end = (): void => {
-    isOver = true;
+    isStopped = true;
     pool.stop();
   };
   const work = Promise.all(
     jobs.map(async ([store, fault]) => {
       const cell = await pool.call((api) => api.runMatrixCell(store, fault, seed));
-      if (isOver) return;
+      if (isStopped) return;
       known.set(cellId(store, fault), cell);
       onCell(cell);
     }),
   );
   const finish = (error?: string): void => {
-    if (isOver) return;
+    if (isStopped) return;
     end();
     onEnd(error);
   };

@@ -43,14 +43,14 @@ export async function openRoute(route: RunRoute, isCanceled: () => boolean): Pro
   }
   const { lesson } = found.value;
   // A run with its own lesson is not treated as a gallery run.
-  const opening = lesson === undefined ? found.value : { ...found.value, entry: undefined };
-  const { run, entry } = opening;
+  const request = lesson === undefined ? found.value : { ...found.value, entry: undefined };
+  const { run, entry } = request;
   const view = {
     ...DEFAULT_SAVED_VIEW,
     isBuilding: route.page === "build",
-    ...classOptionsOf(opening.urlParams ?? {}),
+    ...classOptionsOf(request.urlParams ?? {}),
   };
-  const hide = opening.position?.view.hide ?? view.hide;
+  const hide = request.position?.view.hide ?? view.hide;
   const hidesLesson = hide?.includes("lesson") === true;
   // Load the lesson's question before the run. Otherwise, the run could reveal the answer before the question appears.
   const isMainUnmodified = entry !== undefined && !isEmbedded && hasOriginalSettings(run, entry);
@@ -61,38 +61,38 @@ export async function openRoute(route: RunRoute, isCanceled: () => boolean): Pro
   if (isFirst) setView({ hide });
   // Show the lesson early, because the engine takes seconds to start on a slow machine. An edited run may define its
   // own question, which is not known until the engine has opened the run.
-  const isEarly =
+  const showsLessonEarly =
     isFirst && entry !== undefined && !isEmbedded && !hidesLesson && (isUnmodified || route.page === "run");
-  if (isEarly) {
-    setRunOrigin(opening);
-    openLesson(opening, predict);
-    if (isUnmodified && !hasStartPosition(opening)) showOpeningLine(entry.view);
+  if (showsLessonEarly) {
+    setRunOrigin(request);
+    openLesson(request, predict);
+    if (isUnmodified && !hasStartPosition(request)) showOpeningLine(entry.view);
   }
   const isOpen =
-    "saved" in run ? await openSaved(run.saved, opening.position?.timeUs) : await openRun(run.source);
+    "saved" in run ? await openSaved(run.saved, request.position?.timeUs) : await openRun(run.source);
   if (!isOpen || isCanceled()) return false;
-  setRunOrigin(opening);
+  setRunOrigin(request);
   const { info } = runNow();
   // An embedded frame shows no lesson, so clear the lesson. Otherwise, the run would pause for a question that the user
   // cannot see.
   if (isEmbedded) beginLesson(undefined, undefined, undefined);
   else if (info?.hasOwnQuestion === true)
-    openLesson(info.isLessonDetached === true ? { ...opening, entry: undefined } : opening, info.predict);
+    openLesson(info.isLessonDetached === true ? { ...request, entry: undefined } : request, info.predict);
   // A link that a teacher prepared for a class shows the gallery scenario's question even if the run was modified.
-  else if (!isEarly)
+  else if (!showsLessonEarly)
     openLesson(
-      opening,
+      request,
       entry === undefined || (isMainUnmodified && hide !== undefined) ? info?.predict : predict,
     );
   const { atUs } = historyEntryState();
   setView({ ...view, hide });
   setFilter(noFilter);
   select(defaultSelection());
-  showNotices(opening);
-  const place = overrideTime(resolvePosition(opening), atUs, view);
+  showNotices(request);
+  const startPosition = overrideTime(resolvePosition(request), atUs, view);
   // A hidden question cannot be answered, so it must not stop the run.
   if (hidesLesson) commitPrediction("skipped", "");
-  const needsPosition = place !== undefined || "saved" in run;
+  const needsPosition = startPosition !== undefined || "saved" in run;
   const positionModule = needsPosition
     ? await import("../../run/link/position.ts").catch(notifyPositionLoadFailed)
     : undefined;
@@ -100,7 +100,7 @@ export async function openRoute(route: RunRoute, isCanceled: () => boolean): Pro
   // The link's position and fingerprint apply only to the branch that was opened. The user may switch to an edited
   // branch before the simulation finishes.
   const isReplaced = (): boolean => isCanceled() || runNow().info?.branch !== info?.branch;
-  if (place !== undefined) await positionModule?.restorePosition(place, isReplaced);
+  if (startPosition !== undefined) await positionModule?.restorePosition(startPosition, isReplaced);
   else if (predict === undefined && "saved" in run && run.saved.fingerprint !== undefined)
     await positionModule?.seekToMostRelevantEvent(isReplaced);
   else beginRun(isUnmodified ? entry.view : defaultStart(route), isCanceled);
@@ -150,12 +150,12 @@ function notifyPositionLoadFailed(): undefined {
 
 /** Overrides the position in the URL with `atUs`, the time that playback had reached when the user left. */
 function overrideTime(
-  place: RunPosition | undefined,
+  startPosition: RunPosition | undefined,
   atUs: number | undefined,
   view: RunPosition["view"],
 ): RunPosition | undefined {
-  if (atUs === undefined) return place;
-  const { event: _, stateHash: __, ...rest } = place ?? { selection: defaultSelection(), view };
+  if (atUs === undefined) return startPosition;
+  const { event: _, stateHash: __, ...rest } = startPosition ?? { selection: defaultSelection(), view };
   return { ...rest, timeUs: atUs };
 }
 
@@ -173,10 +173,10 @@ function showNotices({ notice, urlParams }: OpenRequest): void {
   for (const subject of ["link", "engine", "result"]) dismiss(subject);
   const { info } = runNow();
   if (notice !== undefined) notify({ subject: "link", text: notice });
-  const here = versionOf(info?.engine ?? "");
-  const otherEngine =
-    urlParams?.v === undefined || urlParams.v === here
+  const currentVersion = versionOf(info?.engine ?? "");
+  const engineNotice =
+    urlParams?.v === undefined || urlParams.v === currentVersion
       ? info?.notice
-      : `This link was created with engine ${urlParams.v}. This page uses engine ${here}, so the run may differ.`;
-  if (otherEngine !== undefined) notify({ subject: "engine", text: otherEngine });
+      : `This link was created with engine ${urlParams.v}. This page uses engine ${currentVersion}, so the run may differ.`;
+  if (engineNotice !== undefined) notify({ subject: "engine", text: engineNotice });
 }

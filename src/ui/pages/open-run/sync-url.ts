@@ -39,14 +39,14 @@ export function syncUrl(): () => void {
   const treeAsOpened = serializeBranchTree();
   let timer: ReturnType<typeof setTimeout> | undefined;
   let editTimer: ReturnType<typeof setTimeout> | undefined;
-  let editMs = -MIN_EDIT_INTERVAL_MS;
+  let lastEditMs = -MIN_EDIT_INTERVAL_MS;
   let isEnded = false;
-  let notedMs = 0;
+  let lastRecordedMs = 0;
 
   const write = async (isEdit: boolean): Promise<void> => {
     const { phase, info } = runNow();
     // The lesson's intro restarts on reload, so there is no state to save.
-    const isOpening = useLesson.getState().opening !== undefined;
+    const isOpening = useLesson.getState().intro !== undefined;
     const isMoving = playheadNow().isPlaying && !isEdit;
     if (isEnded || isMoving || isOpening || phase !== "ready" || info === undefined) return;
     const state = await (isEdit ? captureEditedState() : captureLinkState());
@@ -58,19 +58,19 @@ export function syncUrl(): () => void {
     replaceUrl(hash, written.note);
   };
   /** Serializes writes so that an older state never overwrites a newer one. */
-  let last = Promise.resolve();
+  let lastWrite = Promise.resolve();
   const writeNext = (isEdit: boolean): void => {
     // If the browser cannot encode a link, leave the URL unchanged.
-    last = last.then(() => write(isEdit)).catch(() => undefined);
+    lastWrite = lastWrite.then(() => write(isEdit)).catch(() => undefined);
   };
   // Record the position during playback, but not after the user has navigated away, because that would overwrite
   // another page's history entry.
   const recordPlaybackPosition = (): void => {
     const { isPlaying, timeUs } = playheadNow();
-    const { opening, answer, reason } = useLesson.getState();
-    const isDue = isPlaying && opening === undefined && performance.now() - notedMs >= DEBOUNCE_MS;
+    const { intro, answer, reason } = useLesson.getState();
+    const isDue = isPlaying && intro === undefined && performance.now() - lastRecordedMs >= DEBOUNCE_MS;
     if (!isDue || runNow().phase !== "ready" || visitNow() !== visit || !isUrlInSync()) return;
-    notedMs = performance.now();
+    lastRecordedMs = performance.now();
     const answered = answer === undefined ? {} : { answer, reason };
     replaceUrl(location.hash, { ...historyEntryState(), ...answered, atUs: Math.floor(timeUs) });
   };
@@ -83,10 +83,10 @@ export function syncUrl(): () => void {
     editTimer ??= setTimeout(
       () => {
         editTimer = undefined;
-        editMs = performance.now();
+        lastEditMs = performance.now();
         writeNext(true);
       },
-      editMs + MIN_EDIT_INTERVAL_MS - performance.now(),
+      lastEditMs + MIN_EDIT_INTERVAL_MS - performance.now(),
     );
   };
   const stores = [usePlayhead, useSelection, useView, useFilter, useBookmarks, useLesson];
@@ -95,7 +95,7 @@ export function syncUrl(): () => void {
     const hasChanged = now.info !== before.info || now.phase !== before.phase;
     if (hasChanged || now.fingerprint !== before.fingerprint) schedule();
   };
-  const stops = [
+  const unsubscribers = [
     ...stores.map((store) => store.subscribe(schedule)),
     useRun.subscribe(onRun),
     // The engine sends new run info after an edit or a branch switch.
@@ -109,7 +109,7 @@ export function syncUrl(): () => void {
     isEnded = true;
     clearTimeout(timer);
     clearTimeout(editTimer);
-    for (const stop of stops) stop();
+    for (const stop of unsubscribers) stop();
   };
 }
 
@@ -144,6 +144,6 @@ function canonicalHash(hash: string): string {
 /** Serializes the branch tree so that edits can be detected by comparison. */
 function serializeBranchTree(): string {
   return JSON.stringify(
-    runNow().info?.branches.map(({ name, parent, what, seed }) => [name, parent, what, seed]),
+    runNow().info?.branches.map(({ name, parent, description, seed }) => [name, parent, description, seed]),
   );
 }

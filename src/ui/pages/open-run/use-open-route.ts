@@ -12,17 +12,17 @@ import type { RunRoute } from "../../shared/navigation/route.ts";
 export function useOpenRoute(route: RunRoute, visit: number): void {
   useEffect(() => {
     let isCanceled = false;
-    let unfollow = (): void => {};
+    let stopSync = (): void => {};
     void openRoute(route, () => isCanceled).then(async (isOpen) => {
       if (!isOpen || isEmbedded) return;
       // If this module fails to load, the UI still works but the URL is not updated.
-      const follow = await import("./sync-url.ts").catch(() => undefined);
-      if (!isCanceled && follow !== undefined) unfollow = follow.syncUrl();
+      const syncModule = await import("./sync-url.ts").catch(() => undefined);
+      if (!isCanceled && syncModule !== undefined) stopSync = syncModule.syncUrl();
       if (route.page === "run" && route.isFirst) void offerUnsaved();
     });
     return () => {
       isCanceled = true;
-      unfollow();
+      stopSync();
       pause();
     };
     // `visit` increments on every navigation, so `route` cannot change without it.

@@ -11,7 +11,7 @@ import "./report.css";
 export function ReportPage({ reports }: { readonly reports: readonly CheckReport[] }): ReactNode {
   const firstInvalid = reports.findIndex(({ verdict }) => verdict === "invalid");
   const [selectedIndex, setSelectedIndex] = useState(Math.max(0, firstInvalid));
-  const isCopyRefused = useDeniedCopy((state) => state.denied !== undefined);
+  const isCopyDenied = useDeniedCopy((state) => state.denied !== undefined);
   const report = reports[selectedIndex];
   const common = commonFolder(reports.map(({ file }) => file));
   return (
@@ -39,7 +39,7 @@ export function ReportPage({ reports }: { readonly reports: readonly CheckReport
       ) : (
         <CheckedHistory key={selectedIndex} report={report} />
       )}
-      {isCopyRefused && <ManualCopyDialog />}
+      {isCopyDenied && <ManualCopyDialog />}
       <Hatches />
     </main>
   );

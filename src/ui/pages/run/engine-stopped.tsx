@@ -28,7 +28,7 @@ export function EngineStopped(): ReactNode {
           <dd>{formatInteger(Math.max(0, bug?.event ?? 0))}</dd>
           <dt>to reproduce</dt>
           <dd>
-            <code>{info.command}</code> <CopyButton text={info.command} what="the command" />
+            <code>{info.command}</code> <CopyButton text={info.command} itemName="the command" />
           </dd>
         </dl>
       )}

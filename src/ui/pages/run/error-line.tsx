@@ -4,13 +4,13 @@ import type { InputError } from "../../../base/index.ts";
 /** Renders one input error as a list item with its source location, message, and accepted values. */
 export function ErrorLine({ error }: { readonly error: InputError }): ReactNode {
   const { file, line, column, problem, accepted, nearest, found } = error;
-  const isNew = found !== undefined && !problem.includes(found);
+  const showsFound = found !== undefined && !problem.includes(found);
   return (
     <li>
       <code>{line > 0 ? `${file}:${line}:${column}` : file}</code>
       <p>
         {problem}
-        {isNew && (
+        {showsFound && (
           <>
             {" "}
             (found <code>{found}</code>)

@@ -24,16 +24,16 @@ function Keys(): ReactNode {
     <section>
       <h3>Keyboard shortcuts</h3>
       <dl>
-        {SHORTCUT_ROWS.map(({ keys, does, single }) => (
-          <div key={keys} className={single && !singleKeys ? "off" : ""}>
+        {SHORTCUT_ROWS.map(({ keys, description, needsFocus }) => (
+          <div key={keys} className={needsFocus && !singleKeys ? "off" : ""}>
             <dt>
               {keys.split(" ").map((key) => (
                 <kbd key={key}>{key}</kbd>
               ))}
             </dt>
             <dd>
-              {does}
-              {single && <span className="quiet"> · timeline or diagram</span>}
+              {description}
+              {needsFocus && <span className="quiet"> · timeline or diagram</span>}
             </dd>
           </div>
         ))}

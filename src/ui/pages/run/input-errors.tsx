@@ -12,7 +12,7 @@ import "./trouble.css";
 export function InputErrors(): ReactNode {
   const errors = useRun((state) => state.errors);
   const hasRun = useRun((state) => state.info !== undefined);
-  const refused = useRun((state) => state.rejectedSource);
+  const rejectedSource = useRun((state) => state.rejectedSource);
   if (errors.length === 0) return null;
   const uniqueKey = createUniqueKeys();
   return (
@@ -27,7 +27,7 @@ export function InputErrors(): ReactNode {
             {errors.length === 1 ? "1 error" : `${errors.length} errors`} to fix
             {hasRun ? "; the run is unchanged" : ""}
           </h2>
-          {hasRun && refused !== undefined && (
+          {hasRun && rejectedSource !== undefined && (
             <button type="button" className="outline" onClick={openInEditor}>
               Fix the text
             </button>
@@ -44,7 +44,7 @@ export function InputErrors(): ReactNode {
           ))}
         </ol>
       </section>
-      {!hasRun && refused !== undefined && <ScenarioView />}
+      {!hasRun && rejectedSource !== undefined && <ScenarioView />}
     </>
   );
 }

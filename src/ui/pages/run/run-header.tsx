@@ -30,7 +30,7 @@ import { useOpenFile } from "../../views/file-import/open-file.tsx";
 // Not needed until the run ends and has a verdict.
 const RunResult = onDemand(async () => (await import("../../views/common/run-result.tsx")).RunResult);
 
-const PreparedTools = onDemand(
+const ClassModeToolbar = onDemand(
   async () => (await import("../../views/share/class-mode-toolbar.tsx")).ClassModeToolbar,
 );
 
@@ -162,7 +162,7 @@ function Identity(): ReactNode {
       <span className="datum print">
         <span className="datum">
           fingerprint <b data-testid="fingerprint">{fingerprint.text}</b>
-          {fingerprint.isKnown && <CopyButton text={fingerprint.text} what="fingerprint" />}
+          {fingerprint.isKnown && <CopyButton text={fingerprint.text} itemName="fingerprint" />}
         </span>
       </span>
     </>
@@ -175,13 +175,13 @@ function Identity(): ReactNode {
  */
 function ClassModeControls(): ReactNode {
   const isClassMode = useView((state) => state.hide !== undefined);
-  return <Suspense fallback={null}>{isClassMode && <PreparedTools />}</Suspense>;
+  return <Suspense fallback={null}>{isClassMode && <ClassModeToolbar />}</Suspense>;
 }
 
 /** Reopens a hidden lesson. The button that hides it is in the lesson panel. */
 function LessonToggle(): ReactNode {
   const isOpen = useView((state) => state.isLessonOpen);
-  const isLesson = useLesson((state) => hasLesson(state) && state.opening === undefined);
+  const isLesson = useLesson((state) => hasLesson(state) && state.intro === undefined);
   const isRunView = useView((state) => state.models === undefined);
   if (!isLesson || !isRunView || isOpen) return null;
   return (

@@ -72,7 +72,7 @@ export function RunPage({ route, visit }: Props): ReactNode {
   // In projector mode, keep an unanswered question visible after playback has passed the time at which it is asked.
   // That mode has no button to reopen the lesson.
   const isOverdue = usePlayhead((state) => state.timeUs > state.gateUs) && isProjector;
-  const showsIntro = useLesson((state) => state.opening !== undefined) && !failedToOpen;
+  const showsIntro = useLesson((state) => state.intro !== undefined) && !failedToOpen;
   const hasSpace = hasRun && !isNarrow && !isProjector && !isAwaitingPrediction;
   const isBuilding = useView((state) => state.isBuilding === true) && hasSpace;
   const showsLesson =
@@ -167,7 +167,7 @@ const ShareDialog = onDemand(async () => (await import("../../views/share/share-
 /** Renders the dialogs that are excluded from the initial bundle because many users never open them. */
 function LazyDialogs(): ReactNode {
   const hasMenu = useFaultMenu((state) => state.target !== undefined || state.form !== undefined);
-  const isPartitionDialogOpen = usePartitioning((state) => state.by === "list");
+  const isPartitionDialogOpen = usePartitioning((state) => state.mode === "list");
   const isHelpOpen = useView((state) => state.isHelpOpen);
   // The palette is disabled in class mode because it can reach views that the teacher has hidden.
   const isPaletteOpen = useView((state) => state.isPaletteOpen && state.hide === undefined);

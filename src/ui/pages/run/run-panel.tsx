@@ -27,7 +27,7 @@ export function RunPanel(): ReactNode {
             <dt>fingerprint</dt>
             <dd>
               <code>{fingerprint.text}</code>
-              {fingerprint.isKnown && <CopyButton text={fingerprint.text} what="fingerprint" />}
+              {fingerprint.isKnown && <CopyButton text={fingerprint.text} itemName="fingerprint" />}
             </dd>
           </div>
         </dl>

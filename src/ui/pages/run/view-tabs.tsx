@@ -12,7 +12,7 @@ import { VIEWS } from "./views.ts";
 import { formatSeconds, formatTimestamp } from "../../shared/format/time.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 
-const CountedView = onDemand(async () => (await import("./no-events-notice.tsx")).NoEventsNotice);
+const NoEventsNotice = onDemand(async () => (await import("./no-events-notice.tsx")).NoEventsNotice);
 
 /** Views that are empty until the simulation reaches the playhead. */
 const RUN_DATA_VIEWS: readonly string[] = ["space-time", "events", "history", "charts"];
@@ -29,7 +29,7 @@ export function NarrowPanels(): ReactNode {
 
 function Panels({ isNarrow }: { readonly isNarrow: boolean }): ReactNode {
   const isPhone = useIsPhone();
-  const wanted = useView((state) => state.tab);
+  const requestedTab = useView((state) => state.tab);
   const isLesson = useLesson(hasLesson);
   const isBuilding = useView((state) => state.isBuilding === true);
   const hide = useView((state) => state.hide) ?? "";
@@ -45,7 +45,7 @@ function Panels({ isNarrow }: { readonly isNarrow: boolean }): ReactNode {
   const isCounted = useRun((state) => state.info?.isCounted) === true;
   const isCompared = useCompared((state) => state.info !== undefined);
   const defaultTab = isBuilding ? (isNarrow ? "build" : "scenario") : hasServices ? "charts" : "space-time";
-  const tab = views.some((view) => view.id === wanted) ? wanted : defaultTab;
+  const tab = views.some((view) => view.id === requestedTab) ? requestedTab : defaultTab;
   return (
     <Tabs.Root className="views" value={tab} onValueChange={(next) => setView({ tab: next })}>
       <div className="view-bar">
@@ -70,7 +70,7 @@ function Panels({ isNarrow }: { readonly isNarrow: boolean }): ReactNode {
         <Tabs.Content key={id} className="view-body" value={id} tabIndex={-1}>
           {id === tab && (
             <Suspense fallback={<p className="table-empty quiet">Loading…</p>}>
-              {isCounted && showsEvents === true ? <CountedView /> : <Component />}
+              {isCounted && showsEvents === true ? <NoEventsNotice /> : <Component />}
             </Suspense>
           )}
         </Tabs.Content>
@@ -99,12 +99,12 @@ function TallToggle(): ReactNode {
 
 /** Shows a placeholder over the diagram, charts, and tables until the simulation reaches the playhead. */
 function Computing(): ReactNode {
-  const wantedUs = usePlayhead((state) => (state.isUnsettled ? state.timeUs : undefined));
-  const computedUs = useRun((state) => (wantedUs === undefined ? 0 : state.computedUs));
-  if (wantedUs === undefined || computedUs >= wantedUs) return null;
+  const targetUs = usePlayhead((state) => (state.isProvisional ? state.timeUs : undefined));
+  const computedUs = useRun((state) => (targetUs === undefined ? 0 : state.computedUs));
+  if (targetUs === undefined || computedUs >= targetUs) return null;
   return (
     <p className="views-computing quiet">
-      Computing the run up to {formatTimestamp(wantedUs)}
+      Computing the run up to {formatTimestamp(targetUs)}
       {computedUs > 0 && `, ${formatSeconds(computedUs, 1)} s done`}…
     </p>
   );

@@ -26,7 +26,7 @@ export function Downloads({ document, sweep, command, record }: Props): ReactNod
   const { runs, prepared } = sweep;
   if (runs === undefined || prepared === undefined) return null;
   const { columns } = runs;
-  const { isKnown, source } = document.from;
+  const { isInGallery, source } = document.from;
   const name = source.file.replace(/^.*\//, "").replace(/\.ya?ml$/, "");
   const save = (extension: string, content: BlobPart): void =>
     saveFile(`${name}.sweep.${extension}`, new Blob([content]));
@@ -52,12 +52,12 @@ export function Downloads({ document, sweep, command, record }: Props): ReactNod
   ] as const;
   return (
     <p className="sweep-files">
-      {formats.map(([word, make]) => (
-        <button key={word} type="button" className="textual" onClick={make}>
-          {word}
+      {formats.map(([label, download]) => (
+        <button key={label} type="button" className="textual" onClick={download}>
+          {label}
         </button>
       ))}
-      {!isKnown && (
+      {!isInGallery && (
         <DownloadButton text={source.text} fileName={source.file.replace(/^.*\//, "")}>
           Scenario
         </DownloadButton>

@@ -4,21 +4,21 @@ import { formatTimeEstimate } from "./time-left.ts";
 import type { ExperimentState } from "./use-experiment.ts";
 
 interface Props {
-  readonly work: ExperimentState<{ readonly runs: number; readonly expected: number }>;
+  readonly experiment: ExperimentState<{ readonly runs: number; readonly expected: number }>;
 }
 
 /** Shows the progress of an experiment whose total number of runs is only an estimate. */
-export function ExperimentProgress({ work }: Props): ReactNode {
-  const { phase, found, spentMs, error, cancel } = work;
-  const { runs, expected } = found;
-  const leftMs = runs === 0 ? undefined : (Math.max(0, expected - runs) * spentMs) / runs;
+export function ExperimentProgress({ experiment }: Props): ReactNode {
+  const { phase, results, elapsedMs, error, cancel } = experiment;
+  const { runs, expected } = results;
+  const remainingMs = runs === 0 ? undefined : (Math.max(0, expected - runs) * elapsedMs) / runs;
   return (
     <div className={`sweep-progress ${phase}`} role={phase === "failed" ? "alert" : undefined}>
       <progress max={expected} value={phase === "done" ? expected : runs} aria-label="Runs computed" />
       <p>
         {formatInteger(runs)} {phase === "running" && `of about ${formatInteger(Math.max(runs, expected))} `}
         runs
-        {phase === "running" && leftMs !== undefined && `, ${formatTimeEstimate(leftMs)} left`}
+        {phase === "running" && remainingMs !== undefined && `, ${formatTimeEstimate(remainingMs)} left`}
       </p>
       {phase === "failed" && <p>{error}</p>}
       {phase === "running" && (

@@ -50,10 +50,10 @@ const GROUPS = [
 
 function Measures({ results }: Pick<Props, "results">): ReactNode {
   return GROUPS.map(([kind, title]) => {
-    const own = results.filter((one) => one.kind === kind);
-    return own.length === 0 ? null : (
+    const members = results.filter((one) => one.kind === kind);
+    return members.length === 0 ? null : (
       <optgroup key={kind} label={title}>
-        {own.map(({ name }) => (
+        {members.map(({ name }) => (
           <option key={name}>{name}</option>
         ))}
       </optgroup>

@@ -48,25 +48,26 @@ export function formatCellEstimate(
   estimate: CellEstimate,
   measure: Measure,
   units: Units,
-  all: number,
+  totalRuns: number,
 ): string {
   const { value, low, high, runs = 0, tooFew } = estimate;
   if (tooFew !== undefined) return formatTooFew(tooFew, estimate.coverage);
-  if (all === 0) return "no run yet";
-  const gave = measure.kind === "metric" ? "had a value" : "were conclusive";
-  const stoppedEarly = all - runs - (estimate.missing ?? all - runs);
+  if (totalRuns === 0) return "no run yet";
+  const verb = measure.kind === "metric" ? "had a value" : "were conclusive";
+  const stoppedEarly = totalRuns - runs - (estimate.missing ?? totalRuns - runs);
   const stopped =
     stoppedEarly === 0 ? "" : `; ${formatInteger(stoppedEarly)} stopped early (raise run.limits)`;
   const coverage = formatCoverage(estimate.coverage);
-  const covers = coverage === "" ? "" : `; ${coverage}`;
-  if (value === undefined) return `none of ${formatInteger(all)} runs ${gave}${covers}${stopped}`;
-  const few = runs < all ? `; only ${formatInteger(runs)} of ${formatInteger(all)} runs ${gave}` : "";
+  const coverageNote = coverage === "" ? "" : `; ${coverage}`;
+  if (value === undefined) return `none of ${formatInteger(totalRuns)} runs ${verb}${coverageNote}${stopped}`;
+  const partialNote =
+    runs < totalRuns ? `; only ${formatInteger(runs)} of ${formatInteger(totalRuns)} runs ${verb}` : "";
   const censoring = formatCensoring(estimate.coverage);
   const constant =
     estimate.maxDifferingFraction === undefined
       ? ""
       : ` in ${formatInteger(runs)} runs; up to ${toPercent(estimate.maxDifferingFraction, 0, Math.ceil)}% of runs may differ`;
-  return `${formatWithInterval({ value, low, high }, measure, units)}${constant}${covers}${few}${stopped}${censoring === "" ? "" : `; ${censoring}`}`;
+  return `${formatWithInterval({ value, low, high }, measure, units)}${constant}${coverageNote}${partialNote}${stopped}${censoring === "" ? "" : `; ${censoring}`}`;
 }
 
 function formatWithInterval(
@@ -77,9 +78,9 @@ function formatWithInterval(
   const formatted = formatMeasureValue(value, measure, units);
   if (low === undefined || high === undefined) return formatted;
   // With few runs, the lower bound can be negative, but a duration cannot.
-  const least = units[measure.name] === "ms" ? Math.max(0, low) : low;
-  if (least === high) return formatted;
-  const [from, to] = formatEnds(least, high, measure, units);
+  const lowerBound = units[measure.name] === "ms" ? Math.max(0, low) : low;
+  if (lowerBound === high) return formatted;
+  const [from, to] = formatEnds(lowerBound, high, measure, units);
   return `${formatted}, between ${from} and ${to}`;
 }
 

@@ -58,8 +58,9 @@ function badnessOf(summary: CellSummary, measure: Measure): readonly [without: n
 export function worstCell(summaries: readonly CellSummary[], measure: Measure): number {
   const badness = summaries.map((summary) => badnessOf(summary, measure));
   return badness.reduce(
-    (worst, [without, mean], index) =>
-      without > badness[worst]![0] || (without === badness[worst]![0] && mean > badness[worst]![1])
+    (worst, [missingFraction, mean], index) =>
+      missingFraction > badness[worst]![0] ||
+      (missingFraction === badness[worst]![0] && mean > badness[worst]![1])
         ? index
         : worst,
     0,

@@ -95,7 +95,7 @@ export function Results({
         </p>
       )}
       <Warnings
-        warnings={[...prepared.warnings, ...(runs.done === runs.total ? runs.found.warnings() : [])]}
+        warnings={[...prepared.warnings, ...(runs.done === runs.total ? runs.runWarnings.warnings() : [])]}
       />
       <div className="sweep-pictures">
         {isSample && (

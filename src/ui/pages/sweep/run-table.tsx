@@ -36,9 +36,9 @@ const MAX_CHECK_COLUMNS = 2;
  */
 export function RunTable(props: Props): ReactNode {
   const { runs, results, measure, units, selected, isIdle, document, source } = props;
-  const [isLong, setLong] = useState(false);
+  const [isExpanded, setExpanded] = useState(false);
   const all = worstFirst(runs.rowsOf(selected), measure);
-  const shown = isLong ? all : all.slice(0, INITIAL_ROWS);
+  const shown = isExpanded ? all : all.slice(0, INITIAL_ROWS);
   const { openingTimes, open } = useRunOpener(
     { document, source },
     isIdle ? shown.slice(0, INITIAL_ROWS) : [],
@@ -66,8 +66,8 @@ export function RunTable(props: Props): ReactNode {
               : `${(isBoolean ? ["“yes”", "“no”"] : ["highest", "lowest"])[Number(isMoreBetter(measure))]!} first`}
         </span>
         {all.length > INITIAL_ROWS && (
-          <button type="button" className="textual" onClick={() => setLong(!isLong)}>
-            {isLong ? "Fewer" : `All ${formatInteger(all.length)}`}
+          <button type="button" className="textual" onClick={() => setExpanded(!isExpanded)}>
+            {isExpanded ? "Fewer" : `All ${formatInteger(all.length)}`}
           </button>
         )}
       </p>

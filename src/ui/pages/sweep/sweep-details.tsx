@@ -28,13 +28,13 @@ export function SweepDetails({ document, urlParams, sweep, onChange }: Props): R
   const { params, faults, from } = document;
   const pathOf = (name: string): string => params.find((one) => one.name === name)?.path ?? name;
   const isVaried = (name: string): boolean => vary.some(([other]) => other === name);
-  const held = params
+  const fixedParams = params
     .filter(({ name, path }) => !isVaried(name) && !isVaried(path))
     .map(({ name, value }) => [name, value] as const);
   // If a fault setting is varied, the faults differ between combinations.
-  const areFaultsHeld = vary.every(([name]) => !pathOf(name).startsWith("faults"));
-  const allHeld: Settings =
-    faults.length === 0 || !areFaultsHeld ? held : [...held, ["fault", faults.join(", ")]];
+  const areFaultsFixed = vary.every(([name]) => !pathOf(name).startsWith("faults"));
+  const fixedSettings: Settings =
+    faults.length === 0 || !areFaultsFixed ? fixedParams : [...fixedParams, ["fault", faults.join(", ")]];
   const lists = (plan === undefined ? vary : toFactorTexts(vary)).map(
     ([name, values]) => [name, values.replace(/,\s*/g, ", ")] as const,
   );
@@ -43,23 +43,23 @@ export function SweepDetails({ document, urlParams, sweep, onChange }: Props): R
     <>
       {vary.length > 0 && <h3>Varied</h3>}
       <DefinitionList
-        facts={
+        entries={
           plan === undefined
             ? lists
             : [...lists, ["a sample", `${formatInteger(plan.points)}, ${SAMPLE_METHOD_LABELS[plan.method]}`]]
         }
       />
-      {allHeld.length > 0 && <h3>Fixed</h3>}
-      <DefinitionList facts={allHeld} />
+      {fixedSettings.length > 0 && <h3>Fixed</h3>}
+      <DefinitionList entries={fixedSettings} />
       <h3>Replications</h3>
-      <DefinitionList facts={[["seeds", seeds === 1 ? "1" : `1 to ${formatInteger(seeds)}`]]} />
+      <DefinitionList entries={[["seeds", seeds === 1 ? "1" : `1 to ${formatInteger(seeds)}`]]} />
       <RunLength {...{ document, vary }} />
       <Progress sweep={sweep} />
       <p className="sweep-actions">
         <button type="button" className="outline" onClick={onChange}>
           {sweep.phase === "running" ? "Cancel and change" : "Change and run again"}
         </button>
-        <CopyButton text={location.href} what="link" className="textual">
+        <CopyButton text={location.href} itemName="link" className="textual">
           Copy link
         </CopyButton>
       </p>
@@ -71,7 +71,7 @@ export function SweepDetails({ document, urlParams, sweep, onChange }: Props): R
       )}
       <h3>Same result from a terminal</h3>
       <pre className="mono">{withBreaks(command.replaceAll(" --", " \\\n  --"))}</pre>
-      <CopyButton text={command} what="command" />
+      <CopyButton text={command} itemName="command" />
     </>
   );
 }
@@ -87,11 +87,11 @@ function withBreaks(text: string): ReactNode {
   ));
 }
 
-function DefinitionList({ facts }: { readonly facts: Settings }): ReactNode {
-  if (facts.length === 0) return null;
+function DefinitionList({ entries }: { readonly entries: Settings }): ReactNode {
+  if (entries.length === 0) return null;
   return (
     <dl>
-      {facts.map(([name, value]) => (
+      {entries.map(([name, value]) => (
         <div key={name}>
           <dt>{name}</dt>
           <dd>{value}</dd>
@@ -131,15 +131,15 @@ function Progress({ sweep }: Pick<Props, "sweep">): ReactNode {
 }
 
 /** Formats the elapsed time if the sweep ran without interruption. */
-function formatElapsed({ runs, since, workers }: Sweep): string {
-  if (since.runs < (runs?.total ?? Infinity)) return "";
-  return ` in ${formatTime(since.ms * 1_000)} on ${workers} ${workers === 1 ? "core" : "cores"}`;
+function formatElapsed({ runs, sinceResume, workers }: Sweep): string {
+  if (sinceResume.runs < (runs?.total ?? Infinity)) return "";
+  return ` in ${formatTime(sinceResume.ms * 1_000)} on ${workers} ${workers === 1 ? "core" : "cores"}`;
 }
 
 /** Formats the remaining time, estimated from the rate since the sweep last started or resumed. */
-function formatRemaining({ phase, runs, since }: Sweep): string {
+function formatRemaining({ phase, runs, sinceResume }: Sweep): string {
   if (phase === "paused") return ", paused";
-  if (phase !== "running" || runs === undefined || since.runs === 0) return "";
-  const leftMs = ((runs.total - runs.done) * since.ms) / since.runs;
-  return `, ${formatTimeEstimate(leftMs)} left`;
+  if (phase !== "running" || runs === undefined || sinceResume.runs === 0) return "";
+  const remainingMs = ((runs.total - runs.done) * sinceResume.ms) / sinceResume.runs;
+  return `, ${formatTimeEstimate(remainingMs)} left`;
 }

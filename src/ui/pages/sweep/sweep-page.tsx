@@ -39,7 +39,7 @@ export function SweepPage({ of, query }: { readonly of: string; readonly query: 
           <p className="quiet">Reading the scenario…</p>
         </main>
       ) : (
-        <Experiment document={document} first={urlParams} />
+        <Experiment document={document} initialUrl={urlParams} />
       )}
     </>
   );
@@ -50,13 +50,13 @@ const DEFAULT_SEEDS = 20;
 
 interface ExperimentProps {
   readonly document: SweepScenario;
-  readonly first: SweepUrl;
+  readonly initialUrl: SweepUrl;
 }
 
-function Experiment({ document, first }: ExperimentProps): ReactNode {
-  const [urlParams, setUrlParams] = useState(first);
+function Experiment({ document, initialUrl }: ExperimentProps): ReactNode {
+  const [urlParams, setUrlParams] = useState(initialUrl);
   /** The previous optimization constraint and cost, used to prefill the form. */
-  const [query, setAsked] = useState<OptimizeQuery>({});
+  const [query, setQuery] = useState<OptimizeQuery>({});
   useEffect(() => replaceUrl(sweepHash(urlParams), historyEntryState()), [urlParams]);
   const { seeds: _, sensitivity, constraint, cost, ...rest } = urlParams;
   const plan = constraint === undefined ? undefined : parseSweepPlan(urlParams.vary, 1);
@@ -67,7 +67,7 @@ function Experiment({ document, first }: ExperimentProps): ReactNode {
           {...{ document, urlParams }}
           vary={plan}
           onChange={() => {
-            setAsked({
+            setQuery({
               ...(constraint === undefined ? {} : { constraint }),
               ...(cost === undefined ? {} : { cost }),
             });
@@ -110,13 +110,13 @@ function SweepView({ document, urlParams, query, setUrlParams }: SweepProps): Re
   const sweep = useSweep(document, plan);
   const begin = (patch: Partial<SweepUrl>): void => {
     const { cell: _, sample: __, ...rest } = urlParams;
-    const more = metricsOf(draft);
+    const extraMetrics = metricsOf(draft);
     setUrlParams({
       ...rest,
       vary: draft.vary,
-      metrics: more,
+      metrics: extraMetrics,
       ...(draft.sample === undefined ? {} : { sample: draft.sample }),
-      ...(more.length === 0 ? {} : { show: more[0]! }),
+      ...(extraMetrics.length === 0 ? {} : { show: extraMetrics[0]! }),
       ...patch,
     });
     setEditing(false);
@@ -140,11 +140,11 @@ function SweepView({ document, urlParams, query, setUrlParams }: SweepProps): Re
           <SweepForm
             {...{ document, draft, query }}
             onChange={setDraft}
-            onRun={(known) => {
-              accept(draft.vary, draft.sample, known);
+            onRun={(planned) => {
+              accept(draft.vary, draft.sample, planned);
               begin({ seeds: draft.seeds });
             }}
-            onScreen={() => begin({ sensitivity: true })}
+            onSensitivityAnalysis={() => begin({ sensitivity: true })}
             onOptimize={begin}
             onLeave={sweep?.runs === undefined ? undefined : () => setEditing(false)}
           />
@@ -189,7 +189,7 @@ function initialDraft({ params }: SweepScenario, urlParams: SweepUrl): Draft {
 
   /** Fills in default values, since a link from a slider specifies only the parameter name. */
   function withValues([name, text]: Draft["vary"][number]): Draft["vary"][number] {
-    const own = params.find((one) => one.name === name);
-    return [name, text === "" && own !== undefined ? initialParamValues(own) : text];
+    const declared = params.find((one) => one.name === name);
+    return [name, text === "" && declared !== undefined ? initialParamValues(declared) : text];
   }
 }

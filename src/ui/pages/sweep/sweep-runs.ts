@@ -33,7 +33,7 @@ export class SweepRuns {
   readonly points: readonly SweepSet[];
   readonly seeds: number;
   readonly columns: SweepColumns;
-  readonly found = new RunWarnings();
+  readonly runWarnings = new RunWarnings();
   /** Indexed by combination, then by seed. */
   readonly #rows: SweepRow[][];
   readonly #summaries: (CellSummary | undefined)[] = [];
@@ -55,7 +55,7 @@ export class SweepRuns {
   }
 
   /** Returns the jobs that have no result yet, grouped by round (see `ROUNDS`). Completed rounds are omitted. */
-  missing(): SweepJob[][] {
+  remainingJobs(): SweepJob[][] {
     return ROUNDS.map((end, round) =>
       this.points.flatMap((set, cell) => {
         const jobs: SweepJob[] = [];
@@ -71,13 +71,13 @@ export class SweepRuns {
   addRows(rows: readonly SweepRow[]): void {
     for (const row of rows) {
       const cell = Math.floor(row.index / this.seeds);
-      const own = this.#rows[cell]!;
+      const cellRows = this.#rows[cell]!;
       const seed = row.index % this.seeds;
-      if (own[seed] !== undefined) continue;
+      if (cellRows[seed] !== undefined) continue;
       // Each row from a worker has its own copy of the settings. Reuse a single object instead.
-      own[seed] = { ...row, set: this.points[cell]! };
+      cellRows[seed] = { ...row, set: this.points[cell]! };
       this.#summaries[cell] = undefined;
-      this.found.take([row]);
+      this.runWarnings.take([row]);
       this.#done++;
     }
   }
@@ -93,8 +93,8 @@ export class SweepRuns {
   }
 
   summaryOf(index: number): CellSummary {
-    const known = this.#summaries[index];
-    if (known !== undefined) return known;
+    const cached = this.#summaries[index];
+    if (cached !== undefined) return cached;
     const cell = createCell(this.columns.results);
     for (const row of this.rowsOf(index)) addRow(cell, row);
     return (this.#summaries[index] = summarizeCell(cell, CONFIDENCE));

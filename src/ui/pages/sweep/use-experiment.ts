@@ -4,9 +4,9 @@ import { startWorkerPool, type WorkerPool } from "../../run/worker-pool/worker-p
 /** State of an experiment that runs once, starting on mount. */
 export interface ExperimentState<Found> {
   readonly phase: "running" | "done" | "canceled" | "failed";
-  readonly found: Found;
+  readonly results: Found;
   /** Wall-clock time from the start of the experiment to the last update of `found`. */
-  readonly spentMs: number;
+  readonly elapsedMs: number;
   /** Set if `phase` is `failed`. */
   readonly error?: string;
   readonly cancel: () => void;
@@ -17,28 +17,29 @@ export interface ExperimentState<Found> {
  * failure.
  */
 export function useExperiment<Found>(
-  before: Found,
+  initial: Found,
   work: (pool: WorkerPool, onProgress: (patch: Partial<Found>) => void) => Promise<string | undefined>,
 ): ExperimentState<Found> {
   const [state, setState] = useState<Omit<ExperimentState<Found>, "cancel">>({
     phase: "running",
-    found: before,
-    spentMs: 0,
+    results: initial,
+    elapsedMs: 0,
   });
   const end = useRef<(phase: ExperimentState<Found>["phase"], error?: string) => void>(() => undefined);
   useEffect(() => {
     const pool = startWorkerPool();
     const startMs = performance.now();
-    let isOver = false;
+    let isStopped = false;
     end.current = (phase, error) => {
-      if (isOver) return;
-      isOver = true;
+      if (isStopped) return;
+      isStopped = true;
       pool.stop();
-      setState((known) => ({ ...known, phase, ...(error === undefined ? {} : { error }) }));
+      setState((previous) => ({ ...previous, phase, ...(error === undefined ? {} : { error }) }));
     };
     const onProgress = (patch: Partial<Found>): void => {
-      const spentMs = performance.now() - startMs;
-      if (!isOver) setState((known) => ({ ...known, spentMs, found: { ...known.found, ...patch } }));
+      const elapsedMs = performance.now() - startMs;
+      if (!isStopped)
+        setState((previous) => ({ ...previous, elapsedMs, results: { ...previous.results, ...patch } }));
     };
     work(pool, onProgress).then(
       (error) => end.current(error === undefined ? "done" : "failed", error),

@@ -43,8 +43,8 @@ export function useRunOpener(
       const activePool = (pool = startWorkerPool(1));
       const openingTimes = new Map<number, RunPosition>();
       const locate = async (row: SweepRow): Promise<void> => {
-        const moment = await activePool.call((api) => api.findKeyEvent(source, row, measureName));
-        setFound({ of, openingTimes: new Map(openingTimes.set(row.index, moment)) });
+        const position = await activePool.call((api) => api.findKeyEvent(source, row, measureName));
+        setFound({ of, openingTimes: new Map(openingTimes.set(row.index, position)) });
       };
       Promise.all(rows.map(locate))
         .catch(() => undefined)
@@ -68,10 +68,10 @@ async function openRun(
   { document, source }: SweepRunContext,
   row: SweepRow,
   measureName: string,
-  known: RunPosition | undefined,
+  cachedPosition: RunPosition | undefined,
 ): Promise<void> {
-  const moment = known ?? (await findKeyEvent(source, row, measureName));
-  goTo(await document.from.hashOf(row.set, row.seed, moment));
+  const position = cachedPosition ?? (await findKeyEvent(source, row, measureName));
+  goTo(await document.from.hashOf(row.set, row.seed, position));
 }
 
 async function findKeyEvent(
@@ -80,7 +80,9 @@ async function findKeyEvent(
   measureName: string,
 ): Promise<RunPosition | undefined> {
   const pool = startWorkerPool(1);
-  const moment = await pool.call((api) => api.findKeyEvent(source, row, measureName)).catch(() => undefined);
+  const position = await pool
+    .call((api) => api.findKeyEvent(source, row, measureName))
+    .catch(() => undefined);
   pool.stop();
-  return moment;
+  return position;
 }

@@ -26,7 +26,7 @@ export interface Sweep {
    * Runs completed and wall-clock time elapsed since the sweep last started or resumed. Used to estimate the remaining
    * time.
    */
-  readonly since: { readonly runs: number; readonly ms: number };
+  readonly sinceResume: { readonly runs: number; readonly ms: number };
   readonly workers: number;
   readonly pause: () => void;
   readonly resume: () => void;
@@ -54,8 +54,8 @@ export function useSweep(
   useEffect(() => {
     if (document === undefined || plan === undefined) return;
     // A resumed sweep reuses its results.
-    const known = state.plan === plan ? state : undefined;
-    const work = startWork(document, plan, setState, known);
+    const previous = state.plan === plan ? state : undefined;
+    const work = startWork(document, plan, setState, previous);
     stop.current = work.stop;
     return () => work.stop("paused");
     // Incrementing `round` resumes the sweep. State updates must not restart it.
@@ -69,7 +69,7 @@ export function useSweep(
   };
 }
 
-const INITIAL_STATE: State = { phase: "running", since: { runs: 0, ms: 0 }, workers: 0 };
+const INITIAL_STATE: State = { phase: "running", sinceResume: { runs: 0, ms: 0 }, workers: 0 };
 
 interface Work {
   /** Terminates the workers immediately, discarding runs in progress. */
@@ -84,18 +84,18 @@ function startWork(
 ): Work {
   const pool = startWorkerPool();
   const { source } = document.from;
-  const name = hashValue([document.engine, source.text, source.set, plan.vary, plan.metrics ?? []]);
+  const cacheKey = hashValue([document.engine, source.text, source.set, plan.vary, plan.metrics ?? []]);
   let state: State = { ...INITIAL_STATE, workers: pool.size };
   if (prepared !== undefined && runs !== undefined) state = { ...state, plan, prepared, runs };
-  let isOver = false;
+  let isStopped = false;
   let unsavedRows: SweepRow[] = [];
   let startMs = performance.now();
   const update = (patch: Partial<State>): void => {
-    state = { ...state, ...patch, since: { ...state.since, ms: performance.now() - startMs } };
+    state = { ...state, ...patch, sinceResume: { ...state.sinceResume, ms: performance.now() - startMs } };
     show(state);
   };
   const flush = (): void => {
-    if (unsavedRows.length > 0) void cacheRows(name, plan.seeds, unsavedRows);
+    if (unsavedRows.length > 0) void cacheRows(cacheKey, plan.seeds, unsavedRows);
     unsavedRows = [];
   };
   const renderTimer = setInterval(
@@ -104,8 +104,8 @@ function startWork(
   );
   const flushTimer = setInterval(flush, FLUSH_INTERVAL_MS);
   const stop: Work["stop"] = (phase, error) => {
-    if (isOver) return;
-    isOver = true;
+    if (isStopped) return;
+    isStopped = true;
     pool.stop();
     clearInterval(renderTimer);
     clearInterval(flushTimer);
@@ -114,15 +114,18 @@ function startWork(
   };
   const work = async (): Promise<"done" | "refused"> => {
     if (state.runs === undefined && !(await prepare())) return "refused";
-    if (isOver) return "done";
+    if (isStopped) return "done";
     startMs = performance.now();
     const executor = pool.executor(scenarioJobs(state.prepared!.source));
-    await runExperiment(fixedExperiment(state.runs!.missing()), executor, {
+    await runExperiment(fixedExperiment(state.runs!.remainingJobs()), executor, {
       signal: pool.signal,
       onProgress(_, rows) {
         state.runs!.addRows(rows);
         for (const row of rows) unsavedRows.push(row);
-        state = { ...state, since: { ...state.since, runs: state.since.runs + rows.length } };
+        state = {
+          ...state,
+          sinceResume: { ...state.sinceResume, runs: state.sinceResume.runs + rows.length },
+        };
       },
     });
     return "done";
@@ -131,8 +134,8 @@ function startWork(
     const read = await pool.call((api) => api.prepareSweep(source, plan.vary, plan.metrics ?? []));
     if (!read.ok) return false;
     const all = new SweepRuns(plan, read.value.columns);
-    all.addRows(await loadCachedRows(name, plan.seeds));
-    if (!isOver) update({ plan, prepared: read.value, runs: all });
+    all.addRows(await loadCachedRows(cacheKey, plan.seeds));
+    if (!isStopped) update({ plan, prepared: read.value, runs: all });
     return true;
   };
   show(state);

@@ -26,8 +26,8 @@ const ZONE_LABELS = {
 } as const satisfies Record<string, readonly string[]>;
 
 interface Props {
-  readonly question: LoadSearchPlan;
-  readonly soFar: ThresholdSearchState;
+  readonly plan: LoadSearchPlan;
+  readonly searchState: ThresholdSearchState;
   readonly scale: (load: number) => number;
   readonly top: number;
 }
@@ -42,14 +42,14 @@ export function topOfBand(
 }
 
 /** Draws the load axis, divided into zones where the system recovers, is metastable, or is overloaded. */
-export function LoadBand({ question, soFar, scale, top }: Props): ReactNode {
-  const { result, capacity = UNKNOWN_CAPACITY } = soFar;
-  const character = useTheme((state) => state.isProjector) ? PROJECTOR_CHAR_WIDTH : CHAR_WIDTH;
+export function LoadBand({ plan, searchState, scale, top }: Props): ReactNode {
+  const { result, capacity = UNKNOWN_CAPACITY } = searchState;
+  const charWidth = useTheme((state) => state.isProjector) ? PROJECTOR_CHAR_WIDTH : CHAR_WIDTH;
   return (
     <g className="load-band">
-      {loadZones(question, soFar, top).map(({ id, from, to }) => {
+      {loadZones(plan, searchState, top).map(({ id, from, to }) => {
         const [x, right] = [scale(from) + (from === 0 ? 0 : 3), scale(to) - (to === top ? 0 : 3)];
-        const label = ZONE_LABELS[id].find(({ length }) => right - x > length * character + ZONE_GAP);
+        const label = ZONE_LABELS[id].find(({ length }) => right - x > length * charWidth + ZONE_GAP);
         return (
           <g key={id}>
             <path className={`zone ${id}`} d={`M${x} 34H${right}`} />
@@ -61,12 +61,12 @@ export function LoadBand({ question, soFar, scale, top }: Props): ReactNode {
           </g>
         );
       })}
-      <Marks {...{ question, scale, top, capacity }} point={result?.point} />
+      <Marks {...{ plan, scale, top, capacity }} point={result?.point} />
     </g>
   );
 }
 
-interface MarksProps extends Pick<Props, "question" | "scale" | "top"> {
+interface MarksProps extends Pick<Props, "plan" | "scale" | "top"> {
   readonly point: number | undefined;
   readonly capacity: Capacity;
 }
@@ -74,11 +74,11 @@ interface MarksProps extends Pick<Props, "question" | "scale" | "top"> {
 /** Minimum distance between axis labels, in pixels. It leaves space for a short suffix such as ", this run". */
 const NUMBER_WIDTH = 64;
 
-function Marks({ question: { load }, point, scale, top, capacity }: MarksProps): ReactNode {
+function Marks({ plan: { load }, point, scale, top, capacity }: MarksProps): ReactNode {
   const middle = (capacity.low + capacity.high) / 2;
-  const here = scale(load);
+  const currentLoadX = scale(load);
   const isNear = (other: number | undefined): boolean =>
-    other !== undefined && Math.abs(scale(other) - here) < NUMBER_WIDTH;
+    other !== undefined && Math.abs(scale(other) - currentLoadX) < NUMBER_WIDTH;
   const isFree = (value: number): boolean =>
     ![load, point ?? Infinity].some((other) => Math.abs(scale(other) - scale(value)) < NUMBER_WIDTH);
   return (
@@ -91,9 +91,9 @@ function Marks({ question: { load }, point, scale, top, capacity }: MarksProps):
           </text>
         </>
       )}
-      <circle cx={here} cy="34" r="7" />
+      <circle cx={currentLoadX} cy="34" r="7" />
       {!isNear(point) && (
-        <text x={here} y="64" textAnchor="middle">
+        <text x={currentLoadX} y="64" textAnchor="middle">
           {formatRequestRate(load)}, this run
         </text>
       )}
@@ -110,7 +110,7 @@ function Marks({ question: { load }, point, scale, top, capacity }: MarksProps):
       {isFree(top) && (
         <text className="quiet" x={scale(top)} y="64" textAnchor="end">
           {formatInteger(top)}
-          {scale(top) - here > 2 * NUMBER_WIDTH && " per second"}
+          {scale(top) - currentLoadX > 2 * NUMBER_WIDTH && " per second"}
         </text>
       )}
     </>

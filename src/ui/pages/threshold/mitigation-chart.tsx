@@ -33,20 +33,20 @@ export function MitigationChart(props: Props): ReactNode {
 }
 
 function Curve({ run, mitigation: { atUs }, load, width }: Props & { readonly width: number }): ReactNode {
-  const { answered, untilUs, recovery } = run;
+  const { successes, untilUs, recovery } = run;
   const fromUs = Math.max(0, atUs - BEFORE_US);
   const x = scaleLinear([fromUs, untilUs], [0, width]);
   const y = scaleLinear([0, HEADROOM * load], [HEIGHT, 0]);
-  const binsPerStep = STEP_US / answered.binUs;
+  const binsPerStep = STEP_US / successes.binUs;
   const steps: string[] = [];
   for (
-    let bin = Math.floor(fromUs / answered.binUs);
-    bin + binsPerStep <= answered.ok.length;
+    let bin = Math.floor(fromUs / successes.binUs);
+    bin + binsPerStep <= successes.ok.length;
     bin += binsPerStep
   ) {
-    const ok = answered.ok.slice(bin, bin + binsPerStep).reduce((sum, one) => sum + one, 0);
+    const ok = successes.ok.slice(bin, bin + binsPerStep).reduce((sum, one) => sum + one, 0);
     const height = Math.max(0, y((ok * 1e6) / STEP_US));
-    steps.push(`V${height.toFixed(1)}H${x((bin + binsPerStep) * answered.binUs).toFixed(1)}`);
+    steps.push(`V${height.toFixed(1)}H${x((bin + binsPerStep) * successes.binUs).toFixed(1)}`);
   }
   const startX = x(atUs);
   return (

@@ -9,8 +9,8 @@ import { MitigationChart } from "./mitigation-chart.tsx";
 import { NO_MITIGATION, type MitigationResults } from "./run-mitigations.ts";
 
 /** Shows a small chart per mitigation, with whether the system recovers, how quickly, and at what cost. */
-export function MitigationList({ tried }: { readonly tried: MitigationResults }): ReactNode {
-  const { mitigations, runs } = tried;
+export function MitigationList({ results }: { readonly results: MitigationResults }): ReactNode {
+  const { mitigations, runs } = results;
   const { list, load } = mitigations;
   const times = new Set(list.map(({ atUs }) => atUs));
   const baseline = runs.get(NO_MITIGATION);
@@ -30,13 +30,13 @@ export function MitigationList({ tried }: { readonly tried: MitigationResults })
         Recovery time counts from the end of the last fault; a mitigation does not restart it. Green shows
         goodput; the dotted line shows the request rate.
         {baseline !== undefined &&
-          ` Without mitigation, ${formatInteger(baseline.errors)} of ${formatInteger(baseline.asked)} requests end in an error, after ${formatInteger(baseline.retries)} retries.`}
+          ` Without mitigation, ${formatInteger(baseline.errors)} of ${formatInteger(baseline.operations)} requests end in an error, after ${formatInteger(baseline.retries)} retries.`}
       </p>
       <ol>
         {list.map((mitigation) => (
           <li key={mitigation.description}>
             <h3>{titleOf(mitigation)}</h3>
-            <Outcome {...{ tried, mitigation }} run={runs.get(mitigation.description)} />
+            <Outcome {...{ results, mitigation }} run={runs.get(mitigation.description)} />
           </li>
         ))}
       </ol>
@@ -45,14 +45,14 @@ export function MitigationList({ tried }: { readonly tried: MitigationResults })
 }
 
 interface OutcomeProps {
-  readonly tried: MitigationResults;
+  readonly results: MitigationResults;
   readonly mitigation: Mitigation;
   readonly run: MitigationRun | undefined;
 }
 
 const VERDICTS = { recovered: "valid", "not-recovered": "invalid", inconclusive: "unknown" } as const;
 
-function Outcome({ tried: { from, mitigations, seed }, mitigation, run }: OutcomeProps): ReactNode {
+function Outcome({ results: { from, mitigations, seed }, mitigation, run }: OutcomeProps): ReactNode {
   if (run === undefined) return <p className="mitigation-waiting">…</p>;
   const { recovery, errors, retries } = run;
   const verdict = VERDICTS[recovery?.kind ?? "inconclusive"];

@@ -8,8 +8,8 @@ export interface RunColumn {
    * Number of runs that recovered (`recovered`) and of runs with a known outcome (`conclusive`). 0 ≤ recovered ≤
    * conclusive.
    */
-  readonly held: number;
-  readonly decided: number;
+  readonly recovered: number;
+  readonly conclusive: number;
 }
 
 /** Groups the runs by load, in ascending order. */
@@ -20,11 +20,11 @@ export function runColumns(runs: readonly ThresholdRun[]): RunColumn[] {
     if (same === undefined) byLoad.set(run.at, [run]);
     else same.push(run);
   }
-  return Array.from(byLoad, ([at, some]) => ({
+  return Array.from(byLoad, ([at, runsAtLoad]) => ({
     at,
-    runs: some.toSorted((a, b) => rank(a) - rank(b)),
-    held: some.filter(({ didHold }) => didHold === true).length,
-    decided: some.filter(({ didHold }) => didHold !== undefined).length,
+    runs: runsAtLoad.toSorted((a, b) => rank(a) - rank(b)),
+    recovered: runsAtLoad.filter(({ didHold }) => didHold === true).length,
+    conclusive: runsAtLoad.filter(({ didHold }) => didHold !== undefined).length,
   })).sort((a, b) => a.at - b.at);
 }
 
@@ -43,7 +43,7 @@ export function columnsNear(
   maxColumns: number,
 ): readonly RunColumn[] {
   if (point === undefined) return columns.slice(0, maxColumns);
-  const isMixed = ({ held, decided }: RunColumn): boolean => held > 0 && held < decided;
+  const isMixed = ({ recovered, conclusive }: RunColumn): boolean => recovered > 0 && recovered < conclusive;
   const above = columns.findIndex(({ at }) => at > point);
   const middle = above < 0 ? columns.length : above;
   const first = columns.findIndex(isMixed);

@@ -23,7 +23,7 @@ export type MitigationCache = Map<string, MitigationRun>;
  */
 export async function runMitigations(
   pool: WorkerPool,
-  own: RunSource,
+  current: RunSource,
   { of, seed: requestedSeed }: ThresholdUrl,
   cache: MitigationCache,
   onProgress: (tried: MitigationResults) => void,
@@ -32,11 +32,11 @@ export async function runMitigations(
   const following = head && (await readNext(head));
   const next = following && (await loadRunSource({ of: following.name }));
   const nextSource = next?.ok === true ? next.value : undefined;
-  const mitigations = await pool.call((api) => api.findMitigations(own.source, nextSource?.source));
+  const mitigations = await pool.call((api) => api.findMitigations(current.source, nextSource?.source));
   if (mitigations === undefined) return;
-  const { list, source, isNext } = mitigations;
+  const { list, source, isFromNextLesson } = mitigations;
   const seed = requestedSeed ?? mitigations.seed;
-  const from = isNext ? nextSource! : own;
+  const from = isFromNextLesson ? nextSource! : current;
   let runs: MitigationResults["runs"] = new Map();
   onProgress({ mitigations, seed, from, runs });
   const baseline: Mitigation = {

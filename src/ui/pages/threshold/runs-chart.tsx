@@ -21,60 +21,61 @@ const MIN_CELLS_PER_ROW = 4;
 const POINT_WIDTH = 56;
 
 interface Props {
-  readonly question: LoadSearchPlan;
-  readonly soFar: ThresholdSearchState;
+  readonly plan: LoadSearchPlan;
+  readonly searchState: ThresholdSearchState;
   readonly onOpen: (run: ThresholdRun) => void;
 }
 
 /** Draws the load axis with its recovery zones and, below it, the individual runs near the threshold. */
-export function RunsChart({ question, soFar, onOpen }: Props): ReactNode {
+export function RunsChart({ plan, searchState, onOpen }: Props): ReactNode {
   const frame = useRef<HTMLDivElement>(null);
   const { width } = useSize(frame);
-  const top = topOfBand(question, soFar);
+  const top = topOfBand(plan, searchState);
   const scale = scaleLinear([0, top], [0, width]);
   const maxColumns = Math.max(1, Math.floor(width / MIN_COLUMN_WIDTH));
-  const columns = columnsNear(runColumns(soFar.runs), soFar.result?.point, maxColumns);
+  const columns = columnsNear(runColumns(searchState.runs), searchState.result?.point, maxColumns);
   const longest = Math.max(1, ...columns.map(({ runs }) => runs.length));
   const columnWidth = width / Math.max(1, columns.length);
   // Leave one empty cell between adjacent columns.
-  const fitting = Math.floor(columnWidth / CELL) - 1;
-  const across = Math.max(MIN_CELLS_PER_ROW, Math.min(fitting, Math.ceil(longest / MAX_ROWS)));
-  const rows = Math.max(MIN_CELLS_PER_ROW, Math.ceil(longest / across));
-  const floor = TOP + rows * CELL;
+  const maxCellsPerRow = Math.floor(columnWidth / CELL) - 1;
+  const cellsPerRow = Math.max(MIN_CELLS_PER_ROW, Math.min(maxCellsPerRow, Math.ceil(longest / MAX_ROWS)));
+  const rows = Math.max(MIN_CELLS_PER_ROW, Math.ceil(longest / cellsPerRow));
+  const bottom = TOP + rows * CELL;
   const drawn = columns.reduce((sum, { runs }) => sum + runs.length, 0);
-  const hasInconclusive = columns.some(({ runs, decided }) => decided < runs.length);
+  const hasInconclusive = columns.some(({ runs, conclusive }) => conclusive < runs.length);
   return (
     <div ref={frame} className="runs-picture">
       {width > 0 && (
-        <svg width={width} height={floor + (hasInconclusive ? 57 : 40)} aria-hidden="true">
-          <LoadBand {...{ question, soFar, scale, top }} />
-          {soFar.result?.kind === "found" && columns.length > 1 && (
+        <svg width={width} height={bottom + (hasInconclusive ? 57 : 40)} aria-hidden="true">
+          <LoadBand {...{ plan, searchState, scale, top }} />
+          {searchState.result?.kind === "found" && columns.length > 1 && (
             <path
               className="zoom"
               d={[columns[0]!, columns.at(-1)!]
                 .map(({ at }, index) => {
                   const x = scale(at);
-                  const isUnderPoint = Math.abs(x - scale(soFar.result?.point ?? Infinity)) < POINT_WIDTH / 2;
+                  const isUnderPoint =
+                    Math.abs(x - scale(searchState.result?.point ?? Infinity)) < POINT_WIDTH / 2;
                   return `M${x} ${isUnderPoint ? BAND_HEIGHT : 42}V${BAND_HEIGHT}L${index * width} ${BAND_HEIGHT + 22}`;
                 })
                 .join("")}
             />
           )}
-          <Interval {...{ columns, soFar, columnWidth, floor }} />
+          <Interval {...{ columns, searchState, columnWidth, bottom }} />
           {columns.map((column, index) => (
             <Column
               key={column.at}
-              {...{ column, across, floor, onOpen }}
+              {...{ column, cellsPerRow, bottom, onOpen }}
               middle={(index + 0.5) * columnWidth}
             />
           ))}
         </svg>
       )}
-      <BandLegend load={question.load} />
+      <BandLegend load={plan.load} />
       {drawn > 0 && (
         <p className="threshold-more">
-          {drawn < soFar.runs.length
-            ? `Showing ${drawn} of ${pluralize(soFar.runs.length, "run")}; the rest, at other loads, are in the list below.`
+          {drawn < searchState.runs.length
+            ? `Showing ${drawn} of ${pluralize(searchState.runs.length, "run")}; the rest, at other loads, are in the list below.`
             : `Showing ${pluralize(drawn, "run")}.`}{" "}
           Under each load: how many of its runs recovered (■).
           {hasInconclusive && " The others stayed down (×) or were inconclusive (○)."}
@@ -86,25 +87,25 @@ export function RunsChart({ question, soFar, onOpen }: Props): ReactNode {
 
 interface ColumnProps {
   readonly column: RunColumn;
-  readonly across: number;
+  readonly cellsPerRow: number;
   readonly middle: number;
-  readonly floor: number;
+  readonly bottom: number;
   readonly onOpen: (run: ThresholdRun) => void;
 }
 
 function Column({
-  column: { at, runs, held, decided },
-  across,
+  column: { at, runs, recovered, conclusive },
+  cellsPerRow,
   middle,
-  floor,
+  bottom,
   onOpen,
 }: ColumnProps): ReactNode {
-  const left = middle - (across * CELL - (CELL - MARK)) / 2;
+  const left = middle - (cellsPerRow * CELL - (CELL - MARK)) / 2;
   return (
     <g>
       {runs.map((run, index) => {
-        const x = left + (index % across) * CELL;
-        const y = floor - (Math.floor(index / across) + 1) * CELL;
+        const x = left + (index % cellsPerRow) * CELL;
+        const y = bottom - (Math.floor(index / cellsPerRow) + 1) * CELL;
         return (
           <g key={run.seed} className="tried" transform={`translate(${x} ${y})`} onClick={() => onOpen(run)}>
             <title>{formatRunTitle(run)}</title>
@@ -113,15 +114,15 @@ function Column({
           </g>
         );
       })}
-      <text x={middle} y={floor + 16} textAnchor="middle">
+      <text x={middle} y={bottom + 16} textAnchor="middle">
         {formatTestedLoad(at)}
       </text>
-      <text className="quiet" x={middle} y={floor + 33} textAnchor="middle">
-        {held} of {runs.length}
+      <text className="quiet" x={middle} y={bottom + 33} textAnchor="middle">
+        {recovered} of {runs.length}
       </text>
-      {decided < runs.length && (
-        <text className="quiet" x={middle} y={floor + 50} textAnchor="middle">
-          {runs.length - decided} ○
+      {conclusive < runs.length && (
+        <text className="quiet" x={middle} y={bottom + 50} textAnchor="middle">
+          {runs.length - conclusive} ○
         </text>
       )}
     </g>
@@ -141,13 +142,13 @@ function formatRunTitle({ at, seed, didHold }: ThresholdRun): string {
 
 interface IntervalProps {
   readonly columns: readonly RunColumn[];
-  readonly soFar: ThresholdSearchState;
+  readonly searchState: ThresholdSearchState;
   readonly columnWidth: number;
-  readonly floor: number;
+  readonly bottom: number;
 }
 
 /** Marks the threshold among the columns and draws its confidence interval as a bracket. */
-function Interval({ columns, soFar: { result }, columnWidth, floor }: IntervalProps): ReactNode {
+function Interval({ columns, searchState: { result }, columnWidth, bottom }: IntervalProps): ReactNode {
   if (result?.kind !== "found") return null;
   const toX = (load: number | undefined): number | undefined => {
     const position = load === undefined ? undefined : columnPosition(columns, load);
@@ -158,7 +159,7 @@ function Interval({ columns, soFar: { result }, columnWidth, floor }: IntervalPr
   const y = TOP - 14;
   return (
     <g>
-      <path className="cut" d={`M${point} ${y}V${floor}`} />
+      <path className="cut" d={`M${point} ${y}V${bottom}`} />
       {low !== undefined && high !== undefined && (
         <>
           <path className="cut" d={`M${low} ${y - 4}v8M${low} ${y}H${high}M${high} ${y - 4}v8`} />

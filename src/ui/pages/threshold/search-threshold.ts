@@ -42,7 +42,7 @@ export interface ThresholdSearchState {
    */
   readonly result?: ThresholdResult;
   /** Whether the search has finished. */
-  readonly isSettled: boolean;
+  readonly isFinished: boolean;
   /** Present once the search has finished. */
   readonly warnings?: readonly string[];
   readonly skippedFaultRuns?: SkippedFaultRuns | undefined;
@@ -67,42 +67,50 @@ export const MAX_THRESHOLD_RUNS = 600;
 export async function searchThreshold(
   pool: WorkerPool,
   source: SweepSource,
-  question: LoadSearchPlan,
+  plan: LoadSearchPlan,
   cache: RowCache,
   onProgress: (soFar: ThresholdSearchState) => void,
 ): Promise<void> {
-  const [parameter, range] = question.vary;
+  const [parameter, range] = plan.vary;
   const search = new ThresholdSearch({
     parameter,
     range,
-    isWhole: false,
+    isInteger: false,
     condition: RECOVERED_CONDITION,
-    share: DEFAULT_THRESHOLD_PROBABILITY,
+    probability: DEFAULT_THRESHOLD_PROBABILITY,
     confidence: 0.95,
     precision: PRECISION,
-    mostRuns: MAX_THRESHOLD_RUNS,
+    maxRuns: MAX_THRESHOLD_RUNS,
   });
   const withCondition = { ...source, set: [...source.set, ...conditionSettings(RECOVERED_CONDITION)] };
-  let soFar: ThresholdSearchState = { runs: [], expected: search.progress.expected, isSettled: false };
-  const update = (patch: Partial<ThresholdSearchState>): void => onProgress((soFar = { ...soFar, ...patch }));
-  const found = new RunWarnings();
+  let state: ThresholdSearchState = { runs: [], expected: search.progress.expected, isFinished: false };
+  const update = (patch: Partial<ThresholdSearchState>): void => onProgress((state = { ...state, ...patch }));
+  const runWarnings = new RunWarnings();
   const { signal } = pool;
   await runExperiment(search, cachingExecutor(pool, withCondition, cache), {
     signal,
-    onResults: (rows) => found.take(rows),
+    onResults: (rows) => runWarnings.take(rows),
     onProgress({ expected }, rows) {
-      const runs = [...soFar.runs, ...rows.map(toThresholdRun)];
-      const taken = search.progress.runs;
-      update({ runs, expected, ...(taken > 0 && { result: search.result(runs.slice(taken)) }) });
+      const runs = [...state.runs, ...rows.map(toThresholdRun)];
+      const processedRuns = search.progress.runs;
+      update({
+        runs,
+        expected,
+        ...(processedRuns > 0 && { result: search.result(runs.slice(processedRuns)) }),
+      });
     },
   });
   if (signal.aborted) return;
   update({ expected: search.progress.expected, result: search.result() });
-  update({ isSettled: true, warnings: found.warnings(), skippedFaultRuns: found.skippedFaultRuns });
+  update({
+    isFinished: true,
+    warnings: runWarnings.warnings(),
+    skippedFaultRuns: runWarnings.skippedFaultRuns,
+  });
   const { kind, holds, point = 0 } = search.result();
-  const isDownAbove = (kind === "found" && holds === "up-to") || kind === "nowhere";
-  if (!isDownAbove) return;
-  const capacity = new CapacitySearch(source, question, point);
+  const failsAtHighLoad = (kind === "found" && holds === "up-to") || kind === "nowhere";
+  if (!failsAtHighLoad) return;
+  const capacity = new CapacitySearch(source, plan, point);
   await runExperiment(capacity, cachingExecutor(pool, capacity.source, cache), { signal });
   if (!signal.aborted) update({ capacity: capacity.result() });
 }

@@ -14,15 +14,15 @@ import type { ThresholdPageState } from "./use-threshold-search.ts";
 
 /** Shows the search configuration, the number of runs, and how to reproduce the result. */
 export function ThresholdDetails({ search }: { readonly search: ThresholdPageState }): ReactNode {
-  const { from, question, soFar, tookMs, workers } = search;
-  if (question === undefined || from === undefined) return null;
-  const { vary, held } = question;
+  const { from, plan, searchState, elapsedMs, workers } = search;
+  if (plan === undefined || from === undefined) return null;
+  const { vary, constants } = plan;
   const [parameter, range] = vary;
-  const { source, isKnown } = from;
+  const { source, isInGallery } = from;
   const command = formatThresholdCommand(source.file, {
     vary,
     condition: RECOVERED_CONDITION.text,
-    set: question.set,
+    set: plan.set,
     precision: PRECISION,
     maxRuns: MAX_THRESHOLD_RUNS,
   });
@@ -31,10 +31,10 @@ export function ThresholdDetails({ search }: { readonly search: ThresholdPageSta
     <>
       <h3>Varied</h3>
       <DefinitionList
-        facts={[[parameter, `${rangeValue(range, range.low)} to ${rangeValue(range, range.high)}`]]}
+        entries={[[parameter, `${rangeValue(range, range.low)} to ${rangeValue(range, range.high)}`]]}
       />
       <h3>Fixed</h3>
-      <DefinitionList facts={held} />
+      <DefinitionList entries={constants} />
       <h3>Recovery condition</h3>
       <p>
         goodput, latency and backlogs return to normal; a run that is still draining is extended up to
@@ -42,22 +42,25 @@ export function ThresholdDetails({ search }: { readonly search: ThresholdPageSta
       </p>
       <h3>Replications</h3>
       <DefinitionList
-        facts={[
-          ["runs with faults", formatInteger(soFar?.runs.length ?? 0)],
-          ["took", `${formatInteger(tookMs / 1000)} s on ${workers} ${workers === 1 ? "core" : "cores"}`],
+        entries={[
+          ["runs with faults", formatInteger(searchState?.runs.length ?? 0)],
+          ["took", `${formatInteger(elapsedMs / 1000)} s on ${workers} ${workers === 1 ? "core" : "cores"}`],
         ]}
       />
-      {soFar?.result !== undefined && (
+      {searchState?.result !== undefined && (
         <>
           <h3>Download</h3>
           <p className="threshold-files">
-            <DownloadButton text={formatThresholdCsv(vary, soFar.result)} fileName={`${name}.boundary.csv`}>
+            <DownloadButton
+              text={formatThresholdCsv(vary, searchState.result)}
+              fileName={`${name}.boundary.csv`}
+            >
               CSV
             </DownloadButton>
             <DownloadButton text={jsonOf(search)} fileName={`${name}.boundary.json`}>
               JSON
             </DownloadButton>
-            {!isKnown && (
+            {!isInGallery && (
               <DownloadButton text={source.text} fileName={source.file.replace(/^.*\//, "")}>
                 Scenario
               </DownloadButton>
@@ -67,15 +70,15 @@ export function ThresholdDetails({ search }: { readonly search: ThresholdPageSta
       )}
       <h3>Same result from a terminal</h3>
       <pre className="mono">{command.replaceAll(" --", " \\\n  --")}</pre>
-      <CopyButton text={command} what="command" />
+      <CopyButton text={command} itemName="command" />
     </>
   );
 }
 
-function DefinitionList({ facts }: { readonly facts: LoadSearchPlan["held"] }): ReactNode {
+function DefinitionList({ entries }: { readonly entries: LoadSearchPlan["constants"] }): ReactNode {
   return (
     <dl>
-      {facts.map(([name, value]) => (
+      {entries.map(([name, value]) => (
         <div key={name}>
           <dt>{name}</dt>
           <dd>{value}</dd>
@@ -86,11 +89,11 @@ function DefinitionList({ facts }: { readonly facts: LoadSearchPlan["held"] }): 
 }
 
 /** Serializes the result together with all of its inputs. */
-function jsonOf({ from, question, soFar }: ThresholdPageState): string {
-  const { title, engine, vary } = question!;
+function jsonOf({ from, plan, searchState }: ThresholdPageState): string {
+  const { title, engine, vary } = plan!;
   const [parameter, range] = vary;
   const { file, text, set } = from!.source;
-  const { result, runs, capacity, skippedFaultRuns } = soFar!;
+  const { result, runs, capacity, skippedFaultRuns } = searchState!;
   const summary = {
     title,
     engine,

@@ -46,21 +46,21 @@ export function formatTestedLoad(load: number): string {
  * @param isFinished - Whether the search has finished.
  */
 export function summarizeThreshold(
-  question: Pick<LoadSearchPlan, "vary" | "untilUs">,
+  plan: Pick<LoadSearchPlan, "vary" | "untilUs">,
   result: ThresholdResult | undefined,
-  isSettled: boolean,
+  isFinished: boolean,
 ): ThresholdSummary {
-  const [, { low, high }] = question.vary;
+  const [, { low, high }] = plan.vary;
   if (result === undefined)
     return {
       sentence: "No result yet.",
       more: `The first runs are spread from ${formatRequestRate(low)} to ${formatRequestRate(high)} requests per second.`,
     };
-  const threshold = describeThreshold(question, result);
-  const safe = describeSafeLoad(result, question.untilUs, isSettled);
+  const threshold = describeThreshold(plan, result);
+  const safe = describeSafeLoad(result, plan.untilUs, isFinished);
   const more = [safe?.more, safe && threshold.sentence, threshold.more].filter(Boolean).join(" ");
-  const answer = { ...threshold, sentence: (safe ?? threshold).sentence, more };
-  return result.undecided === 0 ? answer : { ...answer, caveat: formatUndecided(result) };
+  const summary = { ...threshold, sentence: (safe ?? threshold).sentence, more };
+  return result.undecided === 0 ? summary : { ...summary, caveat: formatUndecided(result) };
 }
 
 function formatUndecided({ undecided, undecidedReason, trials }: ThresholdResult): string {
@@ -82,7 +82,7 @@ export function formatCapacity({ low, high }: Capacity): string {
 function describeSafeLoad(
   result: ThresholdResult,
   untilUs: number,
-  isSettled: boolean,
+  isFinished: boolean,
 ): ThresholdSummary | undefined {
   const { safe, noSafeValue, holds, confidence } = result;
   const failures = formatFailedRequests("that load and the faults", result.requestsAtSafe);
@@ -95,7 +95,7 @@ function describeSafeLoad(
     return { sentence: "No load in this range could be shown to recover reliably.", more: "" };
   return (
     noSafeValue && {
-      sentence: isSettled ? "The runs do not confirm a safe load." : "No safe load is confirmed yet.",
+      sentence: isFinished ? "The runs do not confirm a safe load." : "No safe load is confirmed yet.",
       more: "",
     }
   );

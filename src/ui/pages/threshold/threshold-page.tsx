@@ -24,19 +24,19 @@ import "./threshold.css";
 export function ThresholdPage({ of, query }: { readonly of: string; readonly query: string }): ReactNode {
   const urlParams = parseThresholdUrl(of, query);
   const search = useThresholdSearch(urlParams);
-  const { from, question, error } = search;
+  const { from, plan, error } = search;
   const openDocument = (): void => void from?.hashOf([]).then(goTo);
-  const isRefused = question === undefined && error !== undefined;
+  const cannotSearch = plan === undefined && error !== undefined;
   return (
     <>
       <PageHead title="Recovery threshold" />
       <div className="threshold-page">
-        {!isRefused && (
+        {!cannotSearch && (
           <aside className="threshold-facts" aria-label="What was run">
-            {question !== undefined && (
+            {plan !== undefined && (
               <h2>
                 <button type="button" className="textual" onClick={openDocument}>
-                  {question.title}
+                  {plan.title}
                 </button>
               </h2>
             )}
@@ -44,7 +44,7 @@ export function ThresholdPage({ of, query }: { readonly of: string; readonly que
           </aside>
         )}
         <main>
-          {isRefused ? (
+          {cannotSearch ? (
             <>
               <p className="threshold-result">There is no recovery threshold to search for.</p>
               <p className="threshold-more" role="alert">
@@ -71,13 +71,18 @@ interface ThresholdResultsProps {
 }
 
 function ThresholdResults({ urlParams, search }: ThresholdResultsProps): ReactNode {
-  const { from, question, soFar } = search;
-  if (from === undefined || question === undefined || soFar === undefined)
+  const { from, plan, searchState } = search;
+  if (from === undefined || plan === undefined || searchState === undefined)
     return <p className="threshold-result">No result yet.</p>;
-  const { sentence, more, caveat, next } = summarizeThreshold(question, soFar.result, soFar.isSettled);
+  const { sentence, more, caveat, next } = summarizeThreshold(
+    plan,
+    searchState.result,
+    searchState.isFinished,
+  );
   // If runs stopped early because they exceeded `run.limits`, a longer duration would not help, so do not suggest one.
-  const isOverBudget = soFar.result?.kind === "undecided" && soFar.runs.some((run) => run.hasStoppedEarly);
-  const [parameter, range] = question.vary;
+  const hasExceededLimits =
+    searchState.result?.kind === "undecided" && searchState.runs.some((run) => run.hasStoppedEarly);
+  const [parameter, range] = plan.vary;
   const open = ({ at, seed, extendedTo }: ThresholdRun): void =>
     void from
       .hashOf(
@@ -93,8 +98,8 @@ function ThresholdResults({ urlParams, search }: ThresholdResultsProps): ReactNo
       <p className="threshold-result">{sentence}</p>
       <p className="threshold-more">
         {more}
-        {isOverBudget && " Some runs stopped early; raise run.limits."}
-        {next !== undefined && !isOverBudget && search.phase === "done" && (
+        {hasExceededLimits && " Some runs stopped early; raise run.limits."}
+        {next !== undefined && !hasExceededLimits && search.phase === "done" && (
           <>
             {" "}
             <a
@@ -110,39 +115,39 @@ function ThresholdResults({ urlParams, search }: ThresholdResultsProps): ReactNo
         )}
       </p>
       <p className="threshold-caveats second">
-        {caveat} {soFar.capacity !== undefined && formatCapacity(soFar.capacity)}
+        {caveat} {searchState.capacity !== undefined && formatCapacity(searchState.capacity)}
       </p>
-      {soFar.warnings?.map((warning) => (
+      {searchState.warnings?.map((warning) => (
         <p key={warning} className="threshold-caveats">
           <b>Warning:</b> {warning}
         </p>
       ))}
       <Progress search={search} />
-      <RunsChart {...{ question, soFar }} onOpen={open} />
-      <RunList runs={soFar.runs} onOpen={open} />
-      {search.tried !== undefined && <MitigationList tried={search.tried} />}
+      <RunsChart {...{ plan, searchState }} onOpen={open} />
+      <RunList runs={searchState.runs} onOpen={open} />
+      {search.mitigationResults !== undefined && <MitigationList results={search.mitigationResults} />}
     </>
   );
 }
 
 function Progress({ search }: Pick<ThresholdResultsProps, "search">): ReactNode {
-  const { phase, soFar, tried, error, cancel, resume } = search;
-  const runs = soFar?.runs.length ?? 0;
-  const expected = Math.max(runs, soFar?.expected ?? 0);
+  const { phase, searchState, mitigationResults, error, cancel, resume } = search;
+  const runs = searchState?.runs.length ?? 0;
+  const expected = Math.max(runs, searchState?.expected ?? 0);
   if (phase === "done") return null;
   if (phase === "running")
     return (
       <p className="threshold-progress">
-        {soFar?.isSettled === true ? (
+        {searchState?.isFinished === true ? (
           <>
             <progress aria-label="Further runs" />
-            {tried === undefined ? "Measuring capacity without faults…" : "Trying mitigations…"}
+            {mitigationResults === undefined ? "Measuring capacity without faults…" : "Trying mitigations…"}
           </>
         ) : (
           <>
             <progress max={expected} value={runs} aria-label="Runs computed" />
             {formatInteger(runs)}
-            {soFar?.result !== undefined && ` of about ${formatInteger(expected)}`} runs
+            {searchState?.result !== undefined && ` of about ${formatInteger(expected)}`} runs
           </>
         )}
         <button type="button" className="textual" onClick={cancel}>

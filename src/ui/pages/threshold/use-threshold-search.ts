@@ -10,22 +10,22 @@ import { runMitigations, type MitigationCache, type MitigationResults } from "./
 export interface ThresholdPageState {
   readonly phase: "running" | "done" | "canceled" | "failed";
   readonly from?: RunSource;
-  readonly question?: LoadSearchPlan;
-  readonly soFar?: ThresholdSearchState;
+  readonly plan?: LoadSearchPlan;
+  readonly searchState?: ThresholdSearchState;
   /** Absent if no lesson describes a mitigation. */
-  readonly tried?: MitigationResults;
+  readonly mitigationResults?: MitigationResults;
   /** Set if `phase` is `failed`. */
   readonly error?: string;
   /** Total wall-clock time of the runs, and the number of workers used. */
-  readonly tookMs: number;
+  readonly elapsedMs: number;
   readonly workers: number;
 }
 
 /** Results of the last search, cached for when the user navigates back from a run or resumes after canceling. */
 let cache = emptyCache("");
 
-function emptyCache(of: string): { of: string; rows: RowCache; runs: MitigationCache; tookMs: number } {
-  return { of, rows: new Map(), runs: new Map(), tookMs: 0 };
+function emptyCache(of: string): { of: string; rows: RowCache; runs: MitigationCache; elapsedMs: number } {
+  return { of, rows: new Map(), runs: new Map(), elapsedMs: 0 };
 }
 
 /** Searches in workers for the recovery threshold of the scenario identified by the URL. */
@@ -33,25 +33,29 @@ export function useThresholdSearch(
   urlParams: ThresholdUrl,
 ): ThresholdPageState & { readonly cancel: () => void; readonly resume: () => void } {
   const [round, setRound] = useState(0);
-  const [boundary, setBoundary] = useState<ThresholdPageState>({ phase: "running", tookMs: 0, workers: 0 });
+  const [pageState, setPageState] = useState<ThresholdPageState>({
+    phase: "running",
+    elapsedMs: 0,
+    workers: 0,
+  });
   const end = useRef<(phase: ThresholdPageState["phase"], error?: string) => void>(() => undefined);
   useEffect(() => {
     const pool = startWorkerPool();
     const of = JSON.stringify([urlParams.of, urlParams.set]);
     if (cache.of !== of) cache = emptyCache(of);
-    const { rows, runs, tookMs: before } = cache;
+    const { rows, runs, elapsedMs: before } = cache;
     const cachedRowCount = rows.size;
     const startMs = performance.now();
-    let isOver = false;
+    let isStopped = false;
     const update = (patch: Partial<ThresholdPageState>): void => {
-      if (isOver) return;
-      if (rows.size > cachedRowCount) cache.tookMs = before + performance.now() - startMs;
-      const { tookMs } = cache;
-      setBoundary((known) => ({ ...known, ...patch, tookMs, workers: pool.size }));
+      if (isStopped) return;
+      if (rows.size > cachedRowCount) cache.elapsedMs = before + performance.now() - startMs;
+      const { elapsedMs } = cache;
+      setPageState((previous) => ({ ...previous, ...patch, elapsedMs, workers: pool.size }));
     };
     end.current = (phase, error) => {
       update({ phase, ...(error === undefined ? {} : { error }) });
-      isOver = true;
+      isStopped = true;
       pool.stop();
     };
     const search = async (): Promise<string | undefined> => {
@@ -60,11 +64,13 @@ export function useThresholdSearch(
       if (!from.ok) return from.error;
       const { source } = from.value;
       update({ from: from.value });
-      const question = await pool.call((api) => api.planLoadSearch(source, urlParams.range));
-      if (!question.ok) return question.error;
-      update({ question: question.value });
-      await searchThreshold(pool, source, question.value, rows, (soFar) => update({ soFar }));
-      await runMitigations(pool, from.value, urlParams, runs, (tried) => update({ tried }));
+      const plan = await pool.call((api) => api.planLoadSearch(source, urlParams.range));
+      if (!plan.ok) return plan.error;
+      update({ plan: plan.value });
+      await searchThreshold(pool, source, plan.value, rows, (searchState) => update({ searchState }));
+      await runMitigations(pool, from.value, urlParams, runs, (mitigationResults) =>
+        update({ mitigationResults }),
+      );
       return undefined;
     };
     search().then(
@@ -75,5 +81,5 @@ export function useThresholdSearch(
     // The page is remounted whenever the URL changes.
     // oxlint-disable-next-line react/exhaustive-deps
   }, [round]);
-  return { ...boundary, cancel: () => end.current("canceled"), resume: () => setRound((one) => one + 1) };
+  return { ...pageState, cancel: () => end.current("canceled"), resume: () => setRound((one) => one + 1) };
 }

@@ -3,7 +3,7 @@ import { formatSeconds } from "../../shared/format/time.ts";
 
 /** A node property that an event changed, formatted for display. An empty string means that the property was absent. */
 export interface Change {
-  readonly what: string;
+  readonly label: string;
   readonly before: string;
   readonly after: string;
 }
@@ -21,20 +21,20 @@ export function frameChanges(
 ): NodeChanges[] {
   return after.nodes
     .map((now, node): NodeChanges => {
-      const then = before.nodes[node];
-      return { node, changes: then === undefined ? [] : nodeChanges(then, now, termLabels[node]) };
+      const previous = before.nodes[node];
+      return { node, changes: previous === undefined ? [] : nodeChanges(previous, now, termLabels[node]) };
     })
     .filter(({ changes }) => changes.length > 0);
 }
 
 function nodeChanges(before: NodeFrame, after: NodeFrame, termLabel = "term"): Change[] {
-  const was = nodeProperties(before, termLabel);
-  const is = nodeProperties(after, termLabel);
-  const labels = new Set([...was.keys(), ...is.keys()]);
-  return Array.from(labels, (what): Change => ({
-    what,
-    before: was.get(what) ?? "",
-    after: is.get(what) ?? "",
+  const oldProperties = nodeProperties(before, termLabel);
+  const newProperties = nodeProperties(after, termLabel);
+  const labels = new Set([...oldProperties.keys(), ...newProperties.keys()]);
+  return Array.from(labels, (label): Change => ({
+    label,
+    before: oldProperties.get(label) ?? "",
+    after: newProperties.get(label) ?? "",
   })).filter((change) => change.before !== change.after);
 }
 

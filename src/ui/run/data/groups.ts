@@ -14,9 +14,9 @@ export function groupsOf(nodes: readonly NodeInfo[]): readonly NodeGroup[] {
   const groups = new Map<string, { name: string; nodes: number[]; calls: string | undefined }>();
   for (const [id, { group, calls }] of nodes.entries()) {
     if (group === undefined) return [];
-    const known = groups.get(group);
-    if (known === undefined) groups.set(group, { name: group, nodes: [id], calls });
-    else known.nodes.push(id);
+    const existing = groups.get(group);
+    if (existing === undefined) groups.set(group, { name: group, nodes: [id], calls });
+    else existing.nodes.push(id);
   }
   const all = Array.from(groups.values());
   return all.filter(isSystem).length < 2 ? [] : all;

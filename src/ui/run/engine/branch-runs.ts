@@ -33,11 +33,11 @@ export function cacheBranchRun(run: BranchRun, inUse: readonly number[]): void {
   runs.set(run.branch, run);
   let records = 0;
   for (const cached of runs.values()) records += cached.data.columns.length;
-  for (const known of runs.values()) {
+  for (const candidate of runs.values()) {
     if (records <= MAX_CACHED_RECORDS) return;
-    if (known.branch === run.branch || inUse.includes(known.branch)) continue;
-    records -= known.data.columns.length;
-    runs.delete(known.branch);
+    if (candidate.branch === run.branch || inUse.includes(candidate.branch)) continue;
+    records -= candidate.data.columns.length;
+    runs.delete(candidate.branch);
   }
 }
 
@@ -77,12 +77,12 @@ export function isOver(run: BranchRun): boolean {
 export async function copyCommonPrefix(run: BranchRun, info: RunInfo): Promise<BranchRun> {
   const from = runs.get(info.keepFrom);
   if (from === undefined || info.keepRecords === 0) return run;
-  let sinceMs = performance.now();
+  let sliceStartMs = performance.now();
   for (const part of from.data.prefixChunks(info.keepRecords, info.keepNotes, info.keepHistory)) {
     run.data.append(part);
-    if (performance.now() - sinceMs < TIME_SLICE_MS) continue;
+    if (performance.now() - sliceStartMs < TIME_SLICE_MS) continue;
     await new Promise((resolve) => setTimeout(resolve));
-    sinceMs = performance.now();
+    sliceStartMs = performance.now();
   }
   const { columns } = run.data;
   return { ...run, computedUs: columns.timeUs[columns.length - 1] ?? 0 };

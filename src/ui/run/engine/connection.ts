@@ -28,8 +28,8 @@ export function currentGeneration(): number {
 }
 
 /** Returns false once the scenario has been closed or replaced. */
-export function isCurrent(mine: number): boolean {
-  return mine === generation;
+export function isCurrent(captured: number): boolean {
+  return captured === generation;
 }
 
 /**
@@ -37,11 +37,11 @@ export function isCurrent(mine: number): boolean {
  * calls `nextGeneration`, so a query sent in between could reach the wrong scenario.
  */
 export function whileOpening<T>(open: () => Promise<T>): Promise<T> {
-  const mine = open().finally(() => {
-    if (opening === mine) opening = undefined;
+  const captured = open().finally(() => {
+    if (opening === captured) opening = undefined;
   });
-  opening = mine;
-  return mine;
+  opening = captured;
+  return captured;
 }
 
 /**
@@ -49,10 +49,10 @@ export function whileOpening<T>(open: () => Promise<T>): Promise<T> {
  * the request is sent.
  */
 export async function queryEngine<T>(request: EngineRequest<T>): Promise<T | undefined> {
-  const mine = generation;
+  const captured = generation;
   // oxlint-disable-next-line no-unmodified-loop-condition -- `whileOpening` changes it.
   while (opening !== undefined) await opening;
-  return isCurrent(mine) ? sendToEngine(request) : undefined;
+  return isCurrent(captured) ? sendToEngine(request) : undefined;
 }
 
 /**
@@ -61,12 +61,12 @@ export async function queryEngine<T>(request: EngineRequest<T>): Promise<T | und
  */
 export async function sendToEngine<T>(request: EngineRequest<T>): Promise<T | undefined> {
   if (hasFailed) return undefined;
-  let mine: Engine | undefined;
+  let captured: Engine | undefined;
   try {
-    mine = engine ??= startEngine(fail);
-    return await mine.ask(request);
+    captured = engine ??= startEngine(fail);
+    return await captured.send(request);
   } catch (error) {
-    if (mine === engine) fail(error instanceof Error ? error.message : String(error));
+    if (captured === engine) fail(error instanceof Error ? error.message : String(error));
     return undefined;
   }
 }

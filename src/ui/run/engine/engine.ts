@@ -13,7 +13,7 @@ import { startWorker } from "./start-worker.ts";
  */
 export interface Engine {
   /** Sends a request. Resolves to undefined if the engine stops or dies first, and rejects if the engine throws. */
-  ask<T>(question: (api: SessionApi) => Promise<T>): Promise<T | undefined>;
+  send<T>(question: (api: SessionApi) => Promise<T>): Promise<T | undefined>;
   /** Terminates the worker immediately and settles every pending request. */
   stop(): void;
 }
@@ -37,5 +37,5 @@ export function startEngine(onCrash: (message: string) => void): Engine {
     crash(event.message || "the engine's worker could not be loaded");
   });
   worker.addEventListener("messageerror", () => crash("a response from the engine could not be read"));
-  return { ask: (request) => tracker.await(request(api)), stop };
+  return { send: (request) => tracker.await(request(api)), stop };
 }

@@ -25,7 +25,7 @@ interface Store {
 export function frameLoop(store: Store, eventOf: () => number | undefined): () => void {
   let isFetching = false;
   let staleTimer: ReturnType<typeof setTimeout> | undefined;
-  const watch = (): void => {
+  const scheduleStaleCheck = (): void => {
     staleTimer ??= setTimeout(() => {
       staleTimer = undefined;
       const { frame, isFrameStale } = store.getState();
@@ -37,10 +37,10 @@ export function frameLoop(store: Store, eventOf: () => number | undefined): () =
     clearTimeout(staleTimer);
     staleTimer = undefined;
     store.setState({ frame, isFrameStale });
-    if (frame.event !== eventOf()) watch();
+    if (frame.event !== eventOf()) scheduleStaleCheck();
   };
   const loop = async (): Promise<void> => {
-    watch();
+    scheduleStaleCheck();
     if (isFetching || store.getState().info === undefined) return;
     isFetching = true;
     try {

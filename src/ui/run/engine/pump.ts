@@ -28,18 +28,18 @@ const ADVANCE_MS = 30;
 const SHORT_ADVANCE_MS = 5;
 
 /** The `currentGeneration()` token of the scenario that `pump` is simulating, or −1 if `pump` is idle. */
-let pumping = -1;
+let activeGeneration = -1;
 /**
  * Number of in-flight requests that open or edit a scenario. Simulation pauses while there are any, because an engine
  * response could belong to either the old or the new run.
  */
-let changing = 0;
+let pendingChanges = 0;
 
 export const requestFrame = frameLoop(useRun, () => {
   // Keep the current frame until the engine reaches the playhead. Intermediate frames are not worth fetching.
   const { info, frame } = useRun.getState();
-  const waits = frame !== undefined && isAwaited(info?.branch ?? -1);
-  return waits ? undefined : playheadNow().event;
+  const isWaiting = frame !== undefined && isAwaited(info?.branch ?? -1);
+  return isWaiting ? undefined : playheadNow().event;
 });
 export const requestComparedFrame = frameLoop(useCompared, comparedEvent);
 
@@ -50,23 +50,23 @@ usePlayhead.subscribe((now, before) => {
 
 /** Pauses simulation while `change` opens or edits a scenario. The caller must call `pump` afterward. */
 export async function whileChanging<T>(change: () => Promise<T>): Promise<T> {
-  changing++;
+  pendingChanges++;
   try {
     return await change();
   } finally {
-    changing--;
+    pendingChanges--;
   }
 }
 
 export async function pump(): Promise<void> {
-  if (isCurrent(pumping) || runNow().info === undefined) return;
-  const generation = (pumping = currentGeneration());
+  if (isCurrent(activeGeneration) || runNow().info === undefined) return;
+  const generation = (activeGeneration = currentGeneration());
   let branch = nextUnfinishedBranch();
   while (branch !== undefined && isCurrent(generation)) {
     await compute(branch, generation);
     branch = nextUnfinishedBranch();
   }
-  if (pumping === generation) pumping = -1;
+  if (activeGeneration === generation) activeGeneration = -1;
 }
 
 async function compute(branch: number, generation: number): Promise<void> {
@@ -89,12 +89,12 @@ async function compute(branch: number, generation: number): Promise<void> {
 /** Returns whether the playhead is waiting for this branch to be simulated further. */
 function isAwaited(branch: number): boolean {
   const run = runOf(branch);
-  return playheadNow().isUnsettled && branch === runNow().info?.branch && run !== undefined && !isOver(run);
+  return playheadNow().isProvisional && branch === runNow().info?.branch && run !== undefined && !isOver(run);
 }
 
 /** Returns the next branch to simulate. The displayed branch has priority. */
 function nextUnfinishedBranch(): number | undefined {
-  if (changing > 0) return undefined;
+  if (pendingChanges > 0) return undefined;
   return inUse().find((branch) => {
     const run = runOf(branch);
     return run !== undefined && !isOver(run);
@@ -106,7 +106,7 @@ function onProgress(branch: number, progress: Progress): void {
   if (before === undefined) return;
   publish(applyProgress(before, progress));
   if (branch === useCompared.getState().info?.branch) requestComparedFrame();
-  if (branch !== runNow().info?.branch || !playheadNow().isUnsettled) return;
+  if (branch !== runNow().info?.branch || !playheadNow().isProvisional) return;
   settle();
   requestFrame();
 }

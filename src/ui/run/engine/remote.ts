@@ -5,7 +5,7 @@ import { startWorker } from "./start-worker.ts";
 export interface Remote<T> {
   readonly api: Proxy<T>;
   /** Rejects when the worker dies. Its pending requests never settle in that case. */
-  readonly death: Promise<never>;
+  readonly crashed: Promise<never>;
   /** Terminates the worker immediately. */
   stop(): void;
 }
@@ -13,13 +13,13 @@ export interface Remote<T> {
 /** Starts a worker from its build URL. `name` identifies it in error messages. */
 export function startRemote<T>(url: string, name: string): Remote<T> {
   const worker = startWorker(url, `lightcone ${name}`);
-  const death = new Promise<never>((_, reject) => {
+  const crashed = new Promise<never>((_, reject) => {
     worker.addEventListener("error", (event) => {
       event.preventDefault();
       reject(new Error(event.message || `the ${name}'s worker could not be loaded`));
     });
   });
   // Avoid an unhandled rejection if no caller is waiting when the worker dies.
-  death.catch(() => undefined);
-  return { api: wrap<T>(worker), death, stop: () => worker.terminate() };
+  crashed.catch(() => undefined);
+  return { api: wrap<T>(worker), crashed, stop: () => worker.terminate() };
 }

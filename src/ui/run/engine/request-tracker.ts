@@ -11,17 +11,17 @@ export interface RequestTracker {
  */
 export function createRequestTracker(): RequestTracker {
   const pending = new Set<() => void>();
-  let isOver = false;
+  let isEnded = false;
   return {
     await: (response) =>
       new Promise((resolve, reject) => {
         const abandon = (): void => resolve(undefined);
-        if (isOver) abandon();
+        if (isEnded) abandon();
         else pending.add(abandon);
         response.then(resolve, reject).finally(() => pending.delete(abandon));
       }),
     end: () => {
-      isOver = true;
+      isEnded = true;
       for (const abandon of pending) abandon();
       pending.clear();
     },

@@ -70,14 +70,14 @@ export function saveRun(): Promise<SavedRun | undefined> {
   return queryEngine((api) => api.save());
 }
 
-type Opening = (
+type OpenFn = (
   api: Parameters<Parameters<typeof queryEngine>[0]>[0],
 ) => Promise<Result<RunInfo, readonly InputError[]>>;
 
-async function begin(source: ScenarioSource, atUs: number, opening: Opening): Promise<boolean> {
+async function begin(source: ScenarioSource, atUs: number, open: OpenFn): Promise<boolean> {
   if (runNow().phase === "bug") stopEngine();
   if (runNow().info === undefined || runNow().phase === "bug") useRun.setState({ ...emptyRun, source });
-  const opened = await whileChanging(() => sendToEngine(opening));
+  const opened = await whileChanging(() => sendToEngine(open));
   if (opened === undefined) return false;
   if (opened.ok) {
     nextGeneration();
@@ -294,7 +294,7 @@ function sharedRecords(info: RunInfo, cached: BranchRun | undefined): number {
   if (cached === undefined || before === undefined) return info.keepRecords;
   const after = cached.data.columns;
   const divergeUs = info.branches.reduce(
-    (least, branch) => (branch.id === 0 ? least : Math.min(least, branch.divergeUs)),
+    (min, branch) => (branch.id === 0 ? min : Math.min(min, branch.divergeUs)),
     Infinity,
   );
   return Math.min(before.length, after.length, after.lastAt(divergeUs - 1) + 1);

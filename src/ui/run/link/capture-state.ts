@@ -16,13 +16,17 @@ import { linkHash } from "./write-link.ts";
 export async function captureLinkState(): Promise<LinkState | undefined> {
   const { entry, lesson } = currentRunOrigin();
   const { info, phase } = runNow();
-  if (info === undefined || phase !== "ready" || playheadNow().isUnsettled) return undefined;
-  const place = capturePosition();
-  const [run, hash] = await Promise.all([saveRun(), stateHash(place.event ?? -1)]);
-  const isMoved = playheadNow().event !== place.event || playheadNow().isUnsettled;
+  if (info === undefined || phase !== "ready" || playheadNow().isProvisional) return undefined;
+  const currentPosition = capturePosition();
+  const [run, hash] = await Promise.all([saveRun(), stateHash(currentPosition.event ?? -1)]);
+  const isMoved = playheadNow().event !== currentPosition.event || playheadNow().isProvisional;
   if (run === undefined || hash === undefined || isMoved) return undefined;
-  const own = entry === undefined ? lesson : undefined;
-  return { run, position: { ...place, stateHash: hash }, ...(own === undefined ? {} : { lesson: own }) };
+  const customLesson = entry === undefined ? lesson : undefined;
+  return {
+    run,
+    position: { ...currentPosition, stateHash: hash },
+    ...(customLesson === undefined ? {} : { lesson: customLesson }),
+  };
 }
 
 /**
@@ -32,7 +36,7 @@ export async function captureLinkState(): Promise<LinkState | undefined> {
 export async function captureEditedState(): Promise<LinkState | undefined> {
   const { entry, lesson } = currentRunOrigin();
   const { event, ...rest } = capturePosition();
-  const position = playheadNow().isUnsettled || event === undefined ? rest : { ...rest, event };
+  const position = playheadNow().isProvisional || event === undefined ? rest : { ...rest, event };
   const run = await saveRun();
   if (run === undefined) return undefined;
   return { run, position, ...(entry !== undefined || lesson === undefined ? {} : { lesson }) };
@@ -41,9 +45,9 @@ export async function captureEditedState(): Promise<LinkState | undefined> {
 /** Returns the shortest URL fragment for a state: human-readable if possible, and packed otherwise. */
 export async function shortestHashFor(state: LinkState): Promise<string> {
   const { entry } = currentRunOrigin();
-  const known = await galleryText(state.run.file);
+  const originalText = await galleryText(state.run.file);
   const { info, data } = runNow();
-  if (known === state.run.text && state.lesson === undefined && info !== undefined) {
+  if (originalText === state.run.text && state.lesson === undefined && info !== undefined) {
     const readable = toReadable(
       state,
       {
@@ -57,5 +61,5 @@ export async function shortestHashFor(state: LinkState): Promise<string> {
     );
     if (readable !== undefined) return runHash(readable);
   }
-  return linkHash(state, known);
+  return linkHash(state, originalText);
 }

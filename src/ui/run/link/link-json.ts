@@ -19,10 +19,10 @@ export const LINK_VERSION = 2;
 /** Builds a link payload. `galleryText` is the text of the gallery scenario with the run's file name, if any. */
 export function toLinkJson({ run, ...rest }: LinkState, galleryText: string | undefined): LinkJson {
   const { text, ...named } = run;
-  const isKnown = text === galleryText;
+  const isGalleryScenario = text === galleryText;
   return {
     link: LINK_VERSION,
-    run: isKnown ? { ...named, textHash: shortHash(text) } : run,
+    run: isGalleryScenario ? { ...named, textHash: shortHash(text) } : run,
     ...rest,
   };
 }

@@ -71,18 +71,18 @@ export async function restorePosition(position: RunPosition, isCanceled: () => b
 /** Seeks to the most relevant event once the run has been checked, unless the user has moved the playhead. */
 export function seekToMostRelevantEvent(isCanceled: () => boolean): Promise<void> {
   return new Promise((resolve) => {
-    const go = (): void => {
+    const trySeek = (): void => {
       const { data, report, budget, phase } = runNow();
       const isOver = report !== undefined || budget !== undefined || phase === "bug";
       if (!isOver && !isCanceled()) return;
-      stop();
+      unsubscribe();
       const isUntouched = !isCanceled() && playheadNow().event < 0;
       const event = data === undefined ? -1 : mostRelevantEvent(data, report);
       if (isUntouched && event >= 0) goToEvent(event);
       resolve();
     };
-    const stop = useRun.subscribe(go);
-    go();
+    const unsubscribe = useRun.subscribe(trySeek);
+    trySeek();
   });
 }
 
@@ -103,9 +103,9 @@ export function compareFingerprint(expected: string | undefined): void {
   if (expected === undefined) return;
   const compare = (): void => {
     const { info, fingerprint } = runNow();
-    if (info?.branch !== branch) stop();
+    if (info?.branch !== branch) unsubscribe();
     else if (fingerprint !== undefined) {
-      stop();
+      unsubscribe();
       if (fingerprint !== expected)
         notify({
           subject: "result",
@@ -113,7 +113,7 @@ export function compareFingerprint(expected: string | undefined): void {
         });
     }
   };
-  const stop = useRun.subscribe(compare);
+  const unsubscribe = useRun.subscribe(compare);
   compare();
 }
 
@@ -125,9 +125,9 @@ function waitUntilSimulated(timeUs: number, event: number, isCanceled: () => boo
       return done || budget !== undefined || (computedUs >= timeUs && data.columns.length > event);
     };
     if (isReached()) return resolve();
-    const stop = useRun.subscribe(() => {
+    const unsubscribe = useRun.subscribe(() => {
       if (!isReached()) return;
-      stop();
+      unsubscribe();
       resolve();
     });
   });

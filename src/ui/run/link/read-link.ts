@@ -33,20 +33,20 @@ export async function readLink(packed: string, findText: FindText): Promise<Resu
 /** Migrates and validates a link payload. `subject` starts each error message, as in `This link`. */
 export async function readState(
   json: unknown,
-  what: string,
+  subject: string,
   findText: FindText,
 ): Promise<Result<DecodedLink, string>> {
-  const newest = migrate(json);
-  if (!newest.ok) return err(`${what} cannot be opened: ${newest.error}`);
-  const whole = await withText(newest.value, findText);
-  if (!whole.ok) return err(`${what} cannot be opened: ${whole.error}`);
-  const checked = linkSchema.safeParse(whole.value.json);
-  if (!checked.success) return err(`${what} cannot be opened: ${formatSchemaError(checked.error)}`);
+  const migrated = migrate(json);
+  if (!migrated.ok) return err(`${subject} cannot be opened: ${migrated.error}`);
+  const resolved = await withText(migrated.value, findText);
+  if (!resolved.ok) return err(`${subject} cannot be opened: ${resolved.error}`);
+  const checked = linkSchema.safeParse(resolved.value.json);
+  if (!checked.success) return err(`${subject} cannot be opened: ${formatSchemaError(checked.error)}`);
   const { run, position, lesson } = checked.data;
   const { page: _, ...saved } = run;
   return ok({
     state: { run: saved, position, ...(lesson === undefined ? {} : { lesson }) },
-    ...(whole.value.isChanged ? { notice: SCENARIO_CHANGED_NOTICE } : {}),
+    ...(resolved.value.isChanged ? { notice: SCENARIO_CHANGED_NOTICE } : {}),
   });
 }
 

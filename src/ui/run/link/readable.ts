@@ -29,7 +29,7 @@ export function classOptionsOf(
 
 /** Returns whether the URL specifies a position or view in addition to the run. */
 export function specifiesPosition({ at, event, seen, select, tab, models }: RunUrlParams): boolean {
-  return [at, event, seen, select, tab, models].some((word) => word !== undefined);
+  return [at, event, seen, select, tab, models].some((value) => value !== undefined);
 }
 
 /** Parses the position in a human-readable URL. `selection` is the default if the URL has none. */
@@ -69,11 +69,11 @@ function parseTime(text: string): Result<number, string> {
   return err(us.ok ? `"${text}" is before the start` : us.error.problem);
 }
 
-function parseSelection(word: string, nodes: readonly string[]): Selection | undefined {
-  const node = nodes.indexOf(word);
+function parseSelection(value: string, nodes: readonly string[]): Selection | undefined {
+  const node = nodes.indexOf(value);
   if (node >= 0) return { kind: "node", node };
-  if (word === "none") return { kind: "none" };
-  const [kind, ...rest] = word.split(".");
+  if (value === "none") return { kind: "none" };
+  const [kind, ...rest] = value.split(".");
   const [first = "", second = ""] = rest;
   if (kind === "group") return { kind, name: rest.join(".") };
   const number = /^\d{1,15}$/.test(first) ? Number(first) : undefined;

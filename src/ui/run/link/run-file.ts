@@ -41,8 +41,8 @@ export function readFile(
   name: string,
 ): Result<Partial<LinkState> & Pick<LinkState, "run">, readonly InputError[]> | undefined {
   if (!isRunFile(text)) {
-    const carried = readTraceFile(text, name);
-    return carried?.ok === true ? ok({ run: carried.value }) : carried;
+    const embedded = readTraceFile(text, name);
+    return embedded?.ok === true ? ok({ run: embedded.value }) : embedded;
   }
   const run = readRunFile(text, name);
   return run.ok ? ok({ run: run.value, ...parsePageState(text) }) : run;

@@ -35,7 +35,7 @@ export function setRunOrigin(opened: RunOrigin): void {
 
 /** Returns the initial selection that the scenario specifies. */
 export function defaultSelection(): Selection {
-  const wanted = runOrigin.entry?.view?.selected;
-  const node = runNow().info?.nodes.findIndex(({ name }) => name === wanted) ?? -1;
+  const selectedName = runOrigin.entry?.view?.selected;
+  const node = runNow().info?.nodes.findIndex(({ name }) => name === selectedName) ?? -1;
   return node < 0 ? { kind: "none" } : { kind: "node", node };
 }

@@ -20,7 +20,7 @@ export function toReadable(
   const { compared, marks, filter } = position;
   const isPlain = run.branches.length === 0 && [compared, marks, filter].every((one) => one === undefined);
   if (!isDefaultView || !isPlain) return undefined;
-  const isSame = JSON.stringify(selection) === JSON.stringify(context.selection);
+  const isDefaultSelection = JSON.stringify(selection) === JSON.stringify(context.selection);
   const isAtStart = position.event === -1 && position.timeUs === 0;
   return {
     name: context.name,
@@ -29,7 +29,7 @@ export function toReadable(
     ...(isAtStart && context.beginsAtStart !== false ? {} : { at: formatTimeParam(position.timeUs) }),
     ...(isAtStart || isLast || position.event === undefined ? {} : { event: String(position.event) }),
     ...(position.seenUs === undefined ? {} : { seen: formatTimeParam(position.seenUs) }),
-    ...(isSame ? {} : { select: formatSelection(selection, context.nodes) }),
+    ...(isDefaultSelection ? {} : { select: formatSelection(selection, context.nodes) }),
     ...(view.tab === DEFAULT_SAVED_VIEW.tab ? {} : { tab: view.tab }),
     ...(view.models === undefined ? {} : { models: view.models }),
     ...(view.course === undefined ? {} : { course: view.course }),

@@ -23,10 +23,10 @@ export async function offerUnsaved(): Promise<void> {
 
 const KEY = "lightcone-offered";
 
-function wasOffered(what: string): boolean {
+function wasOffered(offerId: string): boolean {
   try {
-    const isOffered = localStorage.getItem(KEY) === what;
-    localStorage.setItem(KEY, what);
+    const isOffered = localStorage.getItem(KEY) === offerId;
+    localStorage.setItem(KEY, offerId);
     return isOffered;
   } catch {
     return false;

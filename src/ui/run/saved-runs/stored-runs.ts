@@ -21,14 +21,14 @@ export function listStoredRuns(): Promise<Result<readonly StoredRun[], string>> 
 export function storeNamedRun(
   name: string,
   state: LinkState,
-  unsaved?: string,
+  autosaveId?: string,
 ): Promise<Result<string, string>> {
   return withRunDatabase(async (db) => {
     const transaction = beginTransaction(db);
-    const same = (await transaction.store.getAll()).find((run) => run.name === name);
-    const id = same?.id ?? newId();
+    const existing = (await transaction.store.getAll()).find((run) => run.name === name);
+    const id = existing?.id ?? newId();
     await transaction.store.put({ ...recordOf(id, state), name });
-    if (unsaved !== undefined) await transaction.store.delete(unsaved);
+    if (autosaveId !== undefined) await transaction.store.delete(autosaveId);
     await transaction.done;
     return id;
   });
@@ -38,12 +38,12 @@ export function storeNamedRun(
  * Autosaves a run and resolves to its ID. Overwrites the earlier autosave `previousId`, unless the user has since given
  * that run a name.
  */
-export function storeUnnamedRun(state: LinkState, before?: string): Promise<Result<string, string>> {
+export function storeUnnamedRun(state: LinkState, previousId?: string): Promise<Result<string, string>> {
   return withRunDatabase(async (db) => {
     const transaction = beginTransaction(db);
     const all = await transaction.store.getAll();
-    const isNamed = all.some((run) => run.id === before && run.name !== undefined);
-    const id = before === undefined || isNamed ? newId() : before;
+    const isNamed = all.some((run) => run.id === previousId && run.name !== undefined);
+    const id = previousId === undefined || isNamed ? newId() : previousId;
     await transaction.store.put(recordOf(id, state));
     const others = all
       .filter((run) => run.name === undefined && run.id !== id)

@@ -29,8 +29,8 @@ export function addBookmarkAtPlayhead(): Bookmark | undefined {
   const { event, timeUs } = playheadNow();
   const { marks } = useBookmarks.getState();
   if (runNow().data === undefined) return undefined;
-  const known = marks.find((mark) => mark.event === event);
-  if (known !== undefined) return known;
+  const existing = marks.find((mark) => mark.event === event);
+  if (existing !== undefined) return existing;
   const mark = { event, timeUs, name: nameAt(event, timeUs) };
   setBookmarks([...marks, mark]);
   return mark;

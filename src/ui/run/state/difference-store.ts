@@ -6,7 +6,7 @@ import { useCompared } from "./run-store.ts";
 /** The difference between the main run and the compared run, within the part simulated for both. */
 export interface Difference {
   /** The first divergence, or undefined if none has been found. */
-  readonly at: Divergence | undefined;
+  readonly divergence: Divergence | undefined;
   /** Whether both runs are complete and identical. */
   readonly isSame: boolean;
   /** Time from which each node's events differ, or Infinity if they do not. */
@@ -15,14 +15,14 @@ export interface Difference {
   readonly nodes: readonly number[];
 }
 
-export const noDifference: Difference = { at: undefined, isSame: false, lanesFromUs: [], nodes: [] };
+export const noDifference: Difference = { divergence: undefined, isSame: false, lanesFromUs: [], nodes: [] };
 
 /** Updated by `compare/follow-difference.ts` during a comparison. */
 export const useDifference = create<Difference>(() => noDifference);
 
 /** Returns the length of the runs' common prefix in events, or Infinity if no divergence has been found. */
 export function sharedEvents(): number {
-  return useDifference.getState().at?.event ?? Infinity;
+  return useDifference.getState().divergence?.event ?? Infinity;
 }
 
 /**

@@ -20,9 +20,9 @@ interface LessonState {
    * The lesson's introductory line, shown above the topology view. Until the question is answered or skipped, the page
    * shows only this line and the topology view.
    */
-  readonly opening: string | undefined;
+  readonly intro: string | undefined;
   /** Whether the lesson editor is open. */
-  readonly isWriting: boolean;
+  readonly isEditing: boolean;
   /** Whether the user requested the explanation before the run revealed the answer. */
   readonly isRevealedEarly: boolean;
   /**
@@ -39,8 +39,8 @@ const none: LessonState = {
   answer: undefined,
   reason: "",
   isUngraded: false,
-  opening: undefined,
-  isWriting: false,
+  intro: undefined,
+  isEditing: false,
   isRevealedEarly: false,
   isDetached: false,
 };
@@ -53,7 +53,7 @@ useRun.subscribe(({ info }, before) => {
 });
 
 function setDetached(isDetached: boolean): void {
-  useLesson.setState(isDetached ? { isDetached, opening: undefined } : { isDetached });
+  useLesson.setState(isDetached ? { isDetached, intro: undefined } : { isDetached });
   const lesson = useLesson.getState();
   setGate(isWithheld(lesson) ? askedAtUs(lesson.predict!) : Infinity);
 }
@@ -63,7 +63,7 @@ function setDetached(isDetached: boolean): void {
  * question is dropped.
  */
 export function startWriting(): void {
-  useLesson.setState({ status: "ready", isWriting: true, isDetached: false, predict: undefined });
+  useLesson.setState({ status: "ready", isEditing: true, isDetached: false, predict: undefined });
 }
 
 /** Returns whether results must be hidden because they would reveal the answer. */
@@ -111,7 +111,7 @@ export function beginLesson(
 /** Records the user's choice or skip, and lets playback continue past the question. */
 export function commitPrediction(answer: number | "skipped", reason: string): void {
   const isUngraded = runNow().info?.questionWrittenFor !== undefined;
-  useLesson.setState({ answer, reason, isUngraded, opening: undefined });
+  useLesson.setState({ answer, reason, isUngraded, intro: undefined });
   setGate(Infinity);
 }
 

@@ -16,14 +16,14 @@ const TRAIL = 12;
  * Wall-clock playback time between two consecutive key events. `IDLE_SECONDS` is the time for the idle part, and
  * `MAX_INTERVAL_SECONDS` is the maximum for the whole interval.
  */
-const QUIET_SECONDS = 3;
-const STRETCH_SECONDS = 15;
+const IDLE_SECONDS = 3;
+const MAX_INTERVAL_SECONDS = 15;
 /** Time constant of the exponential speed ramp before and after a key event, in wall-clock seconds. */
 const RAMP_SECONDS = 0.4;
 const MIN_IDLE_SPEEDUP = 16;
 
 /** Times of the previous and next key events at which playback slows down, or ±Infinity if there is none. */
-export interface Around {
+export interface AdjacentSlowdowns {
   readonly lastUs: number;
   readonly nextUs: number;
 }
@@ -37,22 +37,24 @@ interface Segment {
 }
 
 export function paceAt(
-  { lastUs, nextUs }: Around,
+  { lastUs, nextUs }: AdjacentSlowdowns,
   timeUs: number,
   medianLatencyUs: number,
   segment: Segment,
 ): number {
-  const slow = medianLatencyUs / 1e6 / FLIGHT_SECONDS;
-  const isShort = segment.toUs / 1e6 / slow <= segment.seconds;
-  const timeFraction = isShort ? 1 : Math.min(1, segment.seconds / STRETCH_SECONDS / (segment.keyEvents + 1));
+  const slowSpeed = medianLatencyUs / 1e6 / FLIGHT_SECONDS;
+  const isShort = segment.toUs / 1e6 / slowSpeed <= segment.seconds;
+  const timeFraction = isShort
+    ? 1
+    : Math.min(1, segment.seconds / MAX_INTERVAL_SECONDS / (segment.keyEvents + 1));
   const untilNext = nextUs - timeUs - LEAD * timeFraction * medianLatencyUs;
   // Do not slow down for the initial state.
   const sinceLast = lastUs > 0 ? timeUs - lastUs - TRAIL * timeFraction * medianLatencyUs : Infinity;
   const distanceUs = Math.max(0, Math.min(untilNext, sinceLast));
-  const stretchUs = Math.min(nextUs, segment.toUs) - Math.max(0, lastUs);
-  const quiet = Math.max(slow * MIN_IDLE_SPEEDUP, stretchUs / 1e6 / (QUIET_SECONDS * timeFraction));
+  const intervalUs = Math.min(nextUs, segment.toUs) - Math.max(0, lastUs);
+  const idleSpeed = Math.max(slowSpeed * MIN_IDLE_SPEEDUP, intervalUs / 1e6 / (IDLE_SECONDS * timeFraction));
   return Math.min(
     1000,
-    Math.max(0.001, Math.min(quiet, slow + distanceUs / 1e6 / (RAMP_SECONDS * timeFraction))),
+    Math.max(0.001, Math.min(idleSpeed, slowSpeed + distanceUs / 1e6 / (RAMP_SECONDS * timeFraction))),
   );
 }

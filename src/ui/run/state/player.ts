@@ -43,7 +43,7 @@ export function seek(timeUs: number): void {
   const at = Math.min(Math.max(0, timeUs), info.untilUs);
   // Time 0 maps to the state before the first event, which is where the Home key seeks to.
   const event = timeUs <= 0 ? -1 : data.columns.lastAt(at);
-  moveTo({ timeUs: at, event, isUnsettled: at > computedUs && !runNow().done });
+  moveTo({ timeUs: at, event, isProvisional: at > computedUs && !runNow().done });
 }
 
 /** Seeks to just after an event. */
@@ -51,7 +51,7 @@ export function seekEvent(event: number): void {
   const { data } = runNow();
   if (data === undefined) return;
   const at = Math.min(Math.max(-1, event), data.columns.length - 1);
-  moveTo({ event: at, timeUs: at < 0 ? 0 : data.columns.timeUs[at]!, isUnsettled: false });
+  moveTo({ event: at, timeUs: at < 0 ? 0 : data.columns.timeUs[at]!, isProvisional: false });
 }
 
 /** Steps one event forward or backward. If `node` is given, only that node's events are considered. */
@@ -106,10 +106,10 @@ export function setPace(pace: Playhead["pace"]): void {
 }
 
 /** Resets the playhead for a newly opened run, to its start or to `targetUs`. */
-export function resetPlayhead(wantedUs = 0): void {
-  const timeUs = withinRun(wantedUs);
+export function resetPlayhead(targetUs = 0): void {
+  const timeUs = withinRun(targetUs);
   const { isPlaying, pace, speed, gateUs } = playheadNow();
-  const isUnsettled = timeUs > 0;
+  const isProvisional = timeUs > 0;
   const defaultSpeed = runNow().data?.samples === undefined ? startOfRun.speed : 1;
   usePlayhead.setState({
     ...startOfRun,
@@ -119,7 +119,7 @@ export function resetPlayhead(wantedUs = 0): void {
     gateUs,
     timeUs,
     seenUs: timeUs,
-    isUnsettled,
+    isProvisional,
   });
 }
 
@@ -127,24 +127,24 @@ export function resetPlayhead(wantedUs = 0): void {
  * Marks the playhead's event as provisional, because an edit or branch switch has changed the trace from record
  * `keepRecords` onward. The playhead moves to `targetUs`, clamped to the run's duration.
  */
-export function unsettle(keepRecords: number, wantedUs: number): void {
-  const timeUs = withinRun(wantedUs);
+export function unsettle(keepRecords: number, targetUs: number): void {
+  const timeUs = withinRun(targetUs);
   const { event, seenEvent } = playheadNow();
   usePlayhead.setState({
     timeUs,
     event: Math.min(event, keepRecords - 1),
     seenEvent: Math.min(seenEvent, keepRecords - 1),
     seenUs: timeUs,
-    isUnsettled: true,
+    isProvisional: true,
   });
 }
 
 /** Moves a provisional playhead to the last event at or before its time. Call it after the simulation advances. */
 export function settle(): void {
   const { data, computedUs, done } = runNow();
-  const { isUnsettled, timeUs } = playheadNow();
-  if (!isUnsettled || data === undefined) return;
-  moveTo({ timeUs, event: data.columns.lastAt(timeUs), isUnsettled: computedUs < timeUs && !done });
+  const { isProvisional, timeUs } = playheadNow();
+  if (!isProvisional || data === undefined) return;
+  moveTo({ timeUs, event: data.columns.lastAt(timeUs), isProvisional: computedUs < timeUs && !done });
 }
 
 function withinRun(timeUs: number): number {
@@ -163,10 +163,10 @@ function tick(elapsedMs: number): void {
   const { data } = runNow();
   if (data === undefined) return;
   const { timeUs, pace, speed, direction, event } = playheadNow();
-  const now = pace === "auto" ? paceOf(data, timeUs) : speed;
-  if (now !== speed) usePlayhead.setState({ speed: now });
-  const wanted = timeUs + direction * elapsedMs * 1_000 * now;
-  const at = direction > 0 ? Math.min(wanted, Math.max(timeUs, limitUs())) : Math.max(0, wanted);
+  const currentSpeed = pace === "auto" ? paceOf(data, timeUs) : speed;
+  if (currentSpeed !== speed) usePlayhead.setState({ speed: currentSpeed });
+  const unclampedUs = timeUs + direction * elapsedMs * 1_000 * currentSpeed;
+  const at = direction > 0 ? Math.min(unclampedUs, Math.max(timeUs, limitUs())) : Math.max(0, unclampedUs);
   const stop = stopBefore(event, at, direction);
   if (stop !== undefined) {
     pause();
@@ -175,8 +175,8 @@ function tick(elapsedMs: number): void {
   }
   // Reverse playback ends at the state before the first event.
   const reached = at <= 0 && direction < 0 ? -1 : data.columns.lastAt(at);
-  moveTo({ timeUs: at, event: reached, isUnsettled: false });
-  if (direction < 0 ? at <= 0 : isAtGate() || (runNow().done && wanted >= runNow().computedUs)) pause();
+  moveTo({ timeUs: at, event: reached, isProvisional: false });
+  if (direction < 0 ? at <= 0 : isAtGate() || (runNow().done && unclampedUs >= runNow().computedUs)) pause();
 }
 
 /**
@@ -225,7 +225,7 @@ function stopBefore(event: number, atUs: number, direction: Direction): KeyEvent
   return found !== undefined && (found.timeUs - atUs) * direction <= 0 ? found : undefined;
 }
 
-function moveTo(to: Pick<Playhead, "timeUs" | "event" | "isUnsettled">): void {
+function moveTo(to: Pick<Playhead, "timeUs" | "event" | "isProvisional">): void {
   const { seenUs, seenEvent } = playheadNow();
   usePlayhead.setState({
     ...to,

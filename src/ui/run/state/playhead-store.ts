@@ -25,7 +25,7 @@ export interface Playhead {
    * Whether `event` is provisional because the simulation has not reached `timeUs` yet. `event` is recomputed as the
    * simulation advances.
    */
-  readonly isUnsettled: boolean;
+  readonly isProvisional: boolean;
   /** Time at which playback pauses for an unanswered question, or Infinity if there is none. */
   readonly gateUs: number;
 }
@@ -39,7 +39,7 @@ export const startOfRun: Playhead = {
   direction: 1,
   speed: 0.02,
   pace: "auto",
-  isUnsettled: false,
+  isProvisional: false,
   gateUs: Infinity,
 };
 

@@ -10,7 +10,7 @@ export interface Side {
   readonly playhead: StoreApi<Playhead>;
   readonly selection: StoreApi<SelectionState>;
   /** Whether this is the main, editable run. False for the compared run. */
-  readonly isPage: boolean;
+  readonly isMain: boolean;
 }
 
 /** Returns the stores that the calling component's hooks read. */
@@ -19,7 +19,7 @@ export function useSide(): Side {
   const playhead = useContext(usePlayhead.Side);
   const selection = useContext(useSelection.Side);
   return useMemo(
-    () => ({ run, playhead, selection, isPage: run.setState === useRun.setState }),
+    () => ({ run, playhead, selection, isMain: run.setState === useRun.setState }),
     [run, playhead, selection],
   );
 }

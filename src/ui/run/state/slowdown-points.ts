@@ -14,10 +14,11 @@ export function slowdownPoints(
   toUs: number,
   medianLatencyUs: number,
 ): readonly number[] {
-  let apartUs = Math.max(1, MIN_SPACING * medianLatencyUs);
-  let points = pointsOf(keyEvents, MAJOR_EVENT_KINDS, toUs, apartUs);
-  const rarer = MAJOR_EVENT_KINDS.filter((kind) => kind !== "role");
-  for (; points.length > MAX_POINTS; apartUs *= 2) points = pointsOf(keyEvents, rarer, toUs, apartUs);
+  let minGapUs = Math.max(1, MIN_SPACING * medianLatencyUs);
+  let points = pointsOf(keyEvents, MAJOR_EVENT_KINDS, toUs, minGapUs);
+  const kindsWithoutRoles = MAJOR_EVENT_KINDS.filter((kind) => kind !== "role");
+  for (; points.length > MAX_POINTS; minGapUs *= 2)
+    points = pointsOf(keyEvents, kindsWithoutRoles, toUs, minGapUs);
   return points;
 }
 
@@ -29,13 +30,13 @@ function pointsOf(
   keyEvents: Pick<KeyEventIndex, "around">,
   kinds: typeof MAJOR_EVENT_KINDS,
   toUs: number,
-  apartUs: number,
+  minGapUs: number,
 ): number[] {
   const points: number[] = [];
   let { nextUs } = keyEvents.around(0, kinds);
   while (nextUs <= toUs && points.length <= MAX_POINTS) {
     points.push(nextUs);
-    ({ nextUs } = keyEvents.around(nextUs + apartUs, kinds));
+    ({ nextUs } = keyEvents.around(nextUs + minGapUs, kinds));
   }
   return points;
 }

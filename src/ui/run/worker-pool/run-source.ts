@@ -19,7 +19,7 @@ export interface ScenarioRef {
 export interface RunSource {
   readonly source: SweepSource;
   /** Whether the scenario is in the gallery, so its text ships with Lightcone. */
-  readonly isKnown: boolean;
+  readonly isInGallery: boolean;
   /**
    * Returns the URL fragment of a single run with additional settings. By default, the run uses the source's seed and
    * opens at its start.
@@ -33,20 +33,20 @@ export async function loadRunSource(ref: ScenarioRef): Promise<Result<RunSource,
 
 async function fromGallery({
   of: name,
-  seed: own,
+  seed: defaultSeed,
   set: common = [],
 }: ScenarioRef): Promise<Result<RunSource, string>> {
   const file = await scenarioFile(name);
   if (file === undefined) return err(`There is no scenario "${name}".`);
   return ok({
     source: { file: file.file, text: file.text, set: common },
-    isKnown: true,
-    hashOf: async (set, seed = own, moment) =>
+    isInGallery: true,
+    hashOf: async (set, seed = defaultSeed, startAt) =>
       runHash({
         name,
         set: [...common, ...set],
         ...(seed === undefined ? {} : { seed }),
-        ...(moment === undefined ? {} : positionParams(moment)),
+        ...(startAt === undefined ? {} : positionParams(startAt)),
       }),
   });
 }
@@ -61,13 +61,13 @@ async function fromLink({ of, set: common = [] }: ScenarioRef): Promise<Result<R
   const source = { file, text, set: [...run.set, ...common] };
   return ok({
     source,
-    isKnown: false,
-    hashOf: (set, seed = run.seed, moment = { atUs: 0 }) => {
-      const alone = { lightcone: "run", version: 1, branches: [], shown: 0 } as const;
-      const one = { ...alone, engine, file, text, seed, set: [...source.set, ...set] };
-      const { atUs: timeUs, ...event } = moment;
+    isInGallery: false,
+    hashOf: (set, seed = run.seed, startAt = { atUs: 0 }) => {
+      const baseRun = { lightcone: "run", version: 1, branches: [], shown: 0 } as const;
+      const singleRun = { ...baseRun, engine, file, text, seed, set: [...source.set, ...set] };
+      const { atUs: timeUs, ...event } = startAt;
       const position = { timeUs, ...event, selection: { kind: "none" }, view: DEFAULT_SAVED_VIEW } as const;
-      return linkHash({ run: one, position }, undefined);
+      return linkHash({ run: singleRun, position }, undefined);
     },
   });
 }

@@ -43,7 +43,7 @@ export class WorkerPool {
       this.#idle.shift() ??
       (await new Promise<Remote<ExperimentWorker>>((resolve) => this.#waiting.push(resolve)));
     try {
-      return await Promise.race([request(worker.api as unknown as WorkerApi), worker.death]);
+      return await Promise.race([request(worker.api as unknown as WorkerApi), worker.crashed]);
     } finally {
       const next = this.#waiting.shift();
       if (next === undefined) this.#idle.push(worker);

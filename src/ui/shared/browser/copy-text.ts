@@ -4,7 +4,7 @@ import { create } from "zustand";
 interface DeniedCopy {
   readonly text: string;
   /** Name of the text for use in a sentence, such as `the link`. */
-  readonly what: string;
+  readonly label: string;
 }
 
 export const useDeniedCopy = create<{ readonly denied: DeniedCopy | undefined }>(() => ({
@@ -15,12 +15,12 @@ export const useDeniedCopy = create<{ readonly denied: DeniedCopy | undefined }>
  * Copies text to the clipboard and returns whether it succeeded. Browsers deny access without permission or over plain
  * HTTP, in which case the text is shown for manual copying.
  */
-export async function copyText(text: string, what: string): Promise<boolean> {
+export async function copyText(text: string, label: string): Promise<boolean> {
   try {
     await navigator.clipboard.writeText(text);
     return true;
   } catch {
-    useDeniedCopy.setState({ denied: { text, what } });
+    useDeniedCopy.setState({ denied: { text, label } });
     return false;
   }
 }

@@ -1,9 +1,9 @@
 /** Prevents text selection during a drag, until the pointer is released. */
 export function suppressTextSelection(): void {
-  const refuse = (event: Event): void => event.preventDefault();
-  document.addEventListener("selectstart", refuse);
+  const preventDefault = (event: Event): void => event.preventDefault();
+  document.addEventListener("selectstart", preventDefault);
   const release = (): void => {
-    document.removeEventListener("selectstart", refuse);
+    document.removeEventListener("selectstart", preventDefault);
     removeEventListener("pointerup", release);
     removeEventListener("pointercancel", release);
   };

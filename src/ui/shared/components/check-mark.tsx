@@ -7,6 +7,6 @@ type Marked = Pick<CheckView, "verdict" | "expected">;
 /** Shows a check's verdict. An expected violation is still displayed as a violation. */
 export function CheckMark({ check }: { readonly check: Marked }): ReactNode {
   const { verdict, expected } = check;
-  const word = verdict === "inapplicable" ? "not checked" : verdict;
-  return <VerdictMark verdict={verdict} label={verdict === expected ? `${word}, as expected` : word} />;
+  const text = verdict === "inapplicable" ? "not checked" : verdict;
+  return <VerdictMark verdict={verdict} label={verdict === expected ? `${text}, as expected` : text} />;
 }

@@ -5,7 +5,7 @@ import { copyText } from "../browser/copy-text.ts";
 interface Props {
   readonly text: string;
   /** Name of the copied item, such as `fingerprint`. */
-  readonly what: string;
+  readonly itemName: string;
   /** Visible label. If omitted, the button shows only an icon. */
   readonly children?: ReactNode;
   /** CSS class of a labeled button. */
@@ -13,7 +13,7 @@ interface Props {
 }
 
 /** Copies text to the clipboard and briefly shows a confirmation. */
-export function CopyButton({ text, what, children, className = "textual" }: Props): ReactNode {
+export function CopyButton({ text, itemName, children, className = "textual" }: Props): ReactNode {
   const [isCopied, setCopied] = useState(false);
   useEffect(() => {
     if (!isCopied) return;
@@ -21,7 +21,7 @@ export function CopyButton({ text, what, children, className = "textual" }: Prop
     return () => clearTimeout(timer);
   }, [isCopied]);
   const copy = (): void => {
-    void copyText(text, what).then(setCopied);
+    void copyText(text, itemName).then(setCopied);
   };
   if (children !== undefined)
     return (
@@ -34,7 +34,7 @@ export function CopyButton({ text, what, children, className = "textual" }: Prop
       type="button"
       className="small"
       onClick={() => void copy()}
-      aria-label={isCopied ? `Copied ${what}` : `Copy ${what}`}
+      aria-label={isCopied ? `Copied ${itemName}` : `Copy ${itemName}`}
     >
       {isCopied ? <CheckIcon /> : <CopyIcon />}
     </button>

@@ -8,9 +8,9 @@ export function wrapWords(text: string, maxChars: number, maxLines: number): str
     else lines.push(word);
   }
   const shown = lines.slice(0, maxLines);
-  const isCut = lines.length > maxLines;
+  const isTruncated = lines.length > maxLines;
   return shown.map((line, index) => {
-    const mark = isCut && index === maxLines - 1 ? "…" : "";
+    const mark = isTruncated && index === maxLines - 1 ? "…" : "";
     return (line + mark).length <= maxChars ? line + mark : `${line.slice(0, Math.max(1, maxChars - 1))}…`;
   });
 }

@@ -19,8 +19,8 @@ const paths = new Map<string, string>();
 /** Returns the SVG path of a glyph centered on the origin, with approximately the given radius. */
 export function glyphPath(family: Family, radius: number): string {
   const key = `${family} ${radius}`;
-  const known = paths.get(key);
-  if (known !== undefined) return known;
+  const cached = paths.get(key);
+  if (cached !== undefined) return cached;
   const { path, half } = shapes[family];
   const drawn = path(Math.round(half * radius * 1000) / 1000);
   paths.set(key, drawn);

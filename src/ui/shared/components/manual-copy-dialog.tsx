@@ -5,11 +5,11 @@ import "./manual-copy-dialog.css";
 
 /** Shows text for the user to copy manually when clipboard access is denied. */
 export function ManualCopyDialog(): ReactNode {
-  const refused = useDeniedCopy((state) => state.denied);
-  if (refused === undefined) return null;
+  const denied = useDeniedCopy((state) => state.denied);
+  if (denied === undefined) return null;
   return (
     <Dialog
-      title={`Copy ${refused.what}`}
+      title={`Copy ${denied.label}`}
       className="manual-copy"
       onClose={() => useDeniedCopy.setState({ denied: undefined })}
     >
@@ -17,8 +17,8 @@ export function ManualCopyDialog(): ReactNode {
       <textarea
         readOnly
         rows={4}
-        value={refused.text}
-        aria-label={`Text of ${refused.what}`}
+        value={denied.text}
+        aria-label={`Text of ${denied.label}`}
         ref={(field) => {
           field?.focus();
           field?.select();

@@ -24,21 +24,21 @@ export function onDemand<P extends object>(
  */
 export function onDemandWithoutSuspense<P extends object>(
   load: () => Promise<ComponentType<P>>,
-  before: ReactNode = null,
+  placeholder: ReactNode = null,
 ): ComponentType<P> {
-  let Part: ComponentType<P> | undefined;
+  let Loaded: ComponentType<P> | undefined;
   return function Soon(props) {
-    const [, setLoaded] = useState(Part !== undefined);
+    const [, setLoaded] = useState(Loaded !== undefined);
     useEffect(() => {
-      if (Part !== undefined) return;
+      if (Loaded !== undefined) return;
       void load()
         .catch((): ComponentType<P> => NotLoaded)
         .then((loaded) => {
-          Part = loaded;
+          Loaded = loaded;
           setLoaded(true);
         });
     }, []);
-    return Part === undefined ? before : <Part {...props} />;
+    return Loaded === undefined ? placeholder : <Loaded {...props} />;
   };
 }
 

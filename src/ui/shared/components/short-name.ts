@@ -2,8 +2,8 @@
  * Truncates a name in the middle, because names within a system often differ only at the end: `postgres-replica-1`
  * becomes `postgr…lica-1`.
  */
-export function shortName(name: string, letters: number): string {
-  const maxLength = Math.max(3, Math.floor(letters));
+export function shortName(name: string, maxChars: number): string {
+  const maxLength = Math.max(3, Math.floor(maxChars));
   if (name.length <= maxLength) return name;
   const end = Math.ceil((maxLength - 1) / 2);
   return `${name.slice(0, maxLength - 1 - end)}…${name.slice(name.length - end)}`;

@@ -79,13 +79,13 @@ const QUERY_KEYS = [
  * Parses a URL fragment such as
  * `#/run/consensus/split-vote?seed=42&set=loss=0.1&at=2.1s`. An empty path opens `defaultScenario`.
  */
-export function parseRoute(hash: string, first: string): Route {
+export function parseRoute(hash: string, defaultScenario: string): Route {
   const text = migrateRoute(hash.replace(/^#\/?/, ""));
-  const mark = text.indexOf("?");
-  const written = mark < 0 ? text : text.slice(0, mark);
-  const path = written.replace(/(?<=^\w+\/).+/, migrateScenarioName);
-  const query = mark < 0 ? "" : text.slice(mark + 1);
-  if (path === "") return { page: "run", isFirst: true, ...parseRunUrlParams(first, query) };
+  const queryStart = text.indexOf("?");
+  const rawPath = queryStart < 0 ? text : text.slice(0, queryStart);
+  const path = rawPath.replace(/(?<=^\w+\/).+/, migrateScenarioName);
+  const query = queryStart < 0 ? "" : text.slice(queryStart + 1);
+  if (path === "") return { page: "run", isFirst: true, ...parseRunUrlParams(defaultScenario, query) };
   if (path === "gallery") return { page: "gallery" };
   if (path === "matrix") return { page: "matrix", ...Object.fromEntries(new URLSearchParams(query)) };
   if (path === "find") return { page: "find", ...Object.fromEntries(new URLSearchParams(query)) };

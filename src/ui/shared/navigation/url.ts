@@ -6,7 +6,7 @@ export interface Visit {
   readonly count: number;
 }
 
-const NOTE_KEY = "lightcone-note";
+const ENTRY_STATE_KEY = "lightcone-note";
 
 let visit: Visit | undefined;
 const listeners = new Set<() => void>();
@@ -58,10 +58,10 @@ export function historyEntryState(): HistoryEntryState {
 }
 
 /** Replaces the current URL and history state if they changed. Does not trigger navigation or add a history entry. */
-export function replaceUrl(hash: string, note: HistoryEntryState): void {
-  const whole = { ...note, visit: visitId() };
-  if (hash === location.hash && JSON.stringify(whole) === JSON.stringify(history.state)) return;
-  history.replaceState(whole, "", hash);
+export function replaceUrl(hash: string, entryState: HistoryEntryState): void {
+  const fullState = { ...entryState, visit: visitId() };
+  if (hash === location.hash && JSON.stringify(fullState) === JSON.stringify(history.state)) return;
+  history.replaceState(fullState, "", hash);
   ownHash = hash;
 }
 
@@ -71,9 +71,9 @@ export function replaceUrl(hash: string, note: HistoryEntryState): void {
  * @param currentState - State for the entry being left, which may not have been written yet.
  * @param nextState - State for the new entry.
  */
-export function pushEntry(here: HistoryEntryState, there: HistoryEntryState): void {
-  replaceUrl(location.hash, { ...historyEntryState(), ...here });
-  history.pushState({ ...historyEntryState(), ...there }, "", location.hash);
+export function pushEntry(currentState: HistoryEntryState, nextState: HistoryEntryState): void {
+  replaceUrl(location.hash, { ...historyEntryState(), ...currentState });
+  history.pushState({ ...historyEntryState(), ...nextState }, "", location.hash);
 }
 
 /** Returns false if the user has started navigating to another URL. */
@@ -103,11 +103,13 @@ function onVisit(listener: () => void): () => void {
  */
 function preserveStateAcrossReload(): void {
   try {
-    const saved = sessionStorage.getItem(NOTE_KEY);
+    const saved = sessionStorage.getItem(ENTRY_STATE_KEY);
     const [load] = performance.getEntriesByType("navigation") as PerformanceNavigationTiming[];
     if (saved !== null && load?.type === "reload")
       history.replaceState(history.state ?? JSON.parse(saved), "");
-    addEventListener("pagehide", () => sessionStorage.setItem(NOTE_KEY, JSON.stringify(history.state)));
+    addEventListener("pagehide", () =>
+      sessionStorage.setItem(ENTRY_STATE_KEY, JSON.stringify(history.state)),
+    );
   } catch {
     // Storage is blocked, so rely on `history.state` alone.
   }

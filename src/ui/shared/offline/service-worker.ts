@@ -6,7 +6,7 @@ import { notify } from "../notice/notice-store.ts";
  */
 export async function registerServiceWorker(): Promise<void> {
   const { serviceWorker } = navigator;
-  const isFirst = serviceWorker.controller === null;
+  const isFirstInstall = serviceWorker.controller === null;
   let isReloadRequested = false;
   const offer = (waiting: ServiceWorker): void =>
     notify({
@@ -24,10 +24,10 @@ export async function registerServiceWorker(): Promise<void> {
     });
   serviceWorker.addEventListener("controllerchange", () => {
     if (isReloadRequested) location.reload();
-    else if (!isFirst) notify(changedElsewhere);
+    else if (!isFirstInstall) notify(changedElsewhere);
   });
   const registration = await serviceWorker.register(new URL("./sw.js", document.baseURI));
-  if (registration.waiting !== null && !isFirst) offer(registration.waiting);
+  if (registration.waiting !== null && !isFirstInstall) offer(registration.waiting);
   registration.addEventListener("updatefound", () => {
     const { installing } = registration;
     installing?.addEventListener("statechange", () => {

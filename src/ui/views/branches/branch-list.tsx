@@ -103,16 +103,16 @@ function Branch({ branch, depth, isShown }: BranchProps): ReactNode {
 /** Shows the branch's change, divergence time, and fingerprint. */
 function BranchDetails({ branch, isShown }: Omit<BranchProps, "depth">): ReactNode {
   const fingerprint = useRun((state) => (isShown ? state.fingerprint : undefined)) ?? branch.fingerprint;
-  const { name, what, divergeUs, parent, computedUs } = branch;
-  const facts = [
+  const { name, description, divergeUs, parent, computedUs } = branch;
+  const details = [
     isShown ? "shown" : "",
-    what === name ? "" : what,
+    description === name ? "" : description,
     parent === undefined ? "" : divergeUs === Infinity ? "no changes" : `from ${formatSeconds(divergeUs)} s`,
   ].filter(Boolean);
   return (
     <span className="branch-facts">
-      {facts.join(" · ")}
-      {facts.length > 0 && " · "}
+      {details.join(" · ")}
+      {details.length > 0 && " · "}
       {fingerprint === undefined ? (
         `computed to ${formatSeconds(computedUs, 1)} s`
       ) : (

@@ -22,13 +22,13 @@ export function BranchNames({
   return (
     <div className="branch-names">
       <BranchesButton top={line - 12} />
-      {rows.map(({ branch: { id, name, what }, startUs }, index) => (
+      {rows.map(({ branch: { id, name, description }, startUs }, index) => (
         <button
           key={id}
           type="button"
           className="small branch-name"
           style={{ top: branches + index * pitch - 12 }}
-          title={name === what || what === "" ? name : `${name}: ${what}`}
+          title={name === description || description === "" ? name : `${name}: ${description}`}
           aria-label={`Show branch ${name}, another run from ${formatSeconds(startUs)} seconds on`}
           onClick={() => switchTo(id, name)}
         >

@@ -29,9 +29,9 @@ export function branchRows<T extends TreeBranch>(
   const lines = linesOf(branches, shown, untilUs);
   const rows: BranchRow<T>[] = [];
   const add = (line: Line<T>, row: number): void => {
-    const leaving = lines.filter((other) => other.leaves === line);
-    leaving.sort((a, b) => b.startUs - a.startUs || a.branch.id - b.branch.id);
-    for (const other of leaving) {
+    const forks = lines.filter((other) => other.forksFrom === line);
+    forks.sort((a, b) => b.startUs - a.startUs || a.branch.id - b.branch.id);
+    for (const other of forks) {
       rows.push({ branch: other.branch, startUs: other.startUs, fromRow: row });
       add(other, rows.length - 1);
     }
@@ -44,7 +44,7 @@ export function branchRows<T extends TreeBranch>(
 interface Line<T> {
   readonly branch: T;
   readonly startUs: number;
-  readonly leaves: Line<T> | undefined;
+  readonly forksFrom: Line<T> | undefined;
 }
 
 /**
@@ -62,16 +62,17 @@ function linesOf<T extends TreeBranch>(
   const links = linksOf(branches);
   const root = branches.find(({ id }) => id === shown);
   if (root === undefined) return [];
-  const lines: Line<T>[] = [{ branch: root, startUs: 0, leaves: undefined }];
-  const known = new Set([shown]);
+  const lines: Line<T>[] = [{ branch: root, startUs: 0, forksFrom: undefined }];
+  const visited = new Set([shown]);
   for (const near of lines) {
-    for (const { branch, partUs } of links.get(near.branch.id) ?? []) {
-      if (known.has(branch.id)) continue;
-      known.add(branch.id);
-      const startUs = Math.min(partUs, untilUs);
-      let leaves: Line<T> = near;
-      while (leaves.startUs > startUs && leaves.leaves !== undefined) leaves = leaves.leaves;
-      lines.push({ branch, startUs, leaves });
+    for (const { branch, divergeUs } of links.get(near.branch.id) ?? []) {
+      if (visited.has(branch.id)) continue;
+      visited.add(branch.id);
+      const startUs = Math.min(divergeUs, untilUs);
+      let forksFrom: Line<T> = near;
+      while (forksFrom.startUs > startUs && forksFrom.forksFrom !== undefined)
+        forksFrom = forksFrom.forksFrom;
+      lines.push({ branch, startUs, forksFrom });
     }
   }
   return lines;
@@ -79,7 +80,7 @@ function linesOf<T extends TreeBranch>(
 
 interface Link<T> {
   readonly branch: T;
-  readonly partUs: number;
+  readonly divergeUs: number;
 }
 
 /**
@@ -91,8 +92,8 @@ function linksOf<T extends TreeBranch>(branches: readonly T[]): Map<number, Link
   for (const branch of branches) {
     const parent = branch === branches[0] ? undefined : (byId.get(branch.parent ?? -1) ?? branches[0]);
     if (parent === undefined) continue;
-    links.get(branch.id)!.push({ branch: parent, partUs: branch.divergeUs });
-    links.get(parent.id)!.push({ branch, partUs: branch.divergeUs });
+    links.get(branch.id)!.push({ branch: parent, divergeUs: branch.divergeUs });
+    links.get(parent.id)!.push({ branch, divergeUs: branch.divergeUs });
   }
   return links;
 }
@@ -107,13 +108,14 @@ export function visibleBranches<T extends TreeBranch>(
   branches: readonly T[],
   shown: number,
   maxRows: number,
-  wanted = -1,
+  pinnedId = -1,
 ): T[] {
   const first = branches[0];
-  const isRequired = (branch: T): boolean => branch === first || branch.id === shown || branch.id === wanted;
+  const isRequired = (branch: T): boolean =>
+    branch === first || branch.id === shown || branch.id === pinnedId;
   const others = branches.filter((branch) => !isRequired(branch));
-  const taken = branches.filter((branch) => isRequired(branch) && branch.id !== shown).length;
-  const newest = new Set(others.slice(Math.max(0, others.length - Math.max(0, maxRows - taken))));
+  const usedRows = branches.filter((branch) => isRequired(branch) && branch.id !== shown).length;
+  const newest = new Set(others.slice(Math.max(0, others.length - Math.max(0, maxRows - usedRows))));
   const isVisible = (branch: T): boolean => isRequired(branch) || newest.has(branch);
   const byId = new Map(branches.map((branch) => [branch.id, branch]));
   return branches.filter(isVisible).map((branch) => reattachToVisibleAncestor(branch, byId, isVisible));

@@ -75,7 +75,7 @@ export function addComponent(data: Data, kind: Kind, selected?: string): Added {
   const target = entryPoint(all, undefined);
   const callers = all.filter(({ calls }) => calls.includes(target));
   const added = put({ calls: target });
-  return { name, data: callers.reduce((now, one) => disconnect(now, one.name, target, name), added) };
+  return { name, data: callers.reduce((current, one) => disconnect(current, one.name, target, name), added) };
 }
 
 function withBalancer(
@@ -86,14 +86,14 @@ function withBalancer(
 ): Data {
   const isBehind = (one: Component): boolean =>
     all.some(({ kind, calls }) => kind === "load-balancer" && calls.includes(one.name));
-  const free = all.filter((one) => one.kind === "service" && !isBehind(one));
-  const target = free.find((one) => one === chosen) ?? free[0];
+  const unbalanced = all.filter((one) => one.kind === "service" && !isBehind(one));
+  const target = unbalanced.find((one) => one === chosen) ?? unbalanced[0];
   const to = target?.name ?? entryPoint(all, chosen);
-  const grown =
+  const replicated =
     target === undefined || target.settings["replicas"] !== undefined
       ? data
       : withSettings(data, target, { replicas: DEFAULT_BALANCED_REPLICAS, ...target.settings });
-  return insertInFront(put, all, grown, { name, to });
+  return insertInFront(put, all, replicated, { name, to });
 }
 
 /** Inserts the new component in front of `to` by redirecting all callers of `to` to it. */
@@ -106,7 +106,7 @@ function insertInFront(
   const callers = all.filter(({ calls }) => calls.includes(to));
   return put(
     { calls: to },
-    callers.reduce((now, one) => disconnect(now, one.name, to, name), data),
+    callers.reduce((current, one) => disconnect(current, one.name, to, name), data),
   );
 }
 

@@ -62,13 +62,13 @@ function followDrags(show: (wire: Wire | undefined) => void): () => void {
   const preventSelection = (event: Event): void => {
     if (wire !== undefined) event.preventDefault();
   };
-  const ended = new AbortController();
-  const { signal } = ended;
+  const controller = new AbortController();
+  const { signal } = controller;
   addEventListener("pointerdown", down, { signal });
   addEventListener("pointermove", drag, { signal });
   addEventListener("pointerup", up, { signal });
   addEventListener("selectstart", preventSelection, { signal });
-  return () => ended.abort();
+  return () => controller.abort();
 }
 
 /** Returns the name of the component under the pointer. */

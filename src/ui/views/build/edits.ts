@@ -16,15 +16,15 @@ export const useRejectedEdit = create<{ readonly at: BuilderSection; readonly wh
   why: "",
 }));
 
-let last = Promise.resolve(true);
+let lastEdit = Promise.resolve(true);
 
 /**
  * Applies a builder edit: changes the scenario data, updates its text, and reruns the simulation. Edits are applied
  * sequentially. Resolves to false if the edit is rejected.
  */
 export function applyBuilderEdit(at: BuilderSection, change: Change, announcement: string): Promise<boolean> {
-  last = last.then(() => executeEdit(at, change, announcement));
-  return last;
+  lastEdit = lastEdit.then(() => executeEdit(at, change, announcement));
+  return lastEdit;
 }
 
 async function executeEdit(at: BuilderSection, change: Change, announcement: string): Promise<boolean> {

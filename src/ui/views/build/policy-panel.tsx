@@ -27,8 +27,8 @@ export function PolicyPanel({ caller }: { readonly caller: Component }): ReactNo
     void applyBuilderEdit(
       "policy",
       (data) => {
-        const now = componentsOf(data).find((one) => one.name === name) ?? caller;
-        return withPolicy(data, now, next(mapAt(now.settings, "policy")));
+        const current = componentsOf(data).find((one) => one.name === name) ?? caller;
+        return withPolicy(data, current, next(mapAt(current.settings, "policy")));
       },
       announcement,
     );
@@ -91,12 +91,12 @@ const WIDTH = 240;
 function AttemptsBar({ policy }: { readonly policy: Data }): ReactNode {
   const attempts = attemptsOf(policy);
   if (attempts === undefined) return <p className="attempts second">Waits indefinitely for a response.</p>;
-  const { timeoutUs, waitsUs, tries } = attempts;
+  const { timeoutUs, backoffsUs, maxAttempts } = attempts;
   const starts = [0];
-  for (const waitUs of waitsUs) starts.push(starts.at(-1)! + timeoutUs + waitUs);
+  for (const waitUs of backoffsUs) starts.push(starts.at(-1)! + timeoutUs + waitUs);
   const endUs = starts.at(-1)! + timeoutUs;
   const scale = WIDTH / endUs;
-  const isWhole = tries === starts.length;
+  const showsAllAttempts = maxAttempts === starts.length;
   return (
     <figure className="attempts">
       <svg viewBox={`0 0 ${WIDTH + 14} 16`} aria-hidden="true">
@@ -109,14 +109,14 @@ function AttemptsBar({ policy }: { readonly policy: Data }): ReactNode {
             </g>
           );
         })}
-        {isWhole && <path className="attempt-end" d={`M${WIDTH + 5} 5l6 6m0 -6l-6 6`} />}
+        {showsAllAttempts && <path className="attempt-end" d={`M${WIDTH + 5} 5l6 6m0 -6l-6 6`} />}
       </svg>
       <figcaption className="xs second">
-        {isWhole
+        {showsAllAttempts
           ? `No response: fails within ${formatTime(endUs)}`
-          : tries === Infinity
+          : maxAttempts === Infinity
             ? "No response: retries indefinitely"
-            : `No response: fails after ${tries} attempts`}
+            : `No response: fails after ${maxAttempts} attempts`}
       </figcaption>
     </figure>
   );

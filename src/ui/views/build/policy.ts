@@ -14,8 +14,8 @@ export interface PolicyField {
    * Default values. `defaultWithoutLayer` applies if the policy lacks the setting's layer, such as `retry`.
    * `defaultWithLayer` applies if the layer is present but omits the key.
    */
-  readonly without: string;
-  readonly within: string;
+  readonly defaultWithoutLayer: string;
+  readonly defaultWithLayer: string;
   readonly choices: readonly string[];
 }
 
@@ -23,36 +23,36 @@ export const POLICY_FIELDS: readonly PolicyField[] = [
   {
     label: "timeout",
     path: ["timeout"],
-    without: "none",
-    within: "none",
+    defaultWithoutLayer: "none",
+    defaultWithLayer: "none",
     choices: ["200ms", "500ms", "1s", "3s"],
   },
   {
     label: "attempts",
     path: ["retry", "maxAttempts"],
-    without: "1",
-    within: "3",
+    defaultWithoutLayer: "1",
+    defaultWithLayer: "3",
     choices: ["1", "2", "3", "5"],
   },
   {
     label: "backoff",
     path: ["retry", "initialBackoff"],
-    without: "none",
-    within: "50ms",
+    defaultWithoutLayer: "none",
+    defaultWithLayer: "50ms",
     choices: ["0ms", "50ms", "200ms", "1s"],
   },
   {
     label: "budget",
     path: ["retryBudget", "maxTokens"],
-    without: "none",
-    within: "500",
+    defaultWithoutLayer: "none",
+    defaultWithLayer: "500",
     choices: ["10", "100", "500"],
   },
   {
     label: "breaker opens",
     path: ["circuitBreaker", "failureRateThreshold"],
-    without: "never",
-    within: "50%",
+    defaultWithoutLayer: "never",
+    defaultWithLayer: "50%",
     choices: ["50%", "90%", "5"],
   },
 ];
@@ -64,8 +64,8 @@ export const presetNames: readonly string[] = Object.keys(policyPresets);
 
 /** Returns the name in the policy's `preset` field, or an empty string if there is none. */
 export function presetOf(policy: Data): string {
-  const like = policy["preset"];
-  return Array.isArray(like) ? like.join(", ") : typeof like === "string" ? like : "";
+  const preset = policy["preset"];
+  return Array.isArray(preset) ? preset.join(", ") : typeof preset === "string" ? preset : "";
 }
 
 /** Returns the value set in the scenario, or an empty string if it is unset. */
@@ -74,23 +74,26 @@ export function explicitPolicyValue(policy: Data, { path }: PolicyField): string
 }
 
 /** Returns the value that applies if the scenario sets none: the preset's value or the default. */
-export function defaultPolicyValue(policy: Data, { path, without, within }: PolicyField): string {
+export function defaultPolicyValue(
+  policy: Data,
+  { path, defaultWithoutLayer, defaultWithLayer }: PolicyField,
+): string {
   const name = presetOf(policy).split("@")[0]!;
   const preset = (Object.hasOwn(policyPresets, name) ? policyPresets[name]!.policy : {}) as Data;
   const [layer] = path;
   const hasLayer = policy[layer] !== undefined || preset[layer] !== undefined;
   const failures = valueAt(preset, [layer, "consecutiveFailures"]);
   if (failures !== undefined) return `${textOf(failures)} failures`;
-  return textOf(valueAt(preset, path)) || (hasLayer ? within : without);
+  return textOf(valueAt(preset, path)) || (hasLayer ? defaultWithLayer : defaultWithoutLayer);
 }
 
 /** The attempts of a call that gets no response. */
 export interface Attempts {
   readonly timeoutUs: number;
   /** Maximum backoff before each retry. Includes only the retries that are drawn. */
-  readonly waitsUs: readonly number[];
+  readonly backoffsUs: readonly number[];
   /** Total number of attempts, or Infinity if the policy retries forever. */
-  readonly tries: number;
+  readonly maxAttempts: number;
 }
 
 const MAX_DRAWN_ATTEMPTS = 5;
@@ -106,8 +109,8 @@ export function attemptsOf(policy: Data): Attempts | undefined {
   const waitUs = parseDuration(wait!);
   const firstUs = waitUs.ok ? waitUs.value : 0;
   const retries = Math.min(MAX_DRAWN_ATTEMPTS, count) - 1;
-  const waitsUs = Array.from({ length: Math.max(0, retries) }, (_, index) => firstUs * 2 ** index);
-  return { timeoutUs: timeoutUs.value, waitsUs, tries: count };
+  const backoffsUs = Array.from({ length: Math.max(0, retries) }, (_, index) => firstUs * 2 ** index);
+  return { timeoutUs: timeoutUs.value, backoffsUs, maxAttempts: count };
 }
 
 /**
@@ -115,20 +118,21 @@ export function attemptsOf(policy: Data): Attempts | undefined {
  * there is no budget.
  */
 export function retriesOfBudget(policy: Data): number | undefined {
-  const valueOf = (key: string, within: string): number =>
+  const valueOf = (key: string, defaultWithLayer: string): number =>
     Number(
-      explicitPolicyValue(policy, fieldOf(key, within)) || defaultPolicyValue(policy, fieldOf(key, within)),
+      explicitPolicyValue(policy, fieldOf(key, defaultWithLayer)) ||
+        defaultPolicyValue(policy, fieldOf(key, defaultWithLayer)),
     );
   const tokens = valueOf("maxTokens", "500");
-  const price = valueOf("retryCost", "5");
-  return price > 0 && tokens > 0 ? Math.floor(tokens / price) : undefined;
+  const retryCost = valueOf("retryCost", "5");
+  return retryCost > 0 && tokens > 0 ? Math.floor(tokens / retryCost) : undefined;
 }
 
-const fieldOf = (key: string, within: string): PolicyField => ({
+const fieldOf = (key: string, defaultWithLayer: string): PolicyField => ({
   label: key,
   path: ["retryBudget", key],
-  without: "0",
-  within,
+  defaultWithoutLayer: "0",
+  defaultWithLayer,
   choices: [],
 });
 
@@ -153,9 +157,9 @@ export function withValue(policy: Data, { path }: PolicyField, text: string): Da
 export function withPreset(policy: Data, name: string): Data {
   const { preset: _, ...own } = policy;
   if (name === "") return own;
-  const decided = Object.keys(policyPresets[name]!.policy);
-  const left = Object.entries(own).filter(([key]) => !decided.includes(key));
-  return { preset: name, ...Object.fromEntries(left) };
+  const presetKeys = Object.keys(policyPresets[name]!.policy);
+  const remaining = Object.entries(own).filter(([key]) => !presetKeys.includes(key));
+  return { preset: name, ...Object.fromEntries(remaining) };
 }
 
 export function withPolicy(data: Data, caller: Component, policy: Data): Data {

@@ -9,7 +9,7 @@ export type Change = (data: Data) => Data | string;
 export type Kind = "clients" | "load-balancer" | "service" | "cache" | "queue" | "store";
 
 /** Programs that call other systems. Each has a component kind of the same name, and any other program is a `store`. */
-const CALLING = ["load-balancer", "service", "cache", "queue"] as const;
+const CALLER_PROGRAMS = ["load-balancer", "service", "cache", "queue"] as const;
 
 /** A client group or a system in a scenario, with the systems that it calls. */
 export interface Component {
@@ -26,7 +26,7 @@ export function componentsOf(data: Data): readonly Component[] {
   );
   const systems = Object.entries(mapAt(data, "services")).map(([name, value]) => {
     const { program = "service" } = entryOf(value);
-    return componentOf(name, CALLING.find((kind) => kind === program) ?? "store", value);
+    return componentOf(name, CALLER_PROGRAMS.find((kind) => kind === program) ?? "store", value);
   });
   return [...clients, ...systems];
 }

@@ -36,7 +36,7 @@ export function Trial(): ReactNode {
       )}
       {trial !== undefined && (
         <>
-          <Result text={text} what={describeTrial(data)} />
+          <Result text={text} faultDescription={describeTrial(data)} />
           <button
             type="button"
             className="textual xs"
@@ -57,32 +57,40 @@ interface TrialSummary {
   readonly text: string;
   /** Description of the fault and its result. */
   readonly label: string;
-  readonly before: string | undefined;
+  readonly previousLabel: string | undefined;
 }
 
 /** Shows the recovery result of the complete run, regardless of the playhead, and the result before the last edit. */
-function Result({ text, what }: { readonly text: string; readonly what: string }): ReactNode {
+function Result({
+  text,
+  faultDescription,
+}: {
+  readonly text: string;
+  readonly faultDescription: string;
+}): ReactNode {
   const report = useRun((state) => state.report);
   const computedUs = useRun((state) => state.computedUs);
   const [summary, setSummary] = useState<TrialSummary>();
-  const words = report === undefined ? undefined : recoveryLabel(report.recovery);
-  if (words !== undefined && summary?.text !== text)
-    setSummary({ text, label: `${what}: ${words}`, before: summary?.label });
+  const recoveryText = report === undefined ? undefined : recoveryLabel(report.recovery);
+  if (recoveryText !== undefined && summary?.text !== text)
+    setSummary({ text, label: `${faultDescription}: ${recoveryText}`, previousLabel: summary?.label });
   const verdict = VERDICTS[report?.recovery?.kind ?? "inconclusive"];
   return (
     <output className="trial-result">
-      <span className="xs second">{what}: </span>
-      {words === undefined ? (
+      <span className="xs second">{faultDescription}: </span>
+      {recoveryText === undefined ? (
         <span className="second">computed to {formatSeconds(computedUs, 0)} s</span>
       ) : (
         <b className={verdict}>
           <VerdictShape verdict={verdict} />
-          {words}
+          {recoveryText}
         </b>
       )}
-      {words !== undefined && summary?.before !== undefined && summary.before !== summary.label && (
-        <span className="xs second">before your last edit: {summary.before}</span>
-      )}
+      {recoveryText !== undefined &&
+        summary?.previousLabel !== undefined &&
+        summary.previousLabel !== summary.label && (
+          <span className="xs second">before your last edit: {summary.previousLabel}</span>
+        )}
     </output>
   );
 }

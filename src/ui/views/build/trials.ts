@@ -24,8 +24,8 @@ export function trialOf({ faults }: Data): Trial | undefined {
 /** Describes the faults that a trial's result applies to. The scenario must have a trial. */
 export function describeTrial(data: Data): string {
   const others = (data["faults"] as readonly unknown[]).length - 1;
-  const more = others === 0 ? "" : `, with ${others} other ${others === 1 ? "fault" : "faults"}`;
-  return `${trialOf(data)!.pause} paused for 3 s${more}`;
+  const suffix = others === 0 ? "" : `, with ${others} other ${others === 1 ? "fault" : "faults"}`;
+  return `${trialOf(data)!.pause} paused for 3 s${suffix}`;
 }
 
 /**

@@ -30,13 +30,13 @@ export function disconnect(data: Data, from: string, to: string, instead?: strin
  * component called. Returns an error message if a caller other than a service would be left with nothing to call.
  */
 export function removeComponent(data: Data, name: string): Data | string {
-  const gone = componentsOf(data).find((one) => one.name === name);
-  if (gone === undefined) return data;
+  const removed = componentsOf(data).find((one) => one.name === name);
+  if (removed === undefined) return data;
   const callers = componentsOf(data).filter(({ calls }) => calls.includes(name));
-  const stranded = callers.find(({ kind }) => kind !== "service" && gone.calls.length === 0);
+  const stranded = callers.find(({ kind }) => kind !== "service" && removed.calls.length === 0);
   if (stranded !== undefined) return `${stranded.name} would have no system to call`;
-  const rewired = callers.reduce((all, caller) => rewire(all, caller, name, gone.calls[0]), data);
-  const { faults, ...rest } = withSettings(rewired, gone, undefined);
+  const rewired = callers.reduce((all, caller) => rewire(all, caller, name, removed.calls[0]), data);
+  const { faults, ...rest } = withSettings(rewired, removed, undefined);
   if (!Array.isArray(faults)) return rest;
   const others = faults.filter((fault) => isSame(replaceName(fault, name, `${name}-gone`), fault));
   return others.length === 0 ? rest : { ...rest, faults: others };
@@ -55,8 +55,8 @@ export function renameComponent(data: Data, name: string, next: string): Data | 
     const entries = Object.entries((renamedCalls[section] ?? {}) as Data);
     return [section, Object.fromEntries(entries.map(([key, value]) => [key === name ? next : key, value]))];
   });
-  const naming = REFERENCING_SECTIONS.filter((key) => data[key] !== undefined);
-  const others = naming.map((key) => [key, replaceName(data[key], name, next)]);
+  const referencingKeys = REFERENCING_SECTIONS.filter((key) => data[key] !== undefined);
+  const others = referencingKeys.map((key) => [key, replaceName(data[key], name, next)]);
   const present = sections.filter(([section]) => data[section as string] !== undefined);
   return { ...renamedCalls, ...Object.fromEntries([...present, ...others]) } as Data;
 }
@@ -82,8 +82,12 @@ function rewire(data: Data, caller: Component, from: string, to: string | undefi
 function withCall(calls: unknown, from: string, to: string | undefined): unknown {
   if (calls === from) return to;
   if (Array.isArray(calls)) {
-    const left = calls.map((call) => withCall(call, from, to)).filter((call) => call !== undefined);
-    return left.length === 0 ? undefined : left.length === 1 && typeof left[0] === "string" ? left[0] : left;
+    const remaining = calls.map((call) => withCall(call, from, to)).filter((call) => call !== undefined);
+    return remaining.length === 0
+      ? undefined
+      : remaining.length === 1 && typeof remaining[0] === "string"
+        ? remaining[0]
+        : remaining;
   }
   if (typeof calls !== "object" || calls === null || (calls as Data)["to"] !== from) return calls;
   return to === undefined ? undefined : { ...calls, to };

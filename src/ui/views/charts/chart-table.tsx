@@ -62,7 +62,7 @@ function Values({ chart, bin }: { readonly chart: Chart; readonly bin: number })
           <span className="quiet">{value === 0 ? "0" : "–"}</span>
         ) : (
           <button type="button" className="row-button" onClick={() => chart.goTo(bin)}>
-            {chart.text(value)}
+            {chart.formatValue(value)}
           </button>
         )}
       </td>

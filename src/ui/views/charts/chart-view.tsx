@@ -15,21 +15,21 @@ interface Props {
 
 /** Shows a chart with a readout of one bin. A click or Enter navigates to the event behind that bin. */
 export function ChartView({ chart, bins, shown }: Props): ReactNode {
-  const [pointed, setPointed] = useState(-1);
+  const [activeBin, setActiveBin] = useState(-1);
   const untilUs = useRun((state) => state.info?.untilUs ?? 0);
   const nowBin = usePlayhead((state) => binOf(bins, state.timeUs));
-  const bin = Math.min(pointed >= 0 ? pointed : nowBin, Math.max(0, shown - 1));
-  const go = (at: number): void => {
+  const bin = Math.min(activeBin >= 0 ? activeBin : nowBin, Math.max(0, shown - 1));
+  const goToBin = (at: number): void => {
     if (at >= shown || !chart.goTo(at)) announce("No such event in this interval");
   };
   const onKeyDown = (event: KeyboardEvent): void => {
-    const by = { ArrowLeft: -1, ArrowRight: 1, PageUp: -10, PageDown: 10 }[event.key];
-    if (by !== undefined) {
+    const delta = { ArrowLeft: -1, ArrowRight: 1, PageUp: -10, PageDown: 10 }[event.key];
+    if (delta !== undefined) {
       event.preventDefault();
-      setPointed(Math.min(Math.max(0, bin + by), Math.max(0, shown - 1)));
+      setActiveBin(Math.min(Math.max(0, bin + delta), Math.max(0, shown - 1)));
     } else if (event.key === "Enter") {
       event.preventDefault();
-      go(bin);
+      goToBin(bin);
     }
   };
   return (
@@ -50,16 +50,16 @@ export function ChartView({ chart, bins, shown }: Props): ReactNode {
         aria-valuenow={bin}
         aria-valuetext={valueText(chart, bins, bin)}
         onKeyDown={onKeyDown}
-        onBlur={() => setPointed(-1)}
-        onClick={() => pointed >= 0 && go(pointed)}
+        onBlur={() => setActiveBin(-1)}
+        onClick={() => activeBin >= 0 && goToBin(activeBin)}
       >
         <Plot
           chart={chart}
           bins={bins}
           untilUs={untilUs}
           shown={shown}
-          pointed={pointed}
-          onPoint={setPointed}
+          activeBin={activeBin}
+          onPoint={setActiveBin}
         />
       </div>
     </figure>
@@ -83,7 +83,7 @@ function Readout({ chart, bins, bin, shown }: Props & { readonly bin: number }):
                 strokeDasharray={dash?.join(" ")}
               />
             </svg>
-            {label} <b>{value === null ? "–" : chart.text(value)}</b>
+            {label} <b>{value === null ? "–" : chart.formatValue(value)}</b>
           </span>
         );
       })}
@@ -95,7 +95,7 @@ function Readout({ chart, bins, bin, shown }: Props & { readonly bin: number }):
 function valueText(chart: Chart, { widthUs }: TimeBins, bin: number): string {
   const values = chart.series.map(({ label, values: all }) => {
     const value = all[bin] ?? null;
-    return `${label} ${value === null ? "none" : chart.text(value)}`;
+    return `${label} ${value === null ? "none" : chart.formatValue(value)}`;
   });
   const note = chart.note?.(bin) ?? "";
   return `${formatSeconds(bin * widthUs, 2)} s: ${[...values, note].filter(Boolean).join(", ")}`;

@@ -27,7 +27,7 @@ export interface Chart {
   readonly series: readonly Series[];
   /** Whether to draw a step line, which holds each value until the next bin. */
   readonly isStepped?: boolean;
-  readonly text: (value: number) => string;
+  readonly formatValue: (value: number) => string;
   /** Returns additional text about a bin. */
   readonly note?: (bin: number) => string;
   /** Navigates to the event behind a bin's value. Returns false if there is none. */
@@ -65,7 +65,7 @@ function latency(bins: RunBins): Chart {
         ? ""
         : `100% of ${formatInteger(count)} completed, ${formatInteger(bins.completed.ok.counts[bin]!)} ok`;
     },
-    text: (us) => (us === 0 ? "0" : formatTime(us)),
+    formatValue: (us) => (us === 0 ? "0" : formatTime(us)),
     goTo: (bin) => goToOperation(bins.slowestOperation(bin)),
   };
 }
@@ -82,7 +82,7 @@ function completions(bins: RunBins): Chart {
     id: "completions",
     title: "Operations completed per second",
     series: kinds.map((kind) => ({ ...COMPLETIONS[kind], values: bins.perSecond(bins.completed[kind]) })),
-    text: formatRate,
+    formatValue: formatRate,
     // Prefer failures, which are more informative than successes.
     goTo: (bin) => goToFirst(bin, bins.completed.fail, bins.completed.info, bins.completed.ok),
   };
@@ -102,7 +102,7 @@ function messages(bins: RunBins): Chart {
     id: "messages",
     title: "Messages sent per second",
     series: families.map((family) => ({ ...FAMILIES[family], values: bins.perSecond(bins.sent[family]) })),
-    text: formatRate,
+    formatValue: formatRate,
     goTo: (bin) => goToFirst(bin, ...counters),
   };
 }
@@ -113,7 +113,7 @@ function messagesInFlight(bins: RunBins): Chart {
     id: "on-their-way",
     title: "Messages in flight or waiting",
     series: values.some((value) => value > 0) ? [{ label: "peak", color: "--ink-2", values }] : [],
-    text: formatInteger,
+    formatValue: formatInteger,
     goTo: (bin) => goToTime((bin + 1) * bins.bins.widthUs),
   };
 }
@@ -124,7 +124,7 @@ function losses(bins: RunBins): Chart {
     id: "losses",
     title: "Messages dropped per second",
     series: lost.total === 0 ? [] : [{ label: "dropped", color: "--fault", values: bins.perSecond(lost) }],
-    text: formatRate,
+    formatValue: formatRate,
     goTo: (bin) => goToFirst(bin, lost),
   };
 }
@@ -137,7 +137,7 @@ function terms(bins: RunBins): Chart {
     note: (bin) => bins.leader(bin),
     series: values.some((value) => value > 0) ? [{ label: "term", color: "--ink", values }] : [],
     isStepped: true,
-    text: formatInteger,
+    formatValue: formatInteger,
     goTo: (bin) => goToEventOf(bins.roleEvent(bin)) || goToTime((bin + 1) * bins.bins.widthUs),
   };
 }

@@ -31,11 +31,11 @@ export function Charts(): ReactNode {
 
 /** Shows the charts as small multiples with a common time axis, or as one table. */
 function RunCharts({ children }: { readonly children?: ReactNode }): ReactNode {
-  const counted = useRunBins();
-  const charts = useMemo(() => (counted === undefined ? [] : chartsOf(counted.bins)), [counted]);
+  const binned = useRunBins();
+  const charts = useMemo(() => (binned === undefined ? [] : chartsOf(binned.bins)), [binned]);
   const [isTable, setTable] = useState(false);
-  if (counted === undefined) return <p className="table-empty">Counting…</p>;
-  const { bins, shown, progress } = counted;
+  if (binned === undefined) return <p className="table-empty">Counting…</p>;
+  const { bins, shown, progress } = binned;
   if (progress < 1)
     return <p className="table-empty">Counting the run: {formatPercent(progress, 0, Math.floor)}</p>;
   if (charts.length === 0) return <p className="table-empty">No messages and no operations yet.</p>;
@@ -80,7 +80,7 @@ const TIME_BUDGET_MS = 8;
 function useRunBins(): BinnedRun | undefined {
   const info = useRun((state) => state.info);
   const data = useRun((state) => state.data);
-  const [counted, setCounted] = useState<BinnedRun>();
+  const [binned, setBinned] = useState<BinnedRun>();
   useEffect(() => {
     if (info === undefined || data === undefined) return;
     const bins = new RunBins(info, data);
@@ -92,14 +92,14 @@ function useRunBins(): BinnedRun | undefined {
       const { progress } = bins;
       const shown = shownBins(bins);
       const state = `${shown} ${data.columns.length} ${data.pending.length} ${progress}`;
-      if (state !== lastState) setCounted({ bins, shown, progress });
+      if (state !== lastState) setBinned({ bins, shown, progress });
       lastState = state;
       timer = window.setTimeout(count, isDone ? POLL_INTERVAL_MS : 0);
     };
     count();
     return () => clearTimeout(timer);
   }, [info, data]);
-  return counted;
+  return binned;
 }
 
 function shownBins({ bins }: RunBins): number {

@@ -14,14 +14,14 @@ interface Props {
   readonly untilUs: number;
   readonly shown: number;
   /** Bin under the pointer or keyboard cursor, or -1 if none. */
-  readonly pointed: number;
+  readonly activeBin: number;
   readonly onPoint: (bin: number) => void;
 }
 
 type Scale = ReturnType<typeof scaleLinear<number, number>>;
 
 /** Draws the series of one chart. The axis spans the whole run, but only the played part is drawn. */
-export function Plot({ chart, bins, untilUs, shown, pointed, onPoint }: Props): ReactNode {
+export function Plot({ chart, bins, untilUs, shown, activeBin, onPoint }: Props): ReactNode {
   const svg = useRef<SVGSVGElement>(null);
   const { width, height } = useSize(svg);
   const textSize = useTheme((state) => (state.isProjector ? 20 : 12));
@@ -35,7 +35,7 @@ export function Plot({ chart, bins, untilUs, shown, pointed, onPoint }: Props): 
   const y = useMemo(() => scaleLinear([0, top], [bottom, textSize * 0.7]).nice(2), [top, bottom, textSize]);
   const binAt = (event: MouseEvent): number =>
     binOf(bins, x.invert(event.clientX - event.currentTarget.getBoundingClientRect().left));
-  const at = pointed >= 0 && pointed < shown ? x((pointed + 0.5) * bins.widthUs) : undefined;
+  const at = activeBin >= 0 && activeBin < shown ? x((activeBin + 0.5) * bins.widthUs) : undefined;
   return (
     // The enclosing slider provides the accessible text and receives the hovered bin.
     <svg
@@ -47,14 +47,14 @@ export function Plot({ chart, bins, untilUs, shown, pointed, onPoint }: Props): 
     >
       {width > 0 && (
         <>
-          <Axes x={x} y={y} bottom={bottom} textSize={textSize} text={chart.text} />
+          <Axes x={x} y={y} bottom={bottom} textSize={textSize} formatValue={chart.formatValue} />
           {chart.series.map((series) => (
             <Line key={series.label} series={series} chart={chart} bins={bins} shown={shown} x={x} y={y} />
           ))}
           {at !== undefined && (
             <>
               <path className="chart-cursor" d={`M${at} 2V${bottom}`} />
-              <Dots chart={chart} bin={pointed} x={at} y={y} />
+              <Dots chart={chart} bin={activeBin} x={at} y={y} />
             </>
           )}
           <PlayheadLine x={x} bottom={bottom} />
@@ -69,10 +69,10 @@ interface AxesProps {
   readonly y: Scale;
   readonly bottom: number;
   readonly textSize: number;
-  readonly text: (value: number) => string;
+  readonly formatValue: (value: number) => string;
 }
 
-const Axes = memo(function Axes({ x, y, bottom, textSize, text }: AxesProps): ReactNode {
+const Axes = memo(function Axes({ x, y, bottom, textSize, formatValue }: AxesProps): ReactNode {
   const [from = 0, to = 0] = x.range();
   const times = x.ticks(Math.max(2, Math.floor((to - from) / (textSize * 6))));
   const digits = axisDigits((times[1] ?? 1e6) - (times[0] ?? 0));
@@ -83,7 +83,7 @@ const Axes = memo(function Axes({ x, y, bottom, textSize, text }: AxesProps): Re
         <g key={value}>
           <path className="chart-grid" d={`M${from} ${Math.round(y(value)) + 0.5}H${to}`} />
           <text className="t3" x={from - 6} y={y(value) + textSize / 3} textAnchor="end">
-            {text(value)}
+            {formatValue(value)}
           </text>
         </g>
       ))}

@@ -71,7 +71,7 @@ export function createAxis(kind: Axis["kind"], drawn: readonly DrawnOperation[],
   const positionOf =
     kind === "time"
       ? ({ us }: HistoryPoint): number => (us ?? startUs) - startUs
-      : (moment: HistoryPoint): number => positionInOrder(order, moment);
+      : (point: HistoryPoint): number => positionInOrder(order, point);
   const witness = drawn.filter(({ isWitness }) => isWitness);
   const ticks = kind === "time" ? clockTicks : ticksOfLines(order);
   const margin = witness.length === 0 ? OUTER_MARGIN : MARGIN;
@@ -88,8 +88,8 @@ export function createAxis(kind: Axis["kind"], drawn: readonly DrawnOperation[],
 }
 
 function paddedRange(positions: readonly number[], marginFraction: number): AxisRange {
-  const from = positions.reduce((least, place) => Math.min(least, place), Infinity);
-  const to = positions.reduce((most, place) => Math.max(most, place), -Infinity);
+  const from = positions.reduce((min, coordinate) => Math.min(min, coordinate), Infinity);
+  const to = positions.reduce((max, coordinate) => Math.max(max, coordinate), -Infinity);
   if (from > to) return { from: 0, to: 1 };
   const margin = (to - from || 1) * marginFraction;
   return { from: from - margin, to: to + margin };
@@ -103,7 +103,7 @@ function clockTicks({ from, to }: AxisRange, count: number): Tick[] {
     to < 10_000 ? ["µs", 1_000_000] : to < 10_000_000 && stepUs < 100_000 ? ["ms", 1_000] : ["s", 1];
   const digits = axisDigits(stepUs * perSecond);
   return positions
-    .filter((place) => place >= 0 && place >= from && place <= to)
+    .filter((coordinate) => coordinate >= 0 && coordinate >= from && coordinate <= to)
     .map((position) => ({ position, text: `${formatSeconds(position * perSecond, digits)} ${unit}` }));
 }
 
@@ -115,19 +115,19 @@ interface OrderedEntry extends HistoryPoint {
 }
 
 function orderOf(drawn: readonly DrawnOperation[]): readonly OrderedEntry[] {
-  const keyEvents = drawn.flatMap((one) =>
-    endpointsOf(one).map((moment, end) => ({
-      ...moment,
-      entry: moment.entry!,
+  const endpoints = drawn.flatMap((one) =>
+    endpointsOf(one).map((point, end) => ({
+      ...point,
+      entry: point.entry!,
       isWitness: one.isWitness,
-      hasTick: end === 0 || moment.line !== one.begin.line,
+      hasTick: end === 0 || point.line !== one.begin.line,
     })),
   );
-  keyEvents.sort((a, b) => a.entry - b.entry);
-  let place = 0;
-  return keyEvents.map(({ isWitness, ...moment }) => ({
+  endpoints.sort((a, b) => a.entry - b.entry);
+  let coordinate = 0;
+  return endpoints.map(({ isWitness, ...moment }) => ({
     ...moment,
-    position: (place += isWitness ? 1 : NEIGHBOR_WIDTH),
+    position: (coordinate += isWitness ? 1 : NEIGHBOR_WIDTH),
   }));
 }
 
@@ -145,13 +145,15 @@ function positionInOrder(order: readonly OrderedEntry[], { entry, line, us }: Hi
   const next =
     entry === undefined ? order.findIndex((one) => !isBefore(one)) : firstFailingIndex(order, isBefore);
   if (next < 0) return (order.at(-1)?.position ?? 0) + 0.5;
-  const place = order[next]!.position;
-  return entry === order[next]!.entry ? place : (place + (order[next - 1]?.position ?? place - 1)) / 2;
+  const coordinate = order[next]!.position;
+  return entry === order[next]!.entry
+    ? coordinate
+    : (coordinate + (order[next - 1]?.position ?? coordinate - 1)) / 2;
 }
 
 /** Returns the index of the first item that fails the predicate, or -1 if all pass. Passing items must come first. */
-function firstFailingIndex<T>(all: readonly T[], fits: (one: T) => boolean): number {
-  const count = countLeading(all.length, (index) => fits(all[index]!));
+function firstFailingIndex<T>(all: readonly T[], predicate: (one: T) => boolean): number {
+  const count = countLeading(all.length, (index) => predicate(all[index]!));
   return count === all.length ? -1 : count;
 }
 

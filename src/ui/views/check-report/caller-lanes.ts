@@ -14,7 +14,7 @@ const MAX_DEDICATED_LANES = 12;
 const MAX_NAMED = 30;
 
 /** Sorts n2 before n10. */
-const names = new Intl.Collator("en", { numeric: true });
+const collator = new Intl.Collator("en", { numeric: true });
 
 /**
  * Assigns the callers of a history to lanes, sorted by name. If there are many callers, those that do not overlap in
@@ -23,18 +23,18 @@ const names = new Intl.Collator("en", { numeric: true });
 export function laneByCaller(operations: readonly ReportedOperation[]): readonly CallerLane[] {
   const byCaller = new Map<string, ReportedOperation[]>();
   for (const operation of operations) {
-    const own = byCaller.get(operation.caller);
-    if (own === undefined) byCaller.set(operation.caller, [operation]);
-    else own.push(operation);
+    const callerOperations = byCaller.get(operation.caller);
+    if (callerOperations === undefined) byCaller.set(operation.caller, [operation]);
+    else callerOperations.push(operation);
   }
-  const alone = Array.from(byCaller, ([caller, own]) => ({ callers: [caller], operations: own }));
-  const lanes = alone.length <= MAX_DEDICATED_LANES ? alone : packLanes(alone);
-  return lanes.toSorted((one, other) => names.compare(one.callers[0]!, other.callers[0]!));
+  const dedicated = Array.from(byCaller, ([caller, own]) => ({ callers: [caller], operations: own }));
+  const lanes = dedicated.length <= MAX_DEDICATED_LANES ? dedicated : packLanes(dedicated);
+  return lanes.toSorted((one, other) => collator.compare(one.callers[0]!, other.callers[0]!));
 }
 
-function packLanes(alone: readonly CallerLane[]): readonly CallerLane[] {
+function packLanes(dedicated: readonly CallerLane[]): readonly CallerLane[] {
   const lanes: { callers: string[]; operations: ReportedOperation[]; end: number }[] = [];
-  for (const { callers, operations } of alone) {
+  for (const { callers, operations } of dedicated) {
     const begin = operations[0]!.invokeEntry;
     // Choose the free lane that ended most recently, since the new process most likely replaces the one in that lane.
     const lane = lanes
@@ -61,10 +61,10 @@ const endOf = ({ completeEntry }: ReportedOperation): number =>
 /** Returns a lane's label, such as `alice` or `process 0, 5, 10`. */
 export function laneName({ callers }: CallerLane): string {
   const [first = "", ...others] = callers.slice(0, MAX_NAMED);
-  const word = /^(.*\D)\d+$/.exec(first)?.[1] ?? "";
+  const prefix = /^(.*\D)\d+$/.exec(first)?.[1] ?? "";
   return [
     first,
-    ...others.map((caller) => (caller.startsWith(word) ? caller.slice(word.length) : caller)),
+    ...others.map((caller) => (caller.startsWith(prefix) ? caller.slice(prefix.length) : caller)),
     ...(callers.length > MAX_NAMED ? ["…"] : []),
   ].join(", ");
 }

@@ -38,7 +38,7 @@ export function layoutArrows(
   selected: number | undefined,
   viewport: ChartViewport,
 ): ChartArrow[] {
-  const barIndexes = new Map(bars.map(({ drawn }, place) => [drawn.operation.index, place]));
+  const barIndexes = new Map(bars.map(({ drawn }, barIndex) => [drawn.operation.index, barIndex]));
   const showsLabels = hasRelationLabels(relations);
   const isSelected = ({ from, to }: Relation): boolean =>
     [from, to].some((end) => operations[end]!.index === selected);

@@ -139,33 +139,34 @@ function layoutLane(
     const start = Math.max(from, left);
     return [{ drawn: one, x: start, width: Math.max(MIN_BAR_WIDTH, Math.min(to, right) - start) }];
   });
-  let taken = left;
+  let nextFreeX = left;
   return visibleBars.map((bar, index) => {
     const { isWitness, isWrong } = bar.drawn;
-    const widthOf = (words: string): number => viewport.widthOf(words) * (isWrong ? BOLD_WIDTH_FACTOR : 1);
+    const widthOf = (content: string): number =>
+      viewport.widthOf(content) * (isWrong ? BOLD_WIDTH_FACTOR : 1);
     const next = visibleBars.slice(index + 1).find((other) => other.drawn.isWitness === isWitness)?.x;
     const end = next === undefined ? right : next - GAP;
-    const whole = isWitness
+    const fullLabel = isWitness
       ? clip(operationLabel(bar.drawn), Math.max(MAX_LABEL_WIDTH, bar.width), widthOf)
       : operationLabel(bar.drawn);
     // In a lane with witness operations, a label goes above its bar and shifts left to clear the next label. In other
     // lanes, a label goes next to its bar and is omitted if it does not fit.
     const labelX = lane.isWitness
-      ? Math.max(taken, Math.min(bar.x, end - widthOf(whole)))
+      ? Math.max(nextFreeX, Math.min(bar.x, end - widthOf(fullLabel)))
       : bar.x + bar.width + 4;
-    const most = end - labelX;
-    const clipped = isWitness && most >= MIN_LABEL_WIDTH ? clip(whole, most, widthOf) : "";
-    const hasLabel = isWitness ? clipped !== "…" : !lane.isWitness && widthOf(whole) <= most;
-    const label = !hasLabel ? "" : isWitness ? clipped : whole;
+    const maxWidth = end - labelX;
+    const clipped = isWitness && maxWidth >= MIN_LABEL_WIDTH ? clip(fullLabel, maxWidth, widthOf) : "";
+    const hasLabel = isWitness ? clipped !== "…" : !lane.isWitness && widthOf(fullLabel) <= maxWidth;
+    const label = !hasLabel ? "" : isWitness ? clipped : fullLabel;
     const labelEnd = labelX + widthOf(label);
-    if (label !== "") taken = labelEnd + GAP;
+    if (label !== "") nextFreeX = labelEnd + GAP;
     return { ...bar, y: lane.y, label, labelX, labelEnd };
   });
 }
 
 function operationLabel({ operation, name }: DrawnOperation): string {
-  const words = name === undefined ? operation.text : `${name}: ${operation.text}`;
-  return operation.type === "fail" ? `${words}: failed` : words;
+  const content = name === undefined ? operation.text : `${name}: ${operation.text}`;
+  return operation.type === "fail" ? `${content}: failed` : content;
 }
 
 export function layoutFaults(
@@ -175,7 +176,7 @@ export function layoutFaults(
   { widthOf }: Pick<ChartViewport, "widthOf">,
 ): ChartFault[] {
   const [left = 0, right = 0] = x.range();
-  let taken = left;
+  let nextFreeX = left;
   return faults.flatMap((fault): ChartFault[] => {
     const { fromLine, fromUs, toLine, toUs } = fault;
     const isMissing = axis.kind === "time" && fromUs === undefined;
@@ -183,10 +184,10 @@ export function layoutFaults(
     const to = toLine === undefined ? right : x(axis.positionOf(toHistoryPoint(toLine, toUs)));
     if (isMissing || to < left || from > right) return [];
     const start = Math.max(left, from);
-    const labelX = Math.max(start, taken);
+    const labelX = Math.max(start, nextFreeX);
     const hasLabel = right - labelX >= MIN_LABEL_WIDTH && labelX - start < GAP * 2;
     const label = hasLabel ? clip(fault.name, right - labelX, widthOf) : "";
-    if (label !== "") taken = labelX + widthOf(label) + GAP;
+    if (label !== "") nextFreeX = labelX + widthOf(label) + GAP;
     return [{ fault, x: start, width: Math.max(2, Math.min(right, to) - start), label }];
   });
 }
@@ -204,8 +205,8 @@ export function layoutTicks(
 ): ChartLayout["ticks"] {
   const count = Math.max(2, Math.floor((width - left) / (textSize * 7)));
   const ticks = axis.ticks(shown, count).map((tick) => ({ ...tick, x: x(tick.position) }));
-  const widest = ticks.reduce((most, { text }) => Math.max(most, widthOf(text)), 0);
-  const apart = (ticks[1]?.x ?? width) - (ticks[0]?.x ?? 0);
-  const every = Math.max(1, Math.ceil((widest + textSize) / apart));
-  return ticks.filter((tick, index) => index % every === 0 && tick.x + widthOf(tick.text) / 2 <= width);
+  const widest = ticks.reduce((maxWidth, { text }) => Math.max(maxWidth, widthOf(text)), 0);
+  const spacing = (ticks[1]?.x ?? width) - (ticks[0]?.x ?? 0);
+  const stride = Math.max(1, Math.ceil((widest + textSize) / spacing));
+  return ticks.filter((tick, index) => index % stride === 0 && tick.x + widthOf(tick.text) / 2 <= width);
 }

@@ -63,7 +63,7 @@ export function BarMark({
   const { x, y, width, label, labelX } = bar;
   const { operation, isWitness, isWrong } = bar.drawn;
   const height = isWitness ? BAR_HEIGHT : NEIGHBOR_HEIGHT;
-  const look = `${operation.type} ${isWitness ? "" : "near"} ${isWrong ? "culprit" : ""}`;
+  const classNames = `${operation.type} ${isWitness ? "" : "near"} ${isWrong ? "culprit" : ""}`;
   const isAbove = labelX < x + width;
   return (
     <g data-operation={operation.index} className="chart-operation">
@@ -86,7 +86,14 @@ export function BarMark({
           rx={4}
         />
       )}
-      <rect className={`witness-bar ${look}`} x={x} y={y - height / 2} width={width} height={height} rx={2} />
+      <rect
+        className={`witness-bar ${classNames}`}
+        x={x}
+        y={y - height / 2}
+        width={width}
+        height={height}
+        rx={2}
+      />
     </g>
   );
 }

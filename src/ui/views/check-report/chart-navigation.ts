@@ -24,22 +24,22 @@ export function createChartNavigation({ drawn, axis, selected, onSelect, show }:
     const found = drawn.find(({ operation }) => operation.index === index);
     if (found === undefined) return;
     onSelect(found.operation.index);
-    show((one) => panIntoView(one, axis.positionOf(found.begin), axis.whole));
+    show((range) => panIntoView(range, axis.positionOf(found.begin), axis.whole));
   };
   /** Zooms around the selected operation if it is visible, otherwise around the center. */
   const zoom = (factor: number): void => {
     const found = drawn.find(({ operation }) => operation.index === selected);
     const at = found === undefined ? undefined : axis.positionOf(found.begin);
-    show((one) => {
-      const isVisible = at !== undefined && at >= one.from && at <= one.to;
-      return zoomRange(one, factor, isVisible ? at : (one.from + one.to) / 2, axis.whole);
+    show((range) => {
+      const isVisible = at !== undefined && at >= range.from && at <= range.to;
+      return zoomRange(range, factor, isVisible ? at : (range.from + range.to) / 2, axis.whole);
     });
   };
   const pan = (fraction: number): void =>
-    show((one) => panRange(one, (one.to - one.from) * fraction, axis.whole));
+    show((range) => panRange(range, (range.to - range.from) * fraction, axis.whole));
   const step = (by: number): void => {
-    const place = drawn.findIndex(({ operation }) => operation.index === selected);
-    select(drawn[Math.min(drawn.length - 1, Math.max(0, place + by))]?.operation.index);
+    const position = drawn.findIndex(({ operation }) => operation.index === selected);
+    select(drawn[Math.min(drawn.length - 1, Math.max(0, position + by))]?.operation.index);
   };
   const keys: Readonly<Record<string, () => void>> = {
     ArrowLeft: () => step(-1),

@@ -5,8 +5,8 @@ interface Props {
   readonly kind: Axis["kind"];
   /** Undefined if the history has no timestamps. */
   readonly onKind: ((kind: Axis["kind"]) => void) | undefined;
-  readonly isAlone?: boolean;
-  readonly onAlone?: ((isAlone: boolean) => void) | undefined;
+  readonly hidesNeighbors?: boolean;
+  readonly onHideNeighbors?: ((isAlone: boolean) => void) | undefined;
   readonly zoom: (factor: number) => void;
   /** Omitted if no witness is drawn. */
   readonly showWitness?: () => void;
@@ -16,7 +16,15 @@ interface Props {
 const KINDS = { time: "By time", order: "By order" } as const;
 
 /** Toolbar for selecting the axis kind and zooming. */
-export function ChartTools({ kind, onKind, isAlone, onAlone, zoom, showWitness, showAll }: Props): ReactNode {
+export function ChartTools({
+  kind,
+  onKind,
+  hidesNeighbors,
+  onHideNeighbors,
+  zoom,
+  showWitness,
+  showAll,
+}: Props): ReactNode {
   return (
     <figcaption className="chart-tools">
       {onKind === undefined ? (
@@ -34,8 +42,13 @@ export function ChartTools({ kind, onKind, isAlone, onAlone, zoom, showWitness, 
           </button>
         ))
       )}
-      {onAlone !== undefined && (
-        <button type="button" className="small" aria-pressed={!isAlone} onClick={() => onAlone(!isAlone)}>
+      {onHideNeighbors !== undefined && (
+        <button
+          type="button"
+          className="small"
+          aria-pressed={!hidesNeighbors}
+          onClick={() => onHideNeighbors(!hidesNeighbors)}
+        >
           Neighbors
         </button>
       )}

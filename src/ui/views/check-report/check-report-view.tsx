@@ -132,12 +132,12 @@ const OUTCOMES = [
 function HistoryLegend(): ReactNode {
   return (
     <ul className="operation-details history-key">
-      {OUTCOMES.map(([type, words]) => (
+      {OUTCOMES.map(([type, label]) => (
         <li key={type}>
           <svg width={28} height={14} aria-hidden="true">
             <path className={`history-bars ${type}`} d="M1 1h26v12h-26z" />
           </svg>
-          {words}
+          {label}
         </li>
       ))}
       <li className="quiet">Select an operation to see its times and its lines in the file.</li>

@@ -11,11 +11,11 @@ interface Props {
   /** Additional buttons next to "Copy as text". */
   readonly children?: ReactNode;
   /** Content shown between the heading and the report, such as the check options. */
-  readonly question?: ReactNode;
+  readonly optionsForm?: ReactNode;
 }
 
 /** Shows the report of a checked history under its file name, opened at the level that decided the verdict. */
-export function CheckedHistory({ report, children, question }: Props): ReactNode {
+export function CheckedHistory({ report, children, optionsForm }: Props): ReactNode {
   const [level, setLevel] = useState(() => firstLevel(report));
   const shown = level in report.levels ? level : firstLevel(report);
   const name = report.file.replace(/^.*[/\\]/, "");
@@ -36,13 +36,17 @@ export function CheckedHistory({ report, children, question }: Props): ReactNode
           </span>
         )}
         <p className="check-actions">
-          <CopyButton className="outline" what="report as text" text={formatReportMarkdown(report, shown)}>
+          <CopyButton
+            className="outline"
+            itemName="report as text"
+            text={formatReportMarkdown(report, shown)}
+          >
             Copy as text
           </CopyButton>
           {children}
         </p>
       </header>
-      {question}
+      {optionsForm}
       <CheckReportView report={report} level={shown} onLevel={setLevel} />
     </>
   );

@@ -44,11 +44,11 @@ export function drawnOperations(
   around: readonly ReportedOperation[] = [],
 ): DrawnOperation[] {
   const { operations } = witness;
-  const own = new Set(operations.map(({ index }) => index));
-  const { f, index: last } = culpritOf(witness) ?? {};
+  const witnessIndices = new Set(operations.map(({ index }) => index));
+  const { f, index: culpritIndex } = culpritOf(witness) ?? {};
   const isWrong = (one: WitnessOperation): boolean =>
-    isWrongRead(one) || (one.index === last && f !== TRANSACTION && !operations.some(isWrongRead));
-  const others = around.filter(({ index }) => !own.has(index));
+    isWrongRead(one) || (one.index === culpritIndex && f !== TRANSACTION && !operations.some(isWrongRead));
+  const others = around.filter(({ index }) => !witnessIndices.has(index));
   return [
     ...operations.map((one) =>
       withName(toDrawn(one, true, isWrong(one)), witnessTransactionName(witness, one.index)),
@@ -80,8 +80,8 @@ function toHistoryPoint(entry: number, line: number, us: number | undefined): Hi
 
 /** Returns the name of a witness transaction (`T1`, `T2`, ...), or undefined for any other operation. */
 export function witnessTransactionName({ operations }: ReportedWitness, index: number): string | undefined {
-  const place = operations.findIndex((one) => one.index === index);
-  return operations[place]?.f === TRANSACTION ? `T${place + 1}` : undefined;
+  const position = operations.findIndex((one) => one.index === index);
+  return operations[position]?.f === TRANSACTION ? `T${position + 1}` : undefined;
 }
 
 /** Returns the witness operation to inspect first: the last incorrect read, or else the last successful operation. */

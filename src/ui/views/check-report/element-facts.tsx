@@ -28,9 +28,9 @@ export function Elements({ elements: report }: { readonly elements: ElementsSumm
   ] as const;
   const countLabels = counts
     .filter(([count]) => count > 0)
-    .map(([count, what]) => `${formatInteger(count)} ${what}`);
-  const wrong = report.elements.slice(0, MAX_LISTED);
-  const hidden = report.elements.length - wrong.length;
+    .map(([count, label]) => `${formatInteger(count)} ${label}`);
+  const anomalous = report.elements.slice(0, MAX_LISTED);
+  const hidden = report.elements.length - anomalous.length;
   const uniqueKey = createUniqueKeys();
   return (
     <section>
@@ -39,7 +39,7 @@ export function Elements({ elements: report }: { readonly elements: ElementsSumm
         {pluralize(report.attempted, "element")} added: {countLabels.join(", ")}.
       </p>
       <ul>
-        {wrong.map((element) => (
+        {anomalous.map((element) => (
           <li key={uniqueKey(`${element.key} ${element.text}`)}>
             <strong>{element.key === undefined ? element.text : `${element.key}: ${element.text}`}</strong>{" "}
             {formatElementOutcome(element)} <span className="quiet">{formatLocations(element)}</span>
@@ -66,7 +66,7 @@ function formatLocations({ add, firstRead, lastRead, lastMissing }: ReportedElem
     ["missing", lastMissing],
   ];
   return locations
-    .flatMap(([what, one]) => (one === undefined ? [] : [`${what} in ${formatOperationLines(one)}`]))
+    .flatMap(([label, one]) => (one === undefined ? [] : [`${label} in ${formatOperationLines(one)}`]))
     .join(", ");
 }
 

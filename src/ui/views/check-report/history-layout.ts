@@ -98,7 +98,7 @@ export function historyPlotLeft(
   lanes: readonly PlacedLane[],
   { width, textSize, widthOf }: Viewport,
 ): number {
-  const widest = lanes.reduce((most, { name }) => Math.max(most, widthOf(name)), 0);
+  const widest = lanes.reduce((max, { name }) => Math.max(max, widthOf(name)), 0);
   return Math.round(Math.min(widest, width * MAX_NAME_FRACTION) + textSize);
 }
 

@@ -31,7 +31,7 @@ export function OperationDetails({ operation, witness, read, onSelect }: Props):
   const { caller, text, invokeIndex, completeIndex } = operation;
   const times = formatOperationTimes(operation, read.startUs);
   const isWitness = isWitnessOperation(operation);
-  const answers = isWitness ? (operation.expected ?? []) : [];
+  const expectedResults = isWitness ? (operation.expected ?? []) : [];
   const name = witnessTransactionName(witness, operation.index);
   const witnessIndex = witness.operations.findIndex(({ index }) => index === operation.index);
   const before = witness.relations.filter(({ to }) => to === witnessIndex);
@@ -45,10 +45,10 @@ export function OperationDetails({ operation, witness, read, onSelect }: Props):
         {OUTCOMES[operation.type]}
         {witnessIndex < 0 && witness !== NO_WITNESS && ", not in the witness"}
       </p>
-      {answers.length > 0 && (
+      {expectedResults.length > 0 && (
         <ExpectedResults
           title={isWitness && isWrongRead(operation) ? "Expected result" : "It could have returned"}
-          answers={answers}
+          results={expectedResults}
           onSelect={onSelect}
         />
       )}
@@ -72,7 +72,7 @@ export function OperationDetails({ operation, witness, read, onSelect }: Props):
             key={uniqueKey(`${from} ${kind}`)}
             title="After"
             kind={kind}
-            one={witness.operations[from]!}
+            operation={witness.operations[from]!}
             witness={witness}
             onSelect={onSelect}
           />
@@ -82,7 +82,7 @@ export function OperationDetails({ operation, witness, read, onSelect }: Props):
             key={uniqueKey(`${to} ${kind}`)}
             title="Before"
             kind={kind}
-            one={witness.operations[to]!}
+            operation={witness.operations[to]!}
             witness={witness}
             onSelect={onSelect}
           />
@@ -92,7 +92,7 @@ export function OperationDetails({ operation, witness, read, onSelect }: Props):
         fullValues(operation).map(([title, value]) => (
           <div key={title} className="whole-value">
             <p className="label">
-              {title} <CopyButton text={value} what={`value, ${title.toLowerCase()}`} />
+              {title} <CopyButton text={value} itemName={`value, ${title.toLowerCase()}`} />
             </p>
             {/* Focusable so that a long value can be scrolled with the keyboard. */}
             {/* oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex */}
@@ -111,22 +111,22 @@ const OUTCOMES: Readonly<Record<ReportedOperation["type"], string>> = {
 
 interface ExpectedResultsProps {
   readonly title: string;
-  readonly answers: readonly ExpectedReadResult[];
+  readonly results: readonly ExpectedReadResult[];
   readonly onSelect: (index: number) => void;
 }
 
-function ExpectedResults({ title, answers, onSelect }: ExpectedResultsProps): ReactNode {
-  const byAnswer = new Map<string, ExpectedReadResult[]>();
-  for (const answer of answers) {
-    const { key, text } = answer;
+function ExpectedResults({ title, results, onSelect }: ExpectedResultsProps): ReactNode {
+  const byResult = new Map<string, ExpectedReadResult[]>();
+  for (const result of results) {
+    const { key, text } = result;
     const name = key === undefined ? text : `${key} = ${text}`;
-    addToGroup(byAnswer, name, answer);
+    addToGroup(byResult, name, result);
   }
   return (
     <div className="right-answers">
       <h4>{title}</h4>
       <ul>
-        {Array.from(byAnswer, ([answer, all]) => (
+        {Array.from(byResult, ([answer, all]) => (
           <li key={answer}>
             <code className="strong">{answer}</code>{" "}
             {all.some(({ isGiven }) => isGiven === true) && <span className="quiet">actual result</span>}
@@ -171,18 +171,18 @@ function After({ operation, onSelect }: AfterProps): ReactNode {
 interface RelatedOperationProps {
   readonly title: string;
   readonly kind: string;
-  readonly one: WitnessOperation;
+  readonly operation: WitnessOperation;
   readonly witness: ReportedWitness;
   readonly onSelect: (index: number) => void;
 }
 
-function RelatedOperation({ title, kind, one, witness, onSelect }: RelatedOperationProps): ReactNode {
+function RelatedOperation({ title, kind, operation, witness, onSelect }: RelatedOperationProps): ReactNode {
   return (
     <>
       <dt>{title}</dt>
       <dd>
-        <button type="button" className="textual" onClick={() => onSelect(one.index)}>
-          {witnessTransactionName(witness, one.index) ?? one.text}
+        <button type="button" className="textual" onClick={() => onSelect(operation.index)}>
+          {witnessTransactionName(witness, operation.index) ?? operation.text}
         </button>{" "}
         <span className="quiet">{formatRelation(kind)}</span>
       </dd>

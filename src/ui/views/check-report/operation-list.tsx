@@ -16,13 +16,13 @@ const INITIAL_ROWS = 12;
 /** Lists the witness operations in order. Clicking a row selects its operation. */
 export function OperationList({ witness, read, selected, onSelect }: Props): ReactNode {
   const { operations } = witness;
-  const [isWhole, setWhole] = useState(false);
-  const hidden = isWhole ? 0 : Math.max(0, operations.length - INITIAL_ROWS);
+  const [isExpanded, setExpanded] = useState(false);
+  const hidden = isExpanded ? 0 : Math.max(0, operations.length - INITIAL_ROWS);
   const isTimed = operations.some(({ invokeUs }) => invokeUs !== undefined);
   return (
     <div className="operation-list">
       {hidden > 0 && (
-        <button type="button" className="textual" onClick={() => setWhole(true)}>
+        <button type="button" className="textual" onClick={() => setExpanded(true)}>
           Show {hidden} earlier operations
         </button>
       )}

@@ -23,7 +23,7 @@ export function formatReportMarkdown(report: CheckReport, name: string): string 
     ...(hidden > 0 ? [`- ${hidden} earlier operations`] : []),
     ...operations
       .slice(hidden)
-      .flatMap((operation, place) => operationLines(operation, hidden + place + 1, read.startUs)),
+      .flatMap((operation, position) => operationLines(operation, hidden + position + 1, read.startUs)),
     ...(operations.length > 0 ? [""] : []),
     ...(anomalies.length > 0 ? [`Anomalies: ${anomalies.join(", ")}.`] : []),
     ...hints,
@@ -36,13 +36,15 @@ export function formatReportMarkdown(report: CheckReport, name: string): string 
 function operationLines(operation: WitnessOperation, count: number, startUs: number | undefined): string[] {
   const name = operation.f === TRANSACTION ? `T${count}, ` : "";
   const times = formatOperationTimes(operation, startUs);
-  const place =
+  const position =
     times === undefined ? formatOperationLines(operation) : `${formatOperationLines(operation)}, ${times}`;
-  const answers = (isWrongRead(operation) ? operation.expected! : []).map(({ key, text, after, isRule }) => {
-    const answer = key === undefined ? text : `${key} = ${text}`;
-    if (isRule) return `  - expected ${answer}`;
-    const from = after === undefined ? "the initial value" : `after ${after.text} by ${after.caller}`;
-    return `  - expected \`${answer}\`, ${from}`;
-  });
-  return [`- ${name}${operation.caller}: \`${operation.text}\` (${place})`, ...answers];
+  const expectedLines = (isWrongRead(operation) ? operation.expected! : []).map(
+    ({ key, text, after, isRule }) => {
+      const expectedText = key === undefined ? text : `${key} = ${text}`;
+      if (isRule) return `  - expected ${expectedText}`;
+      const from = after === undefined ? "the initial value" : `after ${after.text} by ${after.caller}`;
+      return `  - expected \`${expectedText}\`, ${from}`;
+    },
+  );
+  return [`- ${name}${operation.caller}: \`${operation.text}\` (${position})`, ...expectedLines];
 }

@@ -41,39 +41,39 @@ export function useVisibleRange(
   const shown = state.axis === axis ? state.shown : axis.witness;
   const show = (change: (shown: AxisRange) => AxisRange): void =>
     setState((before) => ({ axis, shown: change(before.axis === axis ? before.shown : axis.witness) }));
-  const now = useRef({ show, plot, shown, axis });
+  const latest = useRef({ show, plot, shown, axis });
   useEffect(() => {
-    now.current = { show, plot, shown, axis };
+    latest.current = { show, plot, shown, axis };
   });
-  const fingers = useRef(new Map<number, number>());
+  const pointers = useRef(new Map<number, number>());
   const moved = useRef(0);
-  useWheel(element, now);
+  useWheel(element, latest);
 
   const onPointerDown = (event: PointerEvent): void => {
     if (event.pointerType === "mouse" && event.button !== 0) return;
-    fingers.current.set(event.pointerId, event.clientX);
+    pointers.current.set(event.pointerId, event.clientX);
     moved.current = 0;
   };
   const onPointerMove = (event: PointerEvent): void => {
-    const before = fingers.current.get(event.pointerId);
+    const before = pointers.current.get(event.pointerId);
     if (before === undefined) return;
     moved.current += Math.abs(event.clientX - before);
     if (moved.current <= CLICK_PX) return;
     // Capture only after a drag starts. Otherwise a click on an operation would target the whole chart.
     event.currentTarget.setPointerCapture(event.pointerId);
-    const other = Array.from(fingers.current).find(([id]) => id !== event.pointerId)?.[1];
-    fingers.current.set(event.pointerId, event.clientX);
+    const other = Array.from(pointers.current).find(([id]) => id !== event.pointerId)?.[1];
+    pointers.current.set(event.pointerId, event.clientX);
     const unit = (shown.to - shown.from) / plot.width;
     if (other === undefined) {
       const by = (before - event.clientX) * unit;
-      show((one) => panRange(one, by, axis.whole));
+      show((range) => panRange(range, by, axis.whole));
     } else {
       const factor = Math.max(8, Math.abs(event.clientX - other)) / Math.max(8, Math.abs(before - other));
       const at = shown.from + (other - leftOf(event.currentTarget) - plot.left) * unit;
-      show((one) => zoomRange(one, factor, at, axis.whole));
+      show((range) => zoomRange(range, factor, at, axis.whole));
     }
   };
-  const onEnd = (event: PointerEvent): void => void fingers.current.delete(event.pointerId);
+  const onEnd = (event: PointerEvent): void => void pointers.current.delete(event.pointerId);
   return {
     shown,
     show,
@@ -87,29 +87,29 @@ interface LatestState extends Pick<VisibleRangeControls, "show" | "shown"> {
 }
 
 /** Adds a native wheel listener, because React's listeners are passive and cannot call `preventDefault`. */
-function useWheel(element: RefObject<HTMLElement | null>, now: RefObject<LatestState>): void {
+function useWheel(element: RefObject<HTMLElement | null>, latest: RefObject<LatestState>): void {
   useEffect(() => {
     const drawing = element.current;
     const onWheel = (event: WheelEvent): void => {
-      const { show, plot, shown, axis } = now.current;
+      const { show, plot, shown, axis } = latest.current;
       const unit = event.deltaMode === WheelEvent.DOM_DELTA_LINE ? LINE_PX : 1;
-      const [across, along] = [event.deltaX * unit, event.deltaY * unit];
+      const [deltaX, deltaY] = [event.deltaX * unit, event.deltaY * unit];
       const length = shown.to - shown.from;
-      if (event.shiftKey || Math.abs(across) > Math.abs(along)) {
+      if (event.shiftKey || Math.abs(deltaX) > Math.abs(deltaY)) {
         event.preventDefault();
-        const by = ((across === 0 ? along : across) / plot.width) * length;
-        return show((one) => panRange(one, by, axis.whole));
+        const by = ((deltaX === 0 ? deltaY : deltaX) / plot.width) * length;
+        return show((range) => panRange(range, by, axis.whole));
       }
-      const isWhole = length >= (axis.whole.to - axis.whole.from) * 0.999 && along > 0;
-      if (!event.ctrlKey && !event.metaKey && (isWhole || !drawing!.matches(":focus"))) return;
+      const isFullyZoomedOut = length >= (axis.whole.to - axis.whole.from) * 0.999 && deltaY > 0;
+      if (!event.ctrlKey && !event.metaKey && (isFullyZoomedOut || !drawing!.matches(":focus"))) return;
       event.preventDefault();
-      const factor = 2 ** (-along / (event.ctrlKey ? PINCH_OCTAVE : WHEEL_OCTAVE));
+      const factor = 2 ** (-deltaY / (event.ctrlKey ? PINCH_OCTAVE : WHEEL_OCTAVE));
       const at = shown.from + ((event.clientX - leftOf(drawing!) - plot.left) / plot.width) * length;
-      show((one) => zoomRange(one, factor, at, axis.whole));
+      show((range) => zoomRange(range, factor, at, axis.whole));
     };
     drawing?.addEventListener("wheel", onWheel, { passive: false });
     return () => drawing?.removeEventListener("wheel", onWheel);
-  }, [element, now]);
+  }, [element, latest]);
 }
 
 const leftOf = (element: Element): number => element.getBoundingClientRect().left;

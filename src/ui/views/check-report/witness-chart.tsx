@@ -25,12 +25,15 @@ interface Props {
 /** Zoomable timeline of a witness's operations and their neighbors. */
 export function WitnessChart({ witness, around, faults, startUs, selected, onSelect }: Props): ReactNode {
   const area = useRef<HTMLDivElement>(null);
-  const arrow = useId();
+  const markerId = useId();
   const { width } = useSize(area);
   const { size: textSize, widthOf } = useTextWidth(area);
-  const [isAlone, setAlone] = useState(false);
+  const [hidesNeighbors, setHidesNeighbors] = useState(false);
   const [chosen, setChosen] = useState<Axis["kind"]>();
-  const drawn = useMemo(() => drawnOperations(witness, isAlone ? [] : around), [witness, around, isAlone]);
+  const drawn = useMemo(
+    () => drawnOperations(witness, hidesNeighbors ? [] : around),
+    [witness, around, hidesNeighbors],
+  );
   const kind = chosen === "time" && !hasTimestamps(drawn) ? "order" : (chosen ?? defaultAxisKind(drawn));
   const axis = useMemo(() => createAxis(kind, drawn, startUs), [kind, drawn, startUs]);
   const hasLabels = hasRelationLabels(witness.relations);
@@ -51,8 +54,8 @@ export function WitnessChart({ witness, around, faults, startUs, selected, onSel
       <ChartTools
         kind={kind}
         onKind={hasTimestamps(drawn) ? setChosen : undefined}
-        isAlone={isAlone}
-        onAlone={around === undefined || around.length === 0 ? undefined : setAlone}
+        hidesNeighbors={hidesNeighbors}
+        onHideNeighbors={around === undefined || around.length === 0 ? undefined : setHidesNeighbors}
         zoom={zoom}
         showWitness={() => show(() => axis.witness)}
         showAll={() => show(() => axis.whole)}
@@ -75,7 +78,7 @@ export function WitnessChart({ witness, around, faults, startUs, selected, onSel
           <svg width={width} height={layout.height} aria-hidden="true">
             <defs>
               <marker
-                id={arrow}
+                id={markerId}
                 viewBox="0 0 8 8"
                 refX="7"
                 refY="4"
@@ -93,7 +96,7 @@ export function WitnessChart({ witness, around, faults, startUs, selected, onSel
               <ArrowLine
                 key={uniqueKey(`${one.relation.from} ${one.relation.to} ${one.relation.kind}`)}
                 arrow={one}
-                marker={arrow}
+                marker={markerId}
               />
             ))}
             {layout.bars.map((bar) => (

@@ -30,19 +30,19 @@ function statusLabel(status: NodeStatus): string {
  * `leader, t4`.
  */
 export function formatPhase(phase: NodePhase, isShort = false): string {
-  const word = statusLabel(phase.status);
-  if (phase.status === "down") return word;
+  const statusText = statusLabel(phase.status);
+  if (phase.status === "down") return statusText;
   const termLabel = phase.termLabel ?? "term";
   const term = phase.term > 0 ? `, ${isShort ? termLabel[0] : `${termLabel} `}${phase.term}` : "";
   const role = phase.role === "" ? "" : `${phase.role}${term}`;
-  if (word === "") return role;
-  return role === "" || isShort ? word : `${word} ${phase.role}`;
+  if (statusText === "") return role;
+  return role === "" || isShort ? statusText : `${statusText} ${phase.role}`;
 }
 
 /** Returns the CSS classes that color text by role. */
 export function phaseTextClass(phase: NodePhase): string {
   if (phase.status !== "up") return "tf tb";
-  const look = styleOfRole(phase.role);
-  if (look === "leader") return "tl tb";
-  return look === "candidate" ? "tc tb" : "t2";
+  const style = styleOfRole(phase.role);
+  if (style === "leader") return "tl tb";
+  return style === "candidate" ? "tc tb" : "t2";
 }

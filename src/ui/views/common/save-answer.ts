@@ -15,12 +15,12 @@ export async function saveLessonAnswer(
   reason: string,
   lesson?: string,
 ): Promise<void> {
-  const asked = lesson === undefined ? currentQuestion() : { lesson };
-  if (asked === undefined || choice === "skipped") return;
+  const questionRef = lesson === undefined ? currentQuestion() : { lesson };
+  if (questionRef === undefined || choice === "skipped") return;
   const store = await import("../../run/state/answers-store.ts").catch(() => undefined);
   const { group } = useView.getState();
   if (group !== undefined) store?.setAnswers({ group });
-  store?.recordAnswer({ ...asked, choice: choice + 1, reason });
+  store?.recordAnswer({ ...questionRef, choice: choice + 1, reason });
 }
 
 /**

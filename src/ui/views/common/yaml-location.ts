@@ -105,25 +105,25 @@ function search(
   node: unknown,
   path: YamlLocation["path"],
   isFlow: boolean,
-  isWanted: (scalar: Scalar) => boolean,
+  matches: (scalar: Scalar) => boolean,
 ): Found | undefined {
   if (isScalar(node))
-    return isWanted(node) ? { scalar: node, where: { path, part: "value", isFlow } } : undefined;
+    return matches(node) ? { scalar: node, where: { path, part: "value", isFlow } } : undefined;
   if (isSeq(node))
     return firstOf(node.items, (item, index) =>
-      search(item, [...path, index], node.flow === true || isFlow, isWanted),
+      search(item, [...path, index], node.flow === true || isFlow, matches),
     );
   if (!isMap(node)) return undefined;
   const flow = node.flow === true || isFlow;
   return firstOf(node.items, ({ key, value }) => {
-    if (isScalar(key) && isWanted(key)) return { scalar: key, where: { path, part: "key", isFlow: flow } };
-    return isScalar(key) ? search(value, [...path, String(key.value)], flow, isWanted) : undefined;
+    if (isScalar(key) && matches(key)) return { scalar: key, where: { path, part: "key", isFlow: flow } };
+    return isScalar(key) ? search(value, [...path, String(key.value)], flow, matches) : undefined;
   });
 }
 
-function firstOf<T, R>(items: readonly T[], look: (item: T, index: number) => R | undefined): R | undefined {
+function firstOf<T, R>(items: readonly T[], find: (item: T, index: number) => R | undefined): R | undefined {
   for (const [index, item] of items.entries()) {
-    const found = look(item, index);
+    const found = find(item, index);
     if (found !== undefined) return found;
   }
   return undefined;

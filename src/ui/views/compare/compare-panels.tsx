@@ -19,7 +19,7 @@ export function NodeDifference({ node }: { readonly node: number }): ReactNode {
   const uniqueKey = createUniqueKeys();
   return (
     <table className="compare-table">
-      <TableHeader what="differs" />
+      <TableHeader label="differs" />
       <tbody>
         {rows.map((row) => (
           <tr key={uniqueKey(row.label)}>
@@ -34,11 +34,11 @@ export function NodeDifference({ node }: { readonly node: number }): ReactNode {
   );
 }
 
-function TableHeader({ what }: { readonly what: string }): ReactNode {
+function TableHeader({ label }: { readonly label: string }): ReactNode {
   return (
     <thead>
       <tr>
-        <th scope="col">{what}</th>
+        <th scope="col">{label}</th>
         <th scope="col">A</th>
         <th scope="col" className="of-b">
           B
@@ -83,7 +83,7 @@ function Verdicts({ a, b }: ReportPair): ReactNode {
   if (a === undefined && b === undefined) return null;
   return (
     <table className="compare-table">
-      <TableHeader what="check" />
+      <TableHeader label="check" />
       <tbody>
         <tr className={a?.summary.title === b?.summary.title ? "" : "differs"}>
           <th scope="row">result</th>
@@ -121,7 +121,7 @@ function Numbers({ a, b }: ReportPair): ReactNode {
   if (names.length === 0) return <p className="quiet">Computed when both runs finish.</p>;
   return (
     <table className="compare-table numbers">
-      <TableHeader what="metric" />
+      <TableHeader label="metric" />
       <tbody>
         {names.map((name) => (
           <tr key={name} className={left.get(name) === right.get(name) ? "" : "differs"}>

@@ -19,9 +19,9 @@ import "./compare.css";
 /** Shows the topology views of both runs with a common playhead, and where the runs diverge. */
 export function CompareTopology(): ReactNode {
   useEffect(() => {
-    const stops = [syncComparedStores(), followDifference(), keepRunsDistinct(), collapseLesson()];
+    const cleanups = [syncComparedStores(), followDifference(), keepRunsDistinct(), collapseLesson()];
     return () => {
-      for (const stop of stops) stop();
+      for (const stop of cleanups) stop();
     };
   }, []);
   return (
@@ -90,35 +90,35 @@ function CompareActions(): ReactNode {
 
 /** Describes the first divergence of the two runs, with a button that seeks to it. */
 function DivergenceSummary(): ReactNode {
-  const at = useDifference((state) => state.at);
+  const divergence = useDifference((state) => state.divergence);
   const isSame = useDifference((state) => state.isSame);
   const seeds = useSeeds();
   const outcome = useOtherOutcome();
   if (isSame) return <p className="compare-parting">A and B are the same run, event by event.</p>;
-  if (at === undefined) return <p className="compare-parting">A and B are the same so far.</p>;
-  const time = formatSeconds(at.timeUs);
-  const goThere = (): void => {
+  if (divergence === undefined) return <p className="compare-parting">A and B are the same so far.</p>;
+  const time = formatSeconds(divergence.timeUs);
+  const goToDivergence = (): void => {
     pause();
-    seekEvent(at.event);
-    announce(`The runs diverge at ${time} seconds. A: ${at.a}. B: ${at.b}`);
+    seekEvent(divergence.event);
+    announce(`The runs diverge at ${time} seconds. A: ${divergence.a}. B: ${divergence.b}`);
   };
   // If the runs diverge at time 0, as two different scenarios may, it is more informative to report the first
   // difference that a client observes.
-  const isFromStart = at.timeUs === 0 && seeds === undefined && outcome !== undefined;
+  const isFromStart = divergence.timeUs === 0 && seeds === undefined && outcome !== undefined;
   const divergenceText = `${seeds === undefined ? "They diverge" : `Seeds ${seeds} give different random values from the start; the runs diverge`} at ${time} s`;
   return (
     <p className="compare-parting">
       {isFromStart ? <OtherOutcome {...outcome} isFirst /> : <b>{divergenceText}</b>}{" "}
-      <button type="button" className="textual" onClick={goThere}>
+      <button type="button" className="textual" onClick={goToDivergence}>
         Go to the first divergence
       </button>
       <br />
       <span>
-        <b>A</b> {at.a}
+        <b>A</b> {divergence.a}
       </span>
       {" · "}
       <span>
-        <b>B</b> {at.b}
+        <b>B</b> {divergence.b}
       </span>
       {outcome !== undefined && !isFromStart && (
         <>

@@ -40,18 +40,18 @@ function isShared(selected: Selection): boolean {
  * Reentrancy guard for syncing the two runs' selections. Selecting an item that exists in only one run clears the other
  * run's selection. Without the guard, that would in turn clear the new selection.
  */
-let isFollowing = false;
+let isSyncing = false;
 
 function follow(change: () => void): void {
-  if (isFollowing) return;
-  isFollowing = true;
+  if (isSyncing) return;
+  isSyncing = true;
   change();
-  isFollowing = false;
+  isSyncing = false;
 }
 
 /** Keeps the stores of run B in sync with those of run A. Returns an unsubscribe function. */
 export function syncComparedStores(): () => void {
-  const stops = [
+  const unsubscribers = [
     usePlayhead.subscribe(followPlayhead),
     useCompared.subscribe(followPlayhead),
     useDifference.subscribe(followPlayhead),
@@ -71,7 +71,7 @@ export function syncComparedStores(): () => void {
   const selected = selectionNow();
   selection.setState({ selection: isShared(selected) ? selected : { kind: "none" } });
   return () => {
-    for (const stop of stops) stop();
+    for (const stop of unsubscribers) stop();
   };
 }
 

@@ -15,7 +15,7 @@ let isBusy = false;
 
 /** Keeps the difference between the two runs up to date as they grow. Returns an unsubscribe function. */
 export function followDifference(): () => void {
-  const stops = [useRun, useCompared].map((store) =>
+  const unsubscribers = [useRun, useCompared].map((store) =>
     store.subscribe((now, before) => {
       if (now.frame !== before.frame) compareFrames();
       if (now.version !== before.version || now.info !== before.info) schedule(COMPARE_INTERVAL_MS);
@@ -23,7 +23,7 @@ export function followDifference(): () => void {
   );
   schedule(0);
   return () => {
-    for (const stop of stops) stop();
+    for (const stop of unsubscribers) stop();
     clearTimeout(timer);
     timer = 0;
     resetDifference("");
@@ -44,13 +44,16 @@ async function compare(): Promise<void> {
   if (a.info === undefined || b.info === undefined) return;
   const key = `${a.info.branch} ${b.info.branch}`;
   if (key !== pair) resetDifference(key);
-  if (useDifference.getState().at === undefined) {
+  if (useDifference.getState().divergence === undefined) {
     isBusy = true;
-    const at = await divergence(a.info.branch, b.info.branch);
+    const firstDivergence = await divergence(a.info.branch, b.info.branch);
     isBusy = false;
     if (key !== pair) return;
-    useDifference.setState({ at, isSame: at === undefined && isOver(a) && isOver(b) });
-    if (at !== undefined) requestComparedFrame();
+    useDifference.setState({
+      divergence: firstDivergence,
+      isSame: firstDivergence === undefined && isOver(a) && isOver(b),
+    });
+    if (firstDivergence !== undefined) requestComparedFrame();
   }
   compareLanes();
   compareFrames();
@@ -64,10 +67,10 @@ function resetDifference(key: string): void {
 }
 
 function compareLanes(): void {
-  const { at } = useDifference.getState();
+  const { divergence } = useDifference.getState();
   const [a, b] = [sideOf(runNow()), sideOf(useCompared.getState())];
-  if (at === undefined || a === undefined || b === undefined) return;
-  lanes ??= new LaneDivergence(Math.max(a.nodes, b.nodes), at.event);
+  if (divergence === undefined || a === undefined || b === undefined) return;
+  lanes ??= new LaneDivergence(Math.max(a.nodes, b.nodes), divergence.event);
   if (!lanes.extend(a, b)) schedule(0);
   const { fromUs } = lanes;
   if (fromUs.join() !== useDifference.getState().lanesFromUs.join())

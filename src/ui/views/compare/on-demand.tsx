@@ -10,7 +10,7 @@ const SpaceTime = onDemandWithoutSuspense(
   async () => (await loadDiagram()).SpaceTime,
   <p className="table-empty quiet">Fetching the diagram…</p>,
 );
-const CompareStage = onDemand(async () => (await import("./compare-topology.tsx")).CompareTopology);
+const CompareTopology = onDemand(async () => (await import("./compare-topology.tsx")).CompareTopology);
 const CompareDiagram = onDemand(async () => (await import("./compare-diagram.tsx")).CompareDiagram);
 const Difference = onDemand(async () => (await import("./compare-panels.tsx")).NodeDifference);
 const Verdicts = onDemand(async () => (await import("./compare-panels.tsx")).CompareVerdicts);
@@ -24,7 +24,9 @@ function useIsComparing(): boolean {
 /** Shows the topology view of the current run, or of both runs during a comparison. */
 export function Topologies(): ReactNode {
   const isComparing = useIsComparing();
-  return <Suspense fallback={<TopologyView />}>{isComparing ? <CompareStage /> : <TopologyView />}</Suspense>;
+  return (
+    <Suspense fallback={<TopologyView />}>{isComparing ? <CompareTopology /> : <TopologyView />}</Suspense>
+  );
 }
 
 /** Preloads the diagram's code, since the run on the landing page initially shows only the topology view. */

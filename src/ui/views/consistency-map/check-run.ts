@@ -73,9 +73,9 @@ function canReuse(before: RunLevels, entries: number): boolean {
   return before.phase === "stopped" || before.phase === "failed" || before.entries === entries;
 }
 
-async function checkAllLevels(data: RunData, model: string, isWanted: () => boolean): Promise<void> {
-  const { api: checker, death } = worker!;
-  const unlessWorkerDies = <T>(request: Promise<T>): Promise<T> => Promise.race([request, death]);
+async function checkAllLevels(data: RunData, model: string, isCurrent: () => boolean): Promise<void> {
+  const { api: checker, crashed } = worker!;
+  const unlessWorkerDies = <T>(request: Promise<T>): Promise<T> => Promise.race([request, crashed]);
   const startMs = performance.now();
   const initial = initialLevels(data);
   const { entries, family } = initial;
@@ -89,11 +89,11 @@ async function checkAllLevels(data: RunData, model: string, isWanted: () => bool
     if (checking === undefined) break;
     updateLevels(data, { checking });
     const report = await unlessWorkerDies(checker.check([checking]));
-    if (!isWanted()) return;
+    if (!isCurrent()) return;
     updateLevels(data, {
       results: withImpliedResults(family, { ...results, ...report.results }),
       anomalies: Array.from(new Set([...anomalies, ...(report.anomalies ?? [])])).sort(),
-      tookMs: performance.now() - startMs,
+      elapsedMs: performance.now() - startMs,
     });
   }
   updateLevels(data, { phase: "done" });
@@ -107,7 +107,7 @@ function initialLevels(data: RunData): RunLevels {
     results: {},
     anomalies: [],
     phase: "checking",
-    tookMs: 0,
+    elapsedMs: 0,
   };
 }
 

@@ -9,20 +9,20 @@ import { measureCost, type AvailabilityStats, type Latency } from "../../../sess
 export function CostFacts(): ReactNode {
   const data = useRun((state) => state.data);
   const isOver = useRun((state) => state.done || state.budget !== undefined);
-  const judged = useKnownLevels()?.entries ?? 0;
+  const checkedEntries = useKnownLevels()?.entries ?? 0;
   const cost = useMemo(
     // `data` is mutated in place, so depend on `checkedEntries` as well. That recomputes the cost once per consistency
     // check rather than for each new record.
     () =>
-      data === undefined || (judged === 0 && !isOver)
+      data === undefined || (checkedEntries === 0 && !isOver)
         ? undefined
         : measureCost(data.operations.all, data.faults.spans),
-    [data, judged, isOver],
+    [data, checkedEntries, isOver],
   );
   if (cost === undefined || cost.all.operations === 0) return null;
   const { reads, writes, all, partitioned } = cost;
-  const isOfTransactions = data?.operations.all[0]?.f === "txn";
-  const noun = isOfTransactions ? "transaction" : "operation";
+  const isTransactional = data?.operations.all[0]?.f === "txn";
+  const noun = isTransactional ? "transaction" : "operation";
   return (
     <section>
       <h3>Cost to the clients of this run, the same for every model</h3>
@@ -39,8 +39,8 @@ export function CostFacts(): ReactNode {
           </tr>
         </thead>
         <tbody>
-          <Row name={isOfTransactions ? "reading transaction" : "read"} latency={reads} />
-          <Row name={isOfTransactions ? "writing transaction" : "write"} latency={writes} />
+          <Row name={isTransactional ? "reading transaction" : "read"} latency={reads} />
+          <Row name={isTransactional ? "writing transaction" : "write"} latency={writes} />
         </tbody>
       </table>
       <p className="second">{formatAvailability("", all, noun)}</p>

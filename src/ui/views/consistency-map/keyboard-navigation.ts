@@ -8,11 +8,11 @@ export type MapDirection = "up" | "down" | "left" | "right";
 export function nextModel(layout: MapLayout, id: string, direction: MapDirection): string | undefined {
   const from = layout.models.find(({ model }) => model.id === id);
   if (from === undefined) return undefined;
-  const joined = direction === "down" ? weakerOf(id) : direction === "up" ? strongerOf(id) : [];
-  const others = layout.models.filter(({ model }) => joined.includes(model.id));
-  const reached =
+  const neighborIds = direction === "down" ? weakerOf(id) : direction === "up" ? strongerOf(id) : [];
+  const others = layout.models.filter(({ model }) => neighborIds.includes(model.id));
+  const candidates =
     others.length > 0 ? others : layout.models.filter((model) => isInDirection(from, model, direction));
-  return reached.sort((a, b) => distance(from, a, direction) - distance(from, b, direction))[0]?.model.id;
+  return candidates.sort((a, b) => distance(from, a, direction) - distance(from, b, direction))[0]?.model.id;
 }
 
 function isInDirection(from: PlacedModel, to: PlacedModel, direction: MapDirection): boolean {
@@ -30,9 +30,9 @@ function isInDirection(from: PlacedModel, to: PlacedModel, direction: MapDirecti
 
 /** Returns a distance that weights vertical offsets more heavily, to favor the nearest row. */
 function distance(from: PlacedModel, to: PlacedModel, direction: MapDirection): number {
-  const across = Math.abs(middleOf(to) - middleOf(from));
-  const down = Math.abs(to.top - from.top);
-  return direction === "left" || direction === "right" ? across + 8 * down : down * 8 + across;
+  const dx = Math.abs(middleOf(to) - middleOf(from));
+  const dy = Math.abs(to.top - from.top);
+  return direction === "left" || direction === "right" ? dx + 8 * dy : dy * 8 + dx;
 }
 
 function middleOf({ left, width }: PlacedModel): number {

@@ -115,9 +115,9 @@ export function layoutMap(measures: MapMeasures): MapLayout {
   };
   const models = MAP_MODELS.map((model): PlacedModel => {
     const { row, column } = GRID_POSITIONS[model.id] ?? { row: 0, column: 0 };
-    const own = widthOf(model);
-    const left = middleOf(model, column) - own / 2;
-    return { model, left, top: row * pitch, width: own, height: modelHeight };
+    const modelWidth = widthOf(model);
+    const left = middleOf(model, column) - modelWidth / 2;
+    return { model, left, top: row * pitch, width: modelWidth, height: modelHeight };
   });
   const lanes = lanesOf(models, objectsFrom, width);
   const edges = MAP_EDGES.map(({ stronger, weaker }) => {
@@ -187,8 +187,8 @@ function curvesOf(from: PlacedModel, to: PlacedModel, pitch: number, lane: numbe
   if (lane === undefined) return [verticalCurve(start, end)];
   const gap = pitch - from.height;
   // This edge has an empty row below its start, so it bends one row later.
-  const free = `${from.model.id} ${to.model.id}` === LATE_BENDING_EDGE ? pitch : 0;
-  const into: Point = [lane, start[1] + gap + free];
+  const bendOffset = `${from.model.id} ${to.model.id}` === LATE_BENDING_EDGE ? pitch : 0;
+  const into: Point = [lane, start[1] + gap + bendOffset];
   const outOf: Point = [lane, end[1] - gap];
   return [verticalCurve(start, into), verticalCurve(into, outOf), verticalCurve(outOf, end)];
 }

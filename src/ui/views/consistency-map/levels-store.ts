@@ -15,7 +15,7 @@ export interface RunLevels {
   readonly phase: "checking" | "done" | "stopped" | "failed";
   /** Level currently being checked. */
   readonly checking?: string;
-  readonly tookMs: number;
+  readonly elapsedMs: number;
 }
 
 interface LevelsState {

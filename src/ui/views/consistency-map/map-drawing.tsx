@@ -15,7 +15,7 @@ import { StatusShape } from "./status-mark.tsx";
 import { useTextWidth } from "./use-text-width.ts";
 
 interface Props {
-  readonly lit: ModelStates;
+  readonly states: ModelStates;
   readonly chosen: string;
   readonly onChoose: (id: string) => void;
 }
@@ -26,7 +26,7 @@ const MIN_PITCH = 1.45;
 const MAX_PITCH = 2.6;
 
 /** Shows the model hierarchy as a graph, or as a list if the window is too narrow. */
-export function MapDrawing({ lit, chosen, onChoose }: Props): ReactNode {
+export function MapDrawing({ states, chosen, onChoose }: Props): ReactNode {
   const area = useRef<HTMLDivElement>(null);
   const { width, height } = useSize(area);
   const text = useTextWidth(area);
@@ -43,12 +43,12 @@ export function MapDrawing({ lit, chosen, onChoose }: Props): ReactNode {
         (fitsGraph ? (
           <Drawing
             layout={layoutMap({ width, pitch, modelHeight, widthOf })}
-            lit={lit}
+            states={states}
             chosen={chosen}
             onChoose={onChoose}
           />
         ) : (
-          <MapList lit={lit} chosen={chosen} onChoose={onChoose} hasPanel={false} />
+          <MapList states={states} chosen={chosen} onChoose={onChoose} hasPanel={false} />
         ))}
     </div>
   );
@@ -61,7 +61,7 @@ const KEY_DIRECTIONS: Readonly<Record<string, MapDirection>> = {
   ArrowRight: "right",
 };
 
-function Drawing({ layout, lit, chosen, onChoose }: Props & { readonly layout: MapLayout }): ReactNode {
+function Drawing({ layout, states, chosen, onChoose }: Props & { readonly layout: MapLayout }): ReactNode {
   const drawing = useRef<HTMLDivElement>(null);
   const onKeyDown = (event: KeyboardEvent): void => {
     const direction = KEY_DIRECTIONS[event.key];
@@ -83,7 +83,7 @@ function Drawing({ layout, lit, chosen, onChoose }: Props & { readonly layout: M
     >
       <svg className="map-edges" width={width} height={height} aria-hidden="true">
         {layout.edges.map((edge) => (
-          <Edge key={`${edge.stronger} ${edge.weaker}`} edge={edge} lit={lit} />
+          <Edge key={`${edge.stronger} ${edge.weaker}`} edge={edge} states={states} />
         ))}
       </svg>
       <p className="map-side-name" style={{ left: 0 }}>
@@ -96,7 +96,7 @@ function Drawing({ layout, lit, chosen, onChoose }: Props & { readonly layout: M
         <Model
           key={placed.model.id}
           placed={placed}
-          lit={lit}
+          states={states}
           isChosen={placed.model.id === chosen}
           onChoose={onChoose}
           onKeyDown={onKeyDown}
@@ -107,15 +107,15 @@ function Drawing({ layout, lit, chosen, onChoose }: Props & { readonly layout: M
   );
 }
 
-interface ModelProps extends Pick<Props, "lit" | "onChoose"> {
+interface ModelProps extends Pick<Props, "states" | "onChoose"> {
   readonly placed: PlacedModel;
   readonly isChosen: boolean;
   readonly onKeyDown: (event: KeyboardEvent) => void;
 }
 
-function Model({ placed, lit, isChosen, onChoose, onKeyDown }: ModelProps): ReactNode {
+function Model({ placed, states, isChosen, onChoose, onKeyDown }: ModelProps): ReactNode {
   const { model, left, top, width, height } = placed;
-  const { status, follows } = lit[model.id]!;
+  const { status, follows } = states[model.id]!;
   return (
     <button
       type="button"
@@ -138,8 +138,8 @@ function Model({ placed, lit, isChosen, onChoose, onKeyDown }: ModelProps): Reac
 }
 
 /** Draws an implication: green if both models hold, gray if either has not been checked. */
-function Edge({ edge, lit }: { readonly edge: PlacedEdge; readonly lit: ModelStates }): ReactNode {
-  const [stronger, weaker] = [lit[edge.stronger]!.status, lit[edge.weaker]!.status];
+function Edge({ edge, states }: { readonly edge: PlacedEdge; readonly states: ModelStates }): ReactNode {
+  const [stronger, weaker] = [states[edge.stronger]!.status, states[edge.weaker]!.status];
   const isIdle = [stronger, weaker].some((status) => status === "idle" || status === "waiting");
   const kind = stronger === "holds" && weaker === "holds" ? "holds" : isIdle ? "idle" : "";
   return <path className={`map-edge ${kind}`} d={pathOf(edge.curves)} />;

@@ -11,7 +11,7 @@ import { ModelPanel } from "./model-panel.tsx";
 import { StatusMark } from "./status-mark.tsx";
 
 interface Props {
-  readonly lit: ModelStates;
+  readonly states: ModelStates;
   readonly chosen: string;
   readonly onChoose: (id: string) => void;
   /** Whether to show the selected model's details inline rather than next to the list. */
@@ -25,10 +25,10 @@ const SECTIONS = [
 ] as const;
 
 /** Lists the models in map order, for windows too narrow for the graph. */
-export function MapList({ lit, chosen, onChoose, hasPanel }: Props): ReactNode {
+export function MapList({ states, chosen, onChoose, hasPanel }: Props): ReactNode {
   // Families with checked models come first.
   const isChecked = ({ family }: { readonly family: MapModel["family"] }): boolean =>
-    MAP_MODELS.some((model) => model.family === family && lit[model.id]!.result !== undefined);
+    MAP_MODELS.some((model) => model.family === family && states[model.id]!.result !== undefined);
   const sections = [...SECTIONS].sort((a, b) => Number(isChecked(b)) - Number(isChecked(a)));
   return sections.map(({ family, title }) => (
     <section key={family} className="map-list">
@@ -38,7 +38,7 @@ export function MapList({ lit, chosen, onChoose, hasPanel }: Props): ReactNode {
           <Row
             key={model.id}
             model={model}
-            lit={lit}
+            states={states}
             isChosen={model.id === chosen}
             onChoose={onChoose}
             hasPanel={hasPanel}
@@ -49,14 +49,14 @@ export function MapList({ lit, chosen, onChoose, hasPanel }: Props): ReactNode {
   ));
 }
 
-interface RowProps extends Pick<Props, "lit" | "onChoose" | "hasPanel"> {
+interface RowProps extends Pick<Props, "states" | "onChoose" | "hasPanel"> {
   readonly model: MapModel;
   readonly isChosen: boolean;
 }
 
-function Row({ model, lit, isChosen, onChoose, hasPanel }: RowProps): ReactNode {
+function Row({ model, states, isChosen, onChoose, hasPanel }: RowProps): ReactNode {
   const weaker = weakerOf(model.id).map((id) => lowercaseTitle(findMapModel(id)!.title));
-  const { status, follows } = lit[model.id]!;
+  const { status, follows } = states[model.id]!;
   return (
     <li className={isChosen ? "chosen" : ""}>
       <button
@@ -70,7 +70,7 @@ function Row({ model, lit, isChosen, onChoose, hasPanel }: RowProps): ReactNode 
         <StatusMark status={status} />
         {weaker.length > 0 && <span className="map-row-weaker">above {weaker.join(", ")}</span>}
       </button>
-      {isChosen && hasPanel && <ModelPanel model={model} lit={lit} onChoose={onChoose} isInList />}
+      {isChosen && hasPanel && <ModelPanel model={model} states={states} onChoose={onChoose} isInList />}
     </li>
   );
 }

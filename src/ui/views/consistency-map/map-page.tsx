@@ -37,16 +37,16 @@ export function MapPage(): ReactNode {
   const levels = useLevels();
   const withheld = useLesson(isWithheld);
   const convergence = useRun((state) => state.report?.checks.find(({ name }) => name === "convergence"));
-  const lit = useMemo(
+  const states = useMemo(
     () => (withheld ? hiddenModels : computeModelStates(levels, convergence)),
     [levels, withheld, convergence],
   );
   const front = useRun((state) => state.info?.historyFront);
-  const wanted = useView((state) => state.models) ?? "";
+  const requestedName = useView((state) => state.models) ?? "";
   const family = levels?.family;
-  const named = findNamedModel(wanted, family);
-  const model = named ?? findMapModel(defaultModelId(lit))!;
-  useUnknownName(named === undefined ? wanted : "");
+  const named = findNamedModel(requestedName, family);
+  const model = named ?? findMapModel(defaultModelId(states))!;
+  useUnknownName(named === undefined ? requestedName : "");
   useEffect(() => {
     const onKeyDown = (event: KeyboardEvent): void => {
       if (event.key === "Escape" && !event.defaultPrevented) closeMap();
@@ -62,7 +62,7 @@ export function MapPage(): ReactNode {
     });
   }, []);
   const onChoose = (id: string): void => chooseModel(modelNameForUrl(id, family));
-  const look = { lit, chosen: model.id, onChoose };
+  const mapProps = { states, chosen: model.id, onChoose };
   return (
     <main className="map-page">
       <div className="map-main">
@@ -83,12 +83,12 @@ export function MapPage(): ReactNode {
           </p>
         )}
         {withheld ? <Withheld /> : <Progress levels={levels} />}
-        {isPhone ? <MapList {...look} hasPanel /> : <MapDrawing {...look} />}
-        <Legend lit={lit} family={family} />
+        {isPhone ? <MapList {...mapProps} hasPanel /> : <MapDrawing {...mapProps} />}
+        <Legend states={states} family={family} />
       </div>
       {!isPhone && (
         <aside className="map-side" aria-label="The chosen model">
-          <ModelPanel model={model} lit={lit} onChoose={onChoose} />
+          <ModelPanel model={model} states={states} onChoose={onChoose} />
         </aside>
       )}
     </main>
@@ -124,13 +124,13 @@ function Withheld(): ReactNode {
  */
 function Progress({ levels }: { readonly levels: RunLevels | undefined }): ReactNode {
   const hasClients = useRun((state) => state.info?.historyModel !== undefined);
-  const isSeveral = useRun(({ info }) => callsMultipleSystems(info?.nodes ?? []));
+  const hasMultipleSystems = useRun(({ info }) => callsMultipleSystems(info?.nodes ?? []));
   const isOver = useRun((state) => state.done || state.budget !== undefined);
   const version = useRun((state) => state.version);
   const entries = useRun((state) => state.data?.history.length ?? 0);
-  const isWhole = isOver && version >= 0 && levels?.entries === entries;
-  const soFar = isWhole ? "" : " so far: the run is still being computed";
-  if (!hasClients && isSeveral)
+  const isComplete = isOver && version >= 0 && levels?.entries === entries;
+  const partialNote = isComplete ? "" : " so far: the run is still being computed";
+  if (!hasClients && hasMultipleSystems)
     return (
       <p className="map-progress">
         A model applies to one system, but the clients of this run call several. Each is checked separately
@@ -146,27 +146,27 @@ function Progress({ levels }: { readonly levels: RunLevels | undefined }): React
   if (levels === undefined) return <p className="map-progress">Waiting for the first operations…</p>;
   const { phase, checking, results, family, operations } = levels;
   const all = mapLevelsOf(family);
-  const known = Object.keys(results).length;
+  const checkedCount = Object.keys(results).length;
   switch (phase) {
     case "checking":
       return (
         <p className="map-progress">
-          Checking {lowercaseTitle(all.find(({ name }) => name === checking)?.title ?? "…")}: {known} of{" "}
-          {all.length} models checked, {formatInteger(operations)} operations{soFar}
+          Checking {lowercaseTitle(all.find(({ name }) => name === checking)?.title ?? "…")}: {checkedCount}{" "}
+          of {all.length} models checked, {formatInteger(operations)} operations{partialNote}
           <button type="button" className="textual" onClick={cancelConsistencyCheck}>
             Cancel
           </button>
         </p>
       );
     case "done":
-      return <p className="map-progress">{soFar === "" ? "" : `Judged${soFar}.`}</p>;
+      return <p className="map-progress">{partialNote === "" ? "" : `Judged${partialNote}.`}</p>;
     case "stopped":
     case "failed":
       return (
         <p className="map-progress" role={phase === "failed" ? "alert" : undefined}>
           {phase === "failed"
             ? "The check stopped early."
-            : `Canceled: ${known} of ${all.length} models checked.`}
+            : `Canceled: ${checkedCount} of ${all.length} models checked.`}
           <button type="button" className="textual" onClick={() => void checkRunConsistency(true)}>
             Check again
           </button>
@@ -176,13 +176,13 @@ function Progress({ levels }: { readonly levels: RunLevels | undefined }): React
 }
 
 interface Props {
-  readonly lit: ModelStates;
+  readonly states: ModelStates;
   readonly family: Family | undefined;
 }
 
 /** Explains the map's status icons. Lists "unknown" only if a model has that status. */
-function Legend({ lit, family }: Props): ReactNode {
-  const hasUnknown = Object.values(lit).some(({ status }) => status === "unknown");
+function Legend({ states, family }: Props): ReactNode {
+  const hasUnknown = Object.values(states).some(({ status }) => status === "unknown");
   return (
     <ul className="map-legend">
       <Entry status="holds" label="holds">

@@ -13,17 +13,17 @@ import { useKnownLevels } from "./use-levels.ts";
 
 interface Props {
   readonly model: MapModel;
-  readonly lit: ModelStates;
+  readonly states: ModelStates;
   readonly onChoose: (id: string) => void;
   /** Whether the panel is inside the list, which already shows the title. */
   readonly isInList?: boolean;
 }
 
 /** Shows a model's definition and the current run's verdict for it. */
-export function ModelPanel({ model, lit, onChoose, isInList = false }: Props): ReactNode {
+export function ModelPanel({ model, states, onChoose, isInList = false }: Props): ReactNode {
   const { id, title, definition, source, family } = model;
-  const { status, why, follows } = lit[id]!;
-  const witness = useWitness(id, lit);
+  const { status, why, follows } = states[id]!;
+  const witness = useWitness(id, states);
   return (
     <div className="model-panel">
       {!isInList && (
@@ -39,11 +39,11 @@ export function ModelPanel({ model, lit, onChoose, isInList = false }: Props): R
       <p className="model-source">{source}</p>
       {follows !== undefined && <Follows follows={follows} status={status} onChoose={onChoose} />}
       {witness !== undefined ? (
-        <WitnessSection witness={witness} why={lit[witnessedBy(id, lit)]!.why} />
+        <WitnessSection witness={witness} why={states[witnessedBy(id, states)]!.why} />
       ) : (
         follows === undefined && <p className="model-why">{why}</p>
       )}
-      {status === "violated" && <StillHolds id={id} lit={lit} />}
+      {status === "violated" && <StillHolds id={id} states={states} />}
       <CheckDefinition id={id} />
       <CostFacts />
       <CheckStats />
@@ -51,9 +51,9 @@ export function ModelPanel({ model, lit, onChoose, isInList = false }: Props): R
   );
 }
 
-function useWitness(id: string, lit: ModelStates): ResolvedWitness | undefined {
+function useWitness(id: string, states: ModelStates): ResolvedWitness | undefined {
   const data = useRun((state) => state.data);
-  const found = lit[witnessedBy(id, lit)]?.result?.witness;
+  const found = states[witnessedBy(id, states)]?.result?.witness;
   return useMemo(
     () => (found === undefined || data === undefined ? undefined : resolveWitness(found, data)),
     [found, data],
@@ -82,26 +82,26 @@ function Follows({
 }
 
 /** Shows the next weaker model that holds, and which requirement of the violated model it drops. */
-function StillHolds({ id, lit }: { readonly id: string; readonly lit: ModelStates }): ReactNode {
-  const held = weakerOf(id).find((weaker) => lit[weaker]?.status === "holds");
-  const less = held === undefined ? undefined : describeRelaxation(id, held);
-  if (held === undefined || less === undefined) return null;
+function StillHolds({ id, states }: { readonly id: string; readonly states: ModelStates }): ReactNode {
+  const held = weakerOf(id).find((weaker) => states[weaker]?.status === "holds");
+  const relaxation = held === undefined ? undefined : describeRelaxation(id, held);
+  if (held === undefined || relaxation === undefined) return null;
   return (
     <section>
       <h3>Next weaker model that holds: {lowercaseTitle(findMapModel(held)!.title)}</h3>
-      <p className="second">{less}</p>
+      <p className="second">{relaxation}</p>
     </section>
   );
 }
 
 /** Shows the exact definition used to check a session guarantee. */
 function CheckDefinition({ id }: { readonly id: string }): ReactNode {
-  const words = sessionGuaranteeDefinition(id);
-  if (words === undefined) return null;
+  const definitionText = sessionGuaranteeDefinition(id);
+  if (definitionText === undefined) return null;
   return (
     <section>
       <h3>How it is checked</h3>
-      <p className="second">{words}</p>
+      <p className="second">{definitionText}</p>
     </section>
   );
 }
@@ -110,9 +110,9 @@ function CheckDefinition({ id }: { readonly id: string }): ReactNode {
 function CheckStats(): ReactNode {
   const levels = useKnownLevels();
   if (levels === undefined) return null;
-  const { results, family, operations, tookMs, phase, anomalies } = levels;
+  const { results, family, operations, elapsedMs, phase, anomalies } = levels;
   const count = Object.values(results).filter(({ verdict }) => verdict !== "unknown").length;
-  if (tookMs === 0) return null;
+  if (elapsedMs === 0) return null;
   return (
     <section>
       <h3>Checked</h3>
@@ -123,7 +123,7 @@ function CheckStats(): ReactNode {
             {family === "transactions" ? "transactions" : "operations"}
           </span>
           <span className="second">
-            in {formatTime(tookMs * 1_000)}
+            in {formatTime(elapsedMs * 1_000)}
             {phase === "stopped" && ", canceled"}
           </span>
         </li>

@@ -68,10 +68,10 @@ export const hiddenModels: ModelStates = Object.fromEntries(
  * weaker one. This applies even if the model was checked directly.
  */
 function attributeToWeakerModel(id: string, states: ModelStates): ModelState {
-  const one = states[id]!;
-  if (one.status !== "violated" || one.follows !== undefined) return one;
+  const state = states[id]!;
+  if (state.status !== "violated" || state.follows !== undefined) return state;
   const weaker = weakerOf(id).find((other) => states[other]?.status === "violated");
-  return weaker === undefined ? one : { ...one, follows: weaker };
+  return weaker === undefined ? state : { ...state, follows: weaker };
 }
 
 function computeModelState(

@@ -6,6 +6,6 @@ import { findMapModel, findNamedModel, type MapModel } from "../../../checkers/i
  */
 export function modelNameForUrl(id: string, family: MapModel["family"] | undefined): string {
   if (findNamedModel(id, family)?.id === id) return id;
-  const { family: own, name } = findMapModel(id)!;
-  return `${own}.${name}`;
+  const { family: modelFamily, name } = findMapModel(id)!;
+  return `${modelFamily}.${name}`;
 }

@@ -29,10 +29,10 @@ export function closeMap(): void {
 }
 
 /** Leaves the map to show a witness on the run page. The browser's Back button returns to the map. */
-export function leaveMapFor(go: () => void): void {
+export function leaveMapFor(navigate: () => void): void {
   pushEntry({ models: useView.getState().models }, { models: undefined, isAbove: false });
   setView({ models: undefined });
-  go();
+  navigate();
 }
 
 /** Switches between the map and the run page on browser Back and Forward. */

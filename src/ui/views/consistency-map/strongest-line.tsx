@@ -17,14 +17,14 @@ export function StrongestLine(): ReactNode {
   const data = useRun((state) => state.data);
   const isOver = useRun((state) => state.done || state.budget !== undefined);
   const hasClients = useRun((state) => state.info?.historyModel !== undefined);
-  const isSeveral = useRun(({ info }) => callsMultipleSystems(info?.nodes ?? []));
+  const hasMultipleSystems = useRun(({ info }) => callsMultipleSystems(info?.nodes ?? []));
   const checks = useRun((state) => state.report?.checks);
   useEffect(() => {
     if (!isOver || data === undefined || data.history.length > MAX_AUTO_CHECK_ENTRIES) return;
     const timer = setTimeout(() => void checkRunConsistency(), CHECK_DELAY_MS);
     return () => clearTimeout(timer);
   }, [isOver, data]);
-  if (isSeveral)
+  if (hasMultipleSystems)
     return (
       <p className="strongest quiet">
         The map of consistency models applies to one system, but the clients of this run call several.

@@ -6,14 +6,14 @@ interface TextWidth {
   readonly widthOf: (text: string) => number;
 }
 
-const guess: TextWidth = { size: 14, widthOf: (text) => text.length * 7.5 };
+const FALLBACK_TEXT_WIDTH: TextWidth = { size: 14, widthOf: (text) => text.length * 7.5 };
 
 /**
  * Returns a function that measures bold text in an element's font. Updates on layout, after fonts load, and when the
  * window size or display mode changes, since those can change the font size.
  */
 export function useTextWidth(ref: RefObject<HTMLElement | null>): TextWidth {
-  const [text, setText] = useState(guess);
+  const [text, setText] = useState(FALLBACK_TEXT_WIDTH);
   useLayoutEffect(() => {
     const measure = (): void => {
       if (ref.current !== null) setText(widthIn(ref.current));
@@ -34,7 +34,7 @@ export function useTextWidth(ref: RefObject<HTMLElement | null>): TextWidth {
 function widthIn(element: HTMLElement): TextWidth {
   const { fontSize, fontFamily } = getComputedStyle(element);
   const context = document.createElement("canvas").getContext("2d");
-  if (context === null) return guess;
+  if (context === null) return FALLBACK_TEXT_WIDTH;
   context.font = `600 ${fontSize} ${fontFamily}`;
   // The UI uses tabular digits but a canvas measures proportional ones, so measure every digit as 0.
   const widthOf = (text: string): number => context.measureText(text.replace(/\d/g, "0")).width;

@@ -41,12 +41,12 @@ export function parseCourseFile(text: string): Result<Course, string> {
   } catch (error) {
     return err((error as Error).message.split("\n")[0]!.replace(/:$/, ""));
   }
-  const read = courseSchema.safeParse(migrateCourse(data));
-  if (!read.success) {
-    const [{ path, message }] = read.error.issues as [z.core.$ZodIssue];
+  const parsed = courseSchema.safeParse(migrateCourse(data));
+  if (!parsed.success) {
+    const [{ path, message }] = parsed.error.issues as [z.core.$ZodIssue];
     return err(`${path.length === 0 ? "the course" : path.join(".")}: ${message}`);
   }
-  const { title, description, steps } = read.data;
+  const { title, description, steps } = parsed.data;
   const name = `own-${hashValue({ title, steps }).slice(0, 8)}`;
   return ok({ name, title, ...(description === undefined ? {} : { description }), steps });
 }

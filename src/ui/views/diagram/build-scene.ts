@@ -116,8 +116,8 @@ function firstPartition(data: RunData): FaultSpan | undefined {
 }
 
 function currentDifference(): Scene["difference"] {
-  const { at, lanesFromUs } = useDifference.getState();
-  return at === undefined ? undefined : { atUs: at.timeUs, lanesFromUs };
+  const { divergence, lanesFromUs } = useDifference.getState();
+  return divergence === undefined ? undefined : { atUs: divergence.timeUs, lanesFromUs };
 }
 
 /** Returns, for each message tag, whether the user has hidden it. Returns undefined if no tags are hidden. */
@@ -149,6 +149,6 @@ export function currentLightCone(
   if (cone?.event === selected) extendPast(cone, columns, MAX_RECORDS_PER_FRAME);
   else cones.set(data, (cone = coneOf(columns, selected, nodes, MAX_RECORDS_PER_FRAME)));
   const end = Math.min(seenEvent, columns.length - 1);
-  extendCone(cone, columns, Math.min(end, cone.scanned + MAX_RECORDS_PER_FRAME));
-  return cone.reached === 0 && cone.scanned >= end ? cone : undefined;
+  extendCone(cone, columns, Math.min(end, cone.futureScannedTo + MAX_RECORDS_PER_FRAME));
+  return cone.pastScannedTo === 0 && cone.futureScannedTo >= end ? cone : undefined;
 }

@@ -55,13 +55,15 @@ const FAMILIES: readonly Family[] = ["append", "vote", "client", "other"];
  * Message families, most frequent first. The legend shows one reply glyph, taken from the first family that has replies
  * in this run.
  */
-const REPLIES: readonly Family[] = ["append", "other", "vote", "client"];
+const REPLY_FAMILIES: readonly Family[] = ["append", "other", "vote", "client"];
 
 /** Legend of the message families in this run, each labeled with the name of its first message type. */
 function GlyphLegend(): ReactNode {
   const tags = useRun((state) => state.info?.tags);
   if (tags === undefined) return null;
-  const reply = REPLIES.flatMap((family) => tags.find((one) => one.reply && one.family === family) ?? [])[0];
+  const reply = REPLY_FAMILIES.flatMap(
+    (family) => tags.find((one) => one.reply && one.family === family) ?? [],
+  )[0];
   return (
     <ul className="cone-keys" aria-label="Glyphs">
       {FAMILIES.map((family) => {

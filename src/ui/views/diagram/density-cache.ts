@@ -11,7 +11,7 @@ interface CachedDensity {
   readonly first: number;
   readonly count: number;
   /** Number of leading time columns whose counts are final, because all of their records have been played. */
-  readonly over: number;
+  readonly finalCount: number;
 }
 
 const cache = new WeakMap<RunData, CachedDensity>();
@@ -24,11 +24,11 @@ export function cachedDensity(data: RunData, query: DensityQuery, seenEvent: num
   const { columns } = query;
   const key = keyOf(query);
   const first = (columns.edgesUs[0] ?? 0) / columns.widthUs;
-  let over = 0;
-  while (over < columns.count && columns.bounds[over + 1]! <= seenEvent) over++;
+  let finalCount = 0;
+  while (finalCount < columns.count && columns.bounds[finalCount + 1]! <= seenEvent) finalCount++;
   const last = cache.get(data);
-  const density = last?.key === key ? extendDensity(query, first, over, last) : densityOf(query);
-  cache.set(data, { key, density, first, count: columns.count, over });
+  const density = last?.key === key ? extendDensity(query, first, finalCount, last) : densityOf(query);
+  cache.set(data, { key, density, first, count: columns.count, finalCount });
   return density;
 }
 
@@ -37,10 +37,10 @@ function keyOf({ columns, lanes, isHidden, cone }: DensityQuery): string {
   return `${columns.widthUs} ${lanes.map(({ node }) => node).join()} ${isHidden?.join() ?? ""} ${bounds}`;
 }
 
-function extendDensity(query: DensityQuery, first: number, over: number, last: CachedDensity): Density {
+function extendDensity(query: DensityQuery, first: number, finalCount: number, last: CachedDensity): Density {
   const { columns, lanes } = query;
   const start = Math.max(first, last.first);
-  const end = Math.min(first + over, last.first + last.over);
+  const end = Math.min(first + finalCount, last.first + last.finalCount);
   if (end <= start) return densityOf(query);
   const target = emptyDensity(lanes.length * columns.count);
   const copy = (source: Density, sourceCount: number, from: number, count: number, at: number): void =>

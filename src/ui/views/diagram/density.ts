@@ -46,7 +46,7 @@ export interface DensityQuery {
  * Where the events of one `EventClass` are counted: in which lanes and under which message family. Computed once per
  * render and then read thousands of times.
  */
-interface Part {
+interface ClassPlacement {
   readonly id: number;
   readonly lane: number;
   readonly from: number;
@@ -60,7 +60,7 @@ interface Part {
 export function densityOf(query: DensityQuery): Density {
   const { classes, columns, lanes } = query;
   const { count, bounds } = columns;
-  const parts = partsOf(query);
+  const placements = placementsOf(query);
   const size = lanes.length * count;
   const density = {
     events: new Uint32Array(size),
@@ -68,7 +68,7 @@ export function densityOf(query: DensityQuery): Density {
     lostFromAbove: new Uint32Array(size),
     lostFromBelow: new Uint32Array(size),
   };
-  for (const { family } of parts) {
+  for (const { family } of placements) {
     if (family !== undefined && !density.flows.has(family))
       density.flows.set(family, { family, bright: new Uint32Array(size), faded: new Uint32Array(size) });
   }
@@ -80,43 +80,51 @@ export function densityOf(query: DensityQuery): Density {
     const [start, end] = [bounds[column]!, bounds[column + 1]!];
     if (start === end) continue;
     classes.moveCounts(after, start, end);
-    for (const part of parts) {
-      const here = after[part.id]! - before[part.id]!;
-      if (here > 0)
-        addPart(density, part, here, column, count, start < part.pastEnd || end > part.futureStart);
+    for (const placement of placements) {
+      const added = after[placement.id]! - before[placement.id]!;
+      if (added > 0)
+        addCounts(
+          density,
+          placement,
+          added,
+          column,
+          count,
+          start < placement.pastEnd || end > placement.futureStart,
+        );
     }
     before.set(after);
   }
   return density;
 }
 
-function addPart(
+function addCounts(
   density: Density,
-  part: Part,
-  here: number,
+  placement: ClassPlacement,
+  added: number,
   column: number,
   count: number,
   isBright: boolean,
 ): void {
-  const { lane, from } = part;
-  if (lane >= 0 && !part.isLost) density.events[lane * count + column]! += here;
-  if (part.family === undefined) return;
-  if (part.isLost) {
+  const { lane, from } = placement;
+  if (lane >= 0 && !placement.isLost) density.events[lane * count + column]! += added;
+  if (placement.family === undefined) return;
+  if (placement.isLost) {
     const lost = from < lane ? density.lostFromAbove : density.lostFromBelow;
-    lost[lane * count + column]! += here;
+    lost[lane * count + column]! += added;
   }
-  const flow = density.flows.get(part.family)![isBright ? "bright" : "faded"];
-  for (let gap = Math.min(lane, from); gap < Math.max(lane, from); gap++) flow[gap * count + column]! += here;
+  const flow = density.flows.get(placement.family)![isBright ? "bright" : "faded"];
+  for (let gap = Math.min(lane, from); gap < Math.max(lane, from); gap++)
+    flow[gap * count + column]! += added;
 }
 
-function partsOf({ classes, info, lanes, cone, isHidden }: DensityQuery): Part[] {
+function placementsOf({ classes, info, lanes, cone, isHidden }: DensityQuery): ClassPlacement[] {
   const laneOf = new Map(lanes.map((lane, index) => [lane.node, index]));
-  return classes.list.flatMap((one, id) => {
-    const lane = laneOf.get(one.node) ?? -1;
-    const from = isMessage(one.kind) ? (laneOf.get(one.peer) ?? -1) : -1;
-    const family = from >= 0 && from !== lane ? info.tags[one.tag]?.family : undefined;
-    if (lane < 0 || (isMessage(one.kind) && isHidden?.[one.tag] === true)) return [];
-    return [{ id, lane, from, family, isLost: isDrop(one.kind), ...coneBoundsOf(one, cone) }];
+  return classes.list.flatMap((eventClass, id) => {
+    const lane = laneOf.get(eventClass.node) ?? -1;
+    const from = isMessage(eventClass.kind) ? (laneOf.get(eventClass.peer) ?? -1) : -1;
+    const family = from >= 0 && from !== lane ? info.tags[eventClass.tag]?.family : undefined;
+    if (lane < 0 || (isMessage(eventClass.kind) && isHidden?.[eventClass.tag] === true)) return [];
+    return [{ id, lane, from, family, isLost: isDrop(eventClass.kind), ...coneBoundsOf(eventClass, cone) }];
   });
 }
 
@@ -124,12 +132,15 @@ function partsOf({ classes, info, lanes, cone, isHidden }: DensityQuery): Part[]
  * Returns the bounds of the light cone for one event class. A message is inside the cone if it arrives in the selected
  * event's causal past or is sent in its causal future.
  */
-function coneBoundsOf(one: EventClass, cone: LightCone | undefined): Pick<Part, "pastEnd" | "futureStart"> {
+function coneBoundsOf(
+  eventClass: EventClass,
+  cone: LightCone | undefined,
+): Pick<ClassPlacement, "pastEnd" | "futureStart"> {
   if (cone === undefined) return { pastEnd: Infinity, futureStart: 0 };
-  const future = isDrop(one.kind) ? 0 : (cone.future[one.node] ?? Infinity);
-  const sender = isMessage(one.kind) ? (cone.future[one.peer] ?? Infinity) : 0;
+  const future = isDrop(eventClass.kind) ? 0 : (cone.future[eventClass.node] ?? Infinity);
+  const sender = isMessage(eventClass.kind) ? (cone.future[eventClass.peer] ?? Infinity) : 0;
   return {
-    pastEnd: isDrop(one.kind) ? 0 : (cone.past[one.node] ?? -1) + 1,
+    pastEnd: isDrop(eventClass.kind) ? 0 : (cone.past[eventClass.node] ?? -1) + 1,
     futureStart: Math.max(future, sender),
   };
 }

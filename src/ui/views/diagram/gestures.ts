@@ -37,7 +37,7 @@ interface Gesture {
   moved: number;
   /** X coordinate where a drag selection started. */
   areaFrom?: number;
-  pinch?: { readonly window: TimeWindow; readonly at: number; readonly apart: number };
+  pinch?: { readonly window: TimeWindow; readonly at: number; readonly distance: number };
 }
 
 /** Position of the hovering pointer on the canvas. */
@@ -157,12 +157,12 @@ function movePinch(gesture: Gesture, scene: Scene): void {
 }
 
 /** Returns the midpoint of two fingers and the distance between them, as fractions of the plot width. */
-function spread({ fingers }: Gesture, { plot }: Scene): { at: number; apart: number } {
+function spread({ fingers }: Gesture, { plot }: Scene): { at: number; distance: number } {
   const [a, b] = [...fingers.values()] as [Finger, Finger];
   const width = plot.right - plot.left;
   return {
     at: ((a.x + b.x) / 2 - plot.left) / width,
-    apart: Math.max(8, Math.hypot(a.x - b.x, a.y - b.y)) / width,
+    distance: Math.max(8, Math.hypot(a.x - b.x, a.y - b.y)) / width,
   };
 }
 
@@ -207,17 +207,17 @@ function useWheel(
     const onWheel = (event: WheelEvent): void => {
       event.preventDefault();
       const unit = event.deltaMode === WheelEvent.DOM_DELTA_LINE ? LINE_PX : 1;
-      const [across, along] = [event.deltaX * unit, event.deltaY * unit];
-      if (event.shiftKey || Math.abs(across) > Math.abs(along)) {
-        panBy((across === 0 ? along : across) / 600, isPhone);
+      const [deltaX, deltaY] = [event.deltaX * unit, event.deltaY * unit];
+      if (event.shiftKey || Math.abs(deltaX) > Math.abs(deltaY)) {
+        panBy((deltaX === 0 ? deltaY : deltaX) / 600, isPhone);
         return;
       }
       const x = event.clientX - element.getBoundingClientRect().left;
       const isOverNames = scene.current !== undefined && x < scene.current.plot.left;
-      if (isOverNames && scrollLanes(scene.current.overflow, along)) return;
+      if (isOverNames && scrollLanes(scene.current.overflow, deltaY)) return;
       const octave = event.ctrlKey ? PINCH_OCTAVE : WHEEL_OCTAVE;
       const at = scene.current?.x.invert(x);
-      zoomBy(2 ** (-along / octave), isPhone, at ?? currentTimeWindow(isPhone).toUs);
+      zoomBy(2 ** (-deltaY / octave), isPhone, at ?? currentTimeWindow(isPhone).toUs);
     };
     element.addEventListener("wheel", onWheel, { passive: false });
     return () => element.removeEventListener("wheel", onWheel);

@@ -86,10 +86,10 @@ function clientsAround(
   const above = clients.filter((id) => groupOf(id) === 0);
   const under = clients.filter((id) => groupOf(id) > 0);
   const free = clients.filter((id) => groupOf(id) === NO_GROUP);
-  const most = Math.max(0, Math.ceil(clients.length / 2) - above.length);
+  const freeAboveCount = Math.max(0, Math.ceil(clients.length / 2) - above.length);
   return {
-    above: [...free.slice(0, most), ...above].sort((a, b) => a - b),
-    under: [...under, ...free.slice(most)].sort((a, b) => groupOf(a) - groupOf(b) || a - b),
+    above: [...free.slice(0, freeAboveCount), ...above].sort((a, b) => a - b),
+    under: [...under, ...free.slice(freeAboveCount)].sort((a, b) => groupOf(a) - groupOf(b) || a - b),
   };
 }
 
@@ -132,10 +132,10 @@ function groupedOrder(
   for (const group of groups) addToGroup(callers, group.calls, group);
   const cells = systems.map((system) => {
     const clients = (callers.get(system.name) ?? []).flatMap(({ nodes }) => nodes);
-    const home = majoritySide(system.nodes, sideOf);
+    const homeSide = majoritySide(system.nodes, sideOf);
     // Clients that the partition does not name can reach all sides, so they stay with their system.
     const members = [
-      ...clients.map((id) => ({ id, side: sideOf(id) < 0 ? home : sideOf(id) })),
+      ...clients.map((id) => ({ id, side: sideOf(id) < 0 ? homeSide : sideOf(id) })),
       ...system.nodes.map((id) => ({ id, side: sideOf(id) })),
     ];
     return members.filter(({ id }) => shown.has(id));

@@ -19,9 +19,9 @@ export function nameColumnWidth(
 ): number {
   const minWidth = isPhone ? 34 : 44;
   const isGrouped = groupsOf(nodes).length > 0;
-  const lettersOf = (node: NodeInfo): number =>
+  const lengthOf = (node: NodeInfo): number =>
     isGrouped ? node.group!.length + 1 + nameInGroup(node).length : node.name.length;
-  const longest = nodes.reduce((letters, node) => Math.max(letters, lettersOf(node)), 0);
+  const longest = nodes.reduce((letters, node) => Math.max(letters, lengthOf(node)), 0);
   const maxWidth = Math.max(
     minWidth,
     width * (!isPhone ? MAX_FRACTION : isGrouped ? MAX_GROUPED_FRACTION_ON_PHONE : MAX_FRACTION_ON_PHONE),
@@ -30,6 +30,6 @@ export function nameColumnWidth(
 }
 
 /** Returns the number of characters that fit in a name column of the given width. */
-export function lettersIn(columnWidth: number, textSize: number): number {
+export function charsThatFit(columnWidth: number, textSize: number): number {
   return (columnWidth - PADDING) / (textSize * CHAR_WIDTH_EM);
 }

@@ -10,8 +10,8 @@ const LANE_REACH = 14;
  * Returns the event at a point, or -1 if none is within `maxDistance` pixels. In the density view, where events are not
  * drawn individually, returns the lane's event nearest in time.
  */
-export function pickEvent(scene: Scene, x: number, y: number, reach: number): number {
-  const hit = hitAt(scene.hits, x, y, reach);
+export function pickEvent(scene: Scene, x: number, y: number, maxDistance: number): number {
+  const hit = hitAt(scene.hits, x, y, maxDistance);
   if (hit >= 0 || densityOpacity(scene) < 0.5) return hit;
   const lane = pickLane(scene, y);
   if (lane === undefined || x < scene.plot.left || x > scene.plot.right) return -1;
@@ -20,8 +20,12 @@ export function pickEvent(scene: Scene, x: number, y: number, reach: number): nu
   const near = [data.lanes.previous(lane.node, at + 1), data.lanes.next(lane.node, at)].filter(
     (event) => event >= 0 && event <= seenEvent && isPickable(scene, event),
   );
-  const far = (event: number): number => Math.abs(scene.x(data.columns.timeUs[event]!) - x);
-  return near.filter((event) => far(event) <= reach).sort((a, b) => far(a) - far(b))[0] ?? -1;
+  const distanceTo = (event: number): number => Math.abs(scene.x(data.columns.timeUs[event]!) - x);
+  return (
+    near
+      .filter((event) => distanceTo(event) <= maxDistance)
+      .sort((a, b) => distanceTo(a) - distanceTo(b))[0] ?? -1
+  );
 }
 
 function isPickable({ data, isHidden }: Scene, event: number): boolean {

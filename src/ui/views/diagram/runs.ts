@@ -13,12 +13,12 @@ export function drawRuns(
   let start = 0;
   let style = 0;
   for (let column = 0; column <= count; column++) {
-    const here = column < count ? styleOf(column) : 0;
-    if (here === style) continue;
+    const current = column < count ? styleOf(column) : 0;
+    if (current === style) continue;
     const width = edges[column]! - edges[start]!;
     if (style !== 0 && width > 0) draw(edges[start]!, width, style);
     start = column;
-    style = here;
+    style = current;
   }
 }
 

@@ -103,14 +103,14 @@ export function stateLabelTime({
   };
 }
 
-export function font(scene: Scene, isStrong = false): string {
-  return `${isStrong ? 600 : 400} ${scene.textSize}px ${scene.palette.sans}`;
+export function font(scene: Scene, isBold = false): string {
+  return `${isBold ? 600 : 400} ${scene.textSize}px ${scene.palette.sans}`;
 }
 
 /** Returns the event nearest to a point, or -1 if none is within `maxDistance` pixels. */
-export function hitAt(hits: readonly Hit[], x: number, y: number, reach = 12): number {
+export function hitAt(hits: readonly Hit[], x: number, y: number, maxDistance = 12): number {
   let best = -1;
-  let bestDistance = reach;
+  let bestDistance = maxDistance;
   for (const hit of hits) {
     const distance = Math.hypot(hit.x - x, hit.y - y);
     if (distance < bestDistance) {

@@ -54,7 +54,7 @@ export function DiagramFilter(): ReactNode {
 /** Interactive canvas for one run. Keyboard shortcuts apply while it has focus. */
 export function SpaceTimePlot({ label }: { readonly label: string }): ReactNode {
   const canvas = useRef<HTMLCanvasElement>(null);
-  const shownId = useId();
+  const descriptionId = useId();
   const isPhone = useIsPhone();
   const pointer = useRef<Pointer>(undefined);
   const setPointer = useCallback((position: Pointer | undefined) => void (pointer.current = position), []);
@@ -68,7 +68,7 @@ export function SpaceTimePlot({ label }: { readonly label: string }): ReactNode 
       // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
       role="group"
       aria-label={label}
-      aria-describedby={shownId}
+      aria-describedby={descriptionId}
       // oxlint-disable-next-line jsx-a11y/no-noninteractive-tabindex
       tabIndex={0}
       data-keys=""
@@ -78,7 +78,7 @@ export function SpaceTimePlot({ label }: { readonly label: string }): ReactNode 
           event.preventDefault();
       }}
     >
-      <DiagramDescription id={shownId} isPhone={isPhone} />
+      <DiagramDescription id={descriptionId} isPhone={isPhone} />
       <canvas ref={canvas} aria-hidden="true" {...handlers} />
       {area !== undefined && <div className="space-time-area" style={area} />}
     </div>
@@ -123,15 +123,15 @@ function useDrawing(
       useDifference,
       useShownWitness,
     ];
-    const stops = stores.map((store) => store.subscribe(() => frame.drawInNextFrame()));
-    stops.push(
+    const unsubscribers = stores.map((store) => store.subscribe(() => frame.drawInNextFrame()));
+    unsubscribers.push(
       side.playhead.subscribe(({ isPlaying }) =>
         isPlaying ? frame.drawInCurrentFrame() : frame.drawInNextFrame(),
       ),
     );
     return () => {
       frame.stop();
-      for (const stop of stops) stop();
+      for (const unsubscribe of unsubscribers) unsubscribe();
     };
   }, [canvas, side, pointer, width, height, isPhone, theme, isProjector, fonts]);
   return scene;

@@ -26,9 +26,9 @@ export function timeColumns(
     readonly seenUs: number;
     readonly seenEvent: number;
   },
-  usMin: number,
+  minWidthUs: number,
 ): TimeColumns {
-  const widthUs = columnWidthUs(usMin);
+  const widthUs = columnWidthUs(minWidthUs);
   const first = Math.floor(Math.max(0, window.fromUs) / widthUs);
   const last = Math.floor(Math.min(window.toUs, window.seenUs) / widthUs);
   const count = Math.max(0, last - first + 1);
@@ -43,6 +43,6 @@ export function timeColumns(
 }
 
 /** Returns the smallest power-of-two column width that is at least `minWidthUs`. */
-export function columnWidthUs(usMin: number): number {
-  return Math.max(1, 2 ** Math.ceil(Math.log2(usMin)));
+export function columnWidthUs(minWidthUs: number): number {
+  return Math.max(1, 2 ** Math.ceil(Math.log2(minWidthUs)));
 }

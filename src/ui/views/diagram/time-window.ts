@@ -8,12 +8,12 @@ export interface TimeWindow {
 export const MIN_WINDOW_US = 10;
 
 /** Default window length, in multiples of the typical message latency. */
-const DEFAULT_FLIGHTS = 56;
-const DEFAULT_FLIGHTS_PHONE = 24;
+const DEFAULT_SPAN_IN_LATENCIES = 56;
+const PHONE_SPAN_IN_LATENCIES = 24;
 
 /** Returns a round window length at which messages appear as sloped lines. */
 export function defaultSpanUs(medianFlightUs: number, isPhone: boolean): number {
-  const wanted = medianFlightUs * (isPhone ? DEFAULT_FLIGHTS_PHONE : DEFAULT_FLIGHTS);
+  const wanted = medianFlightUs * (isPhone ? PHONE_SPAN_IN_LATENCIES : DEFAULT_SPAN_IN_LATENCIES);
   const decade = 10 ** Math.floor(Math.log10(Math.max(1, wanted)));
   const round = [1, 2, 3, 5, 10].map((step) => step * decade);
   return round.reduce((best, one) => (Math.abs(one - wanted) < Math.abs(best - wanted) ? one : best));
@@ -26,9 +26,9 @@ export function windowAt(timeUs: number, spanUs: number): TimeWindow {
 }
 
 /** Zooms by `factor` around the fixed point `atUs`. A factor greater than 1 zooms in. */
-export function zoomWindow(window: TimeWindow, factor: number, atUs: number, longestUs: number): TimeWindow {
+export function zoomWindow(window: TimeWindow, factor: number, atUs: number, maxSpanUs: number): TimeWindow {
   const span = window.toUs - window.fromUs;
-  const wanted = Math.min(Math.max(MIN_WINDOW_US, span / factor), Math.max(MIN_WINDOW_US, longestUs));
+  const wanted = Math.min(Math.max(MIN_WINDOW_US, span / factor), Math.max(MIN_WINDOW_US, maxSpanUs));
   const fraction = span === 0 ? 0 : (atUs - window.fromUs) / span;
   const fromUs = Math.max(0, atUs - wanted * fraction);
   return { fromUs, toUs: fromUs + wanted };
@@ -48,13 +48,13 @@ export function panWindow(window: TimeWindow, byUs: number, endUs: number): Time
  */
 export function pinchWindow(
   window: TimeWindow,
-  from: { readonly at: number; readonly apart: number },
-  to: { readonly at: number; readonly apart: number },
-  longestUs: number,
+  from: { readonly at: number; readonly distance: number },
+  to: { readonly at: number; readonly distance: number },
+  maxSpanUs: number,
 ): TimeWindow {
   const span = window.toUs - window.fromUs;
   const atUs = window.fromUs + from.at * span;
-  const wanted = zoomWindow(window, to.apart / from.apart, atUs, longestUs);
+  const wanted = zoomWindow(window, to.distance / from.distance, atUs, maxSpanUs);
   const length = wanted.toUs - wanted.fromUs;
   const fromUs = Math.max(0, atUs - to.at * length);
   return { fromUs, toUs: fromUs + length };

@@ -16,11 +16,11 @@ type NamedVector = readonly (readonly [name: string, count: number])[];
 export function useLogicalTimes(
   event: number,
 ): { readonly lamport: number; readonly vector: NamedVector | undefined } | undefined {
-  const isWanted = useFilter(({ timestamps }) => timestamps === "lamport" || timestamps === "vector");
+  const isEnabled = useFilter(({ timestamps }) => timestamps === "lamport" || timestamps === "vector");
   const info = useRun((state) => state.info);
   const data = useRun((state) => state.data);
   const now =
-    isWanted && info !== undefined && data !== undefined
+    isEnabled && info !== undefined && data !== undefined
       ? currentLogicalTimes(data, info.nodes.length)
       : undefined;
   useRetry(now?.isComplete === false);

@@ -22,17 +22,17 @@ export function visiblePhases(scene: Scene, node: number): VisiblePhase[] {
   if (last < 0) return [{ phase: undefined, startUs: scene.fromUs, endUs: scene.seenUs }];
   let index = Math.max(0, phaseIndexAt(phases, scene.fromUs));
   const beginUs = phases[index]!.timeUs;
-  const seen: VisiblePhase[] = [];
-  if (beginUs > scene.fromUs) seen.push({ phase: undefined, startUs: scene.fromUs, endUs: beginUs });
+  const visible: VisiblePhase[] = [];
+  if (beginUs > scene.fromUs) visible.push({ phase: undefined, startUs: scene.fromUs, endUs: beginUs });
   const pixelUs = (scene.toUs - scene.fromUs) / (scene.plot.right - scene.plot.left);
   while (index <= last && phases[index]!.timeUs <= scene.toUs) {
     const phase = phases[index]!;
     const startUs = Math.max(phase.timeUs, scene.fromUs);
     const next = Math.max(index + 1, Math.min(last, phaseIndexAt(phases, startUs + pixelUs)));
-    seen.push({ phase, startUs: phase.timeUs, endUs: next <= last ? phases[next]!.timeUs : scene.seenUs });
+    visible.push({ phase, startUs: phase.timeUs, endUs: next <= last ? phases[next]!.timeUs : scene.seenUs });
     index = next;
   }
-  return seen;
+  return visible;
 }
 
 /** Returns the index of the phase in effect at `us`, or -1 if that precedes the first phase. */

@@ -56,13 +56,13 @@ function highlightChangedLines(
   from: number,
   to: number,
 ): readonly StateEffect<unknown>[] {
-  const known = new Map<string, number>();
-  for (const text of before.split("\n")) known.set(text, (known.get(text) ?? 0) + 1);
+  const lineCounts = new Map<string, number>();
+  for (const text of before.split("\n")) lineCounts.set(text, (lineCounts.get(text) ?? 0) + 1);
   const written: number[] = [];
-  for (const text of after.iterLines()) known.set(text, (known.get(text) ?? 0) - 1);
+  for (const text of after.iterLines()) lineCounts.set(text, (lineCounts.get(text) ?? 0) - 1);
   for (let number = after.lineAt(from).number; number <= after.lineAt(to).number; number++) {
     const { text, from: at } = after.line(number);
-    if ((known.get(text) ?? 0) < 0) written.push(at);
+    if ((lineCounts.get(text) ?? 0) < 0) written.push(at);
   }
   const [first] = written;
   return [

@@ -61,16 +61,16 @@ interface Insert {
   readonly continuesCompletion: boolean;
 }
 
-function textOf({ text, kind, holds }: Suggestion, location: YamlLocation, document: string): Insert {
+function textOf({ text, kind, valueKind }: Suggestion, location: YamlLocation, document: string): Insert {
   if (location.part === "value")
     return { snippet: escape(quoteIfNeeded(text, kind, location, document)), continuesCompletion: false };
   if (/^[ \t]*:/.test(document.slice(location.to)))
     return { snippet: escape(text), continuesCompletion: false };
   if (location.isFlow) {
-    const braces = { map: "{ ${} }", list: "[${}]", value: "${}" }[holds ?? "value"];
+    const braces = { map: "{ ${} }", list: "[${}]", value: "${}" }[valueKind ?? "value"];
     return { snippet: `${escape(text)}: ${braces}`, continuesCompletion: true };
   }
-  const body = { map: "\n\t${}", list: "\n\t- ${}", value: " ${}" }[holds ?? "value"];
+  const body = { map: "\n\t${}", list: "\n\t- ${}", value: " ${}" }[valueKind ?? "value"];
   return { snippet: `${escape(text)}:${body}`, continuesCompletion: true };
 }
 

@@ -142,9 +142,9 @@ async function apply(): Promise<void> {
     return;
   }
   sent = text;
-  const refused = await edit({ do: "text", text, usesFileSeed: true }, false);
+  const editErrors = await edit({ do: "text", text, usesFileSeed: true }, false);
   sent = undefined;
   if (text !== currentDraft().text) return;
-  useDraft.setState({ errors: refused, checked: text });
+  useDraft.setState({ errors: editErrors, checked: text });
   if (isSaved(currentDraft())) announce("The run now uses the edited text");
 }

@@ -10,10 +10,10 @@ export interface Explanation {
   readonly description: string;
   /** Type description, such as "a probability" or "a list". */
   readonly kind: string;
-  readonly fallback: string | undefined;
+  readonly defaultValue: string | undefined;
   /** Example values, or all accepted values if `isExhaustive` is set. */
   readonly accepted: readonly string[];
-  readonly isAll: boolean;
+  readonly isExhaustive: boolean;
 }
 
 const MAX_ACCEPTED = 12;
@@ -38,9 +38,9 @@ export function explain(root: JsonSchema, location: YamlLocation, text: string):
     kind: Array.from(new Set(forms.map(kindOf)))
       .filter(Boolean)
       .join(", or "),
-    fallback: first.default === undefined ? undefined : formatScenarioValue(first.default),
+    defaultValue: first.default === undefined ? undefined : formatScenarioValue(first.default),
     accepted: Array.from(new Set(choices.length > 0 ? choices : examples)).slice(0, MAX_ACCEPTED),
-    isAll: choices.length > 0 && choices.length <= MAX_ACCEPTED,
+    isExhaustive: choices.length > 0 && choices.length <= MAX_ACCEPTED,
   };
 }
 

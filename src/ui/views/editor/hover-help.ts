@@ -5,30 +5,32 @@ import { yamlLocationAt } from "../common/yaml-location.ts";
 
 /** Tooltip with the schema description of the key or value under the pointer. */
 export const hoverHelp = hoverTooltip((view, offset) => {
-  const format = currentScenarioSchema();
+  const schema = currentScenarioSchema();
   const text = view.state.doc.toString();
-  const location = format === undefined ? undefined : yamlLocationAt(text, offset);
+  const location = schema === undefined ? undefined : yamlLocationAt(text, offset);
   const explanation =
-    format === undefined || location === undefined ? undefined : explain(format, location, text);
+    schema === undefined || location === undefined ? undefined : explain(schema, location, text);
   if (location === undefined || explanation === undefined) return null;
   return { pos: location.from, end: location.to, above: true, create: () => ({ dom: render(explanation) }) };
 });
 
 /** Returns the same help as the tooltip for the line below the editor, so that it is accessible without a pointer. */
 export function explanationAt(text: string, offset: number): Explanation | undefined {
-  const format = currentScenarioSchema();
-  const location = format === undefined ? undefined : yamlLocationAt(text, offset);
-  return format === undefined || location === undefined ? undefined : explain(format, location, text);
+  const schema = currentScenarioSchema();
+  const location = schema === undefined ? undefined : yamlLocationAt(text, offset);
+  return schema === undefined || location === undefined ? undefined : explain(schema, location, text);
 }
 
-function render({ path, description, kind, fallback, accepted, isAll }: Explanation): HTMLElement {
+function render({ path, description, kind, defaultValue, accepted, isExhaustive }: Explanation): HTMLElement {
   const box = document.createElement("div");
   box.className = "editor-help";
   box.append(line("editor-help-path", path), line("", description));
-  const facts = [kind, fallback === undefined ? "" : `default: ${fallback}`].filter(Boolean).join("; ");
+  const facts = [kind, defaultValue === undefined ? "" : `default: ${defaultValue}`]
+    .filter(Boolean)
+    .join("; ");
   if (facts !== "") box.append(line("quiet", facts));
   if (accepted.length > 0)
-    box.append(line("quiet", `${isAll ? "one of" : "such as"} ${accepted.join(" · ")}`));
+    box.append(line("quiet", `${isExhaustive ? "one of" : "such as"} ${accepted.join(" · ")}`));
   return box;
 }
 

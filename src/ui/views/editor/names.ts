@@ -19,7 +19,7 @@ const LINK_ENDS: Readonly<Record<string, string>> = {
 /** A name defined in a scenario, with a description of what it refers to. */
 export interface Name {
   readonly name: string;
-  readonly what: string;
+  readonly description: string;
 }
 
 /** Returns the names that are valid values at a location whose schema expects a name. */
@@ -31,7 +31,7 @@ export function namesFor(
   const [section, second] = path;
   const key = path.findLast((part) => typeof part === "string");
   if (section === "params" && key === "path")
-    return knownPaths(root, data).map((name) => ({ name, what: "a setting" }));
+    return knownPaths(root, data).map((name) => ({ name, description: "a setting" }));
   const nodes = [...replicasOf(data), ...clientsOf(data)];
   if (schema.title !== "a name") return describesNode(schema) ? replicasOf(data, path) : [];
   if (section === "faults")
@@ -40,7 +40,7 @@ export function namesFor(
       ...groupNames(data),
       ...regionsOf(data),
       ...rolesOf(data),
-      ...(key === "partition" ? [{ name: "rest", what: "all remaining nodes" }] : []),
+      ...(key === "partition" ? [{ name: "rest", description: "all remaining nodes" }] : []),
     ];
   if (section === "network" && second === "links")
     return [...nodes, ...groupNames(data), ...regionsOf(data), ...toNames(LINK_ENDS)];
@@ -94,11 +94,14 @@ function clientsOf(data: unknown, path: YamlLocation["path"] = []): Name[] {
 }
 
 const systemNames = (data: unknown): Name[] =>
-  Object.keys(mapIn(data, "services")).map((name) => ({ name, what: "a system" }));
+  Object.keys(mapIn(data, "services")).map((name) => ({ name, description: "a system" }));
 
 function groupNames(data: unknown): Name[] {
-  const clients = Object.keys(mapIn(data, "clients")).map((name) => ({ name, what: "all of these clients" }));
-  return [...systemNames(data).map(({ name }) => ({ name, what: "all of its replicas" })), ...clients];
+  const clients = Object.keys(mapIn(data, "clients")).map((name) => ({
+    name,
+    description: "all of these clients",
+  }));
+  return [...systemNames(data).map(({ name }) => ({ name, description: "all of its replicas" })), ...clients];
 }
 
 /** Roles that must be qualified with a system name if there are several systems. */
@@ -108,27 +111,30 @@ function rolesOf(data: unknown): Name[] {
   const systems = systemNames(data);
   if (systems.length < 2) return toNames(SELECTORS);
   const roles = systems.flatMap(({ name }) =>
-    ROLES.map((role) => ({ name: `${name}.${role}`, what: SELECTORS[role]! })),
+    ROLES.map((role) => ({ name: `${name}.${role}`, description: SELECTORS[role]! })),
   );
   return [...roles, ...toNames(SELECTORS).filter(({ name }) => !ROLES.includes(name))];
 }
 
 function regionsOf(data: unknown): Name[] {
-  return Object.keys(mapIn(field(data, "network"), "regions")).map((name) => ({ name, what: "a region" }));
+  return Object.keys(mapIn(field(data, "network"), "regions")).map((name) => ({
+    name,
+    description: "a region",
+  }));
 }
 
 /** Maximum number of node names suggested per group. */
 const MAX_NAMES = 50;
 
-function expandNames(value: unknown, letter: string, what: string): Name[] {
+function expandNames(value: unknown, prefix: string, description: string): Name[] {
   const names = Array.isArray(value)
     ? value.filter((name) => typeof name === "string")
-    : Array.from({ length: Math.min(Number(value) || 0, MAX_NAMES) }, (_, index) => `${letter}${index + 1}`);
-  return names.slice(0, MAX_NAMES).map((name) => ({ name, what }));
+    : Array.from({ length: Math.min(Number(value) || 0, MAX_NAMES) }, (_, index) => `${prefix}${index + 1}`);
+  return names.slice(0, MAX_NAMES).map((name) => ({ name, description }));
 }
 
 function toNames(meanings: Readonly<Record<string, string>>): Name[] {
-  return Object.entries(meanings).map(([name, what]) => ({ name, what }));
+  return Object.entries(meanings).map(([name, description]) => ({ name, description }));
 }
 
 function mapIn(value: unknown, key: string): Record<string, unknown> {

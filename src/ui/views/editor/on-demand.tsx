@@ -15,8 +15,8 @@ export function ScenarioView(): ReactNode {
 
 /** Shows the seed as a button that opens a form to change it. */
 export function Seed({ seed }: { readonly seed: string }): ReactNode {
-  const [isWanted, setWanted] = useState(false);
-  if (!isWanted) return <SeedButton seed={seed} onClick={() => setWanted(true)} />;
+  const [isRequested, setRequested] = useState(false);
+  if (!isRequested) return <SeedButton seed={seed} onClick={() => setRequested(true)} />;
   return (
     <Suspense fallback={<SeedButton seed={seed} />}>
       <SeedField seed={seed} />

@@ -72,7 +72,7 @@ function DraftStatus({
 }): ReactNode {
   const count = useDraft((state) => state.errors.length);
   const saved = useDraft(isSaved);
-  const isRefused = useRun((state) => state.rejectedSource !== undefined);
+  const isRejected = useRun((state) => state.rejectedSource !== undefined);
   const isChecked = useDraft((state) => state.checked === state.text);
   return (
     <output className={`editor-standing ${count > 0 ? "wrong" : ""}`}>
@@ -81,7 +81,7 @@ function DraftStatus({
           <button type="button" className="textual" aria-expanded={isListed} onClick={onList}>
             {count === 1 ? "1 problem" : `${count} problems`}
           </button>{" "}
-          (F8); {isRefused ? "it opens once the text is valid" : "showing the last valid version"}
+          (F8); {isRejected ? "it opens once the text is valid" : "showing the last valid version"}
         </>
       ) : saved ? (
         "The run uses this text"
@@ -121,7 +121,7 @@ function Tools(): ReactNode {
   const text = useDraft((state) => state.text);
   const fileName = useRun((state) => state.info?.fileName ?? "scenario.yaml");
   const opened = useRun((state) => state.source?.text);
-  const hasOne = useLesson(hasLesson);
+  const hasLessonText = useLesson(hasLesson);
   return (
     <p className="editor-tools">
       {opened !== undefined && opened !== text && (
@@ -129,7 +129,7 @@ function Tools(): ReactNode {
           Revert all edits
         </button>
       )}
-      {!hasOne && (
+      {!hasLessonText && (
         <button type="button" className="textual" onClick={writeLesson}>
           Write a lesson
         </button>

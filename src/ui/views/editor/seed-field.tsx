@@ -6,9 +6,9 @@ import { anotherSeed, runWithSeed } from "./run-with-seed.ts";
 /** Popover, initially open, for rerunning the scenario with another seed. */
 export function SeedField({ seed }: { readonly seed: string }): ReactNode {
   const [isOpen, setOpen] = useState(true);
-  const [refused, setRefused] = useState("");
+  const [error, setError] = useState("");
   const isReadOnly = useIsHidden("changes");
-  const run = async (next: string): Promise<void> => setRefused(await runWithSeed(next, seed));
+  const run = async (next: string): Promise<void> => setError(await runWithSeed(next, seed));
   const onSubmit = (event: SyntheticEvent<HTMLFormElement>): void => {
     event.preventDefault();
     const field = new FormData(event.currentTarget).get("seed");
@@ -32,9 +32,9 @@ export function SeedField({ seed }: { readonly seed: string }): ReactNode {
               maxLength={200}
               autoComplete="off"
             />
-            {refused !== "" && (
+            {error !== "" && (
               <p className="seed-error" role="alert">
-                {refused}
+                {error}
               </p>
             )}
             <p className="seed-buttons">

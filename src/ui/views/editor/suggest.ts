@@ -11,9 +11,9 @@ export interface Suggestion {
   readonly detail: string;
   readonly description: string;
   /** Whether this is a required key. */
-  readonly isNeeded: boolean;
+  readonly isRequired: boolean;
   /** Kind of value that follows the key. */
-  readonly holds?: "map" | "list" | "value";
+  readonly valueKind?: "map" | "list" | "value";
 }
 
 /** Returns the suggestions at a location, from the schema and the scenario's own names. Required keys come first. */
@@ -21,20 +21,23 @@ export function suggestionsAt(root: JsonSchema, location: YamlLocation): readonl
   const found = location.part === "key" ? keys(root, location) : values(root, location);
   const seen = new Set<string>();
   const unique = found.filter(({ text }) => !seen.has(text) && seen.add(text));
-  return [...unique.filter(({ isNeeded }) => isNeeded), ...unique.filter(({ isNeeded }) => !isNeeded)];
+  return [
+    ...unique.filter(({ isRequired }) => isRequired),
+    ...unique.filter(({ isRequired }) => !isRequired),
+  ];
 }
 
 function keys(root: JsonSchema, location: YamlLocation): Suggestion[] {
   const present = presentKeys(location);
   const maps = schemasAt(root, location.path, location.data);
   // In a union, a key is required only if every variant requires it.
-  const isNeeded = (key: string): boolean => maps.every(({ required = [] }) => required.includes(key));
+  const isRequired = (key: string): boolean => maps.every(({ required = [] }) => required.includes(key));
   const known = maps.flatMap(({ properties = {} }) =>
-    Object.entries(properties).map(([key, schema]) => toKey(key, schema, isNeeded(key))),
+    Object.entries(properties).map(([key, schema]) => toKey(key, schema, isRequired(key))),
   );
   const isOpen = maps.some(({ additionalProperties }) => typeof additionalProperties === "object");
   const names = isOpen
-    ? keyNamesFor(location).map(({ name, what }) => toName(name, what, "key" as const))
+    ? keyNamesFor(location).map(({ name, description }) => toName(name, description, "key" as const))
     : [];
   return [...known, ...names].filter(({ text }) => !present.has(text));
 }
@@ -47,8 +50,8 @@ function presentKeys({ path, data }: YamlLocation): Set<string> {
   return new Set(typeof map === "object" && map !== null ? Object.keys(map) : []);
 }
 
-function toKey(key: string, schema: JsonSchema, isNeeded: boolean): Suggestion {
-  const detail = isNeeded
+function toKey(key: string, schema: JsonSchema, isRequired: boolean): Suggestion {
+  const detail = isRequired
     ? "needed"
     : schema.default === undefined
       ? ""
@@ -58,8 +61,8 @@ function toKey(key: string, schema: JsonSchema, isNeeded: boolean): Suggestion {
     kind: "key",
     detail,
     description: schema.description ?? "",
-    isNeeded,
-    holds: valueKindOf(schema),
+    isRequired,
+    valueKind: valueKindOf(schema),
   };
 }
 
@@ -71,16 +74,18 @@ function valueKindOf(schema: JsonSchema): "map" | "list" | "value" {
 
 function values(root: JsonSchema, location: YamlLocation): Suggestion[] {
   const declared = declaredAt(root, location.path, location.data);
-  const says = declared.find(({ description }) => description !== undefined)?.description ?? "";
-  const fallback = declared.find((schema) => schema.default !== undefined)?.default;
+  const declaredDescription =
+    declared.find(({ description }) => description !== undefined)?.description ?? "";
+  const defaultValue = declared.find((schema) => schema.default !== undefined)?.default;
   return schemasAt(root, location.path, location.data).flatMap((schema) => [
-    ...namesFor(root, location, schema).map(({ name, what }) => toName(name, what, "name")),
+    ...namesFor(root, location, schema).map(({ name, description }) => toName(name, description, "name")),
     ...literals(schema).map((value): Suggestion => ({
       text: formatScenarioValue(value),
       kind: "value",
-      detail: value === fallback ? "default" : "",
-      description: schema.const === undefined ? says : (schema.description ?? says),
-      isNeeded: false,
+      detail: value === defaultValue ? "default" : "",
+      description:
+        schema.const === undefined ? declaredDescription : (schema.description ?? declaredDescription),
+      isRequired: false,
     })),
   ]);
 }
@@ -93,8 +98,8 @@ function literals(schema: JsonSchema): readonly unknown[] {
   return schema.title === "a name" ? [] : (schema.examples ?? []);
 }
 
-function toName(name: string, what: string, kind: "key" | "name"): Suggestion {
-  return { text: name, kind, detail: what, description: "", isNeeded: false, holds: "map" };
+function toName(name: string, detail: string, kind: "key" | "name"): Suggestion {
+  return { text: name, kind, detail: detail, description: "", isRequired: false, valueKind: "map" };
 }
 
 /** Formats a value as it is written in a scenario. */

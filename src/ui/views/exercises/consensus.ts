@@ -4,64 +4,65 @@ import type { ProtocolExercises } from "./exercise-bug.ts";
 export const raft: ProtocolExercises = {
   name: "raft",
   title: "Raft",
-  others: [],
+  distractors: [],
   bugs: [
     {
       scenario: "skip-log-check",
-      does: "A node votes for a candidate whose log is behind its own.",
-      right:
+      description: "A node votes for a candidate whose log is behind its own.",
+      correctRule:
         "on RequestVote:\n  grant if votedFor is none or the candidate\n  and its log is as up to date as this one",
-      wrong: "on RequestVote:\n  grant if votedFor is none or the candidate",
+      buggyRule: "on RequestVote:\n  grant if votedFor is none or the candidate",
       source: "Raft, §5.4.1",
       hint: "Isolate a follower while a client writes, then reconnect it.",
     },
     {
       scenario: "forget-vote-on-restart",
-      does: "A node loses its record of its vote when it crashes.",
-      right: "on restart:\n  currentTerm, votedFor, log = read from disk",
-      wrong: "on restart:\n  currentTerm, log = read from disk\n  votedFor = none",
+      description: "A node loses its record of its vote when it crashes.",
+      correctRule: "on restart:\n  currentTerm, votedFor, log = read from disk",
+      buggyRule: "on restart:\n  currentTerm, log = read from disk\n  votedFor = none",
       source: "Raft, Figure 2: persistent state",
       hint: "Crash voters briefly during an election, while another candidate's request is in flight to them.",
     },
     {
       scenario: "ack-before-sync",
-      does: "A follower acknowledges entries before they are on disk.",
-      right: "on AppendEntries:\n  append the entries\n  fsync\n  reply success",
-      wrong: "on AppendEntries:\n  append the entries\n  reply success",
+      description: "A follower acknowledges entries before they are on disk.",
+      correctRule: "on AppendEntries:\n  append the entries\n  fsync\n  reply success",
+      buggyRule: "on AppendEntries:\n  append the entries\n  reply success",
       source: "Raft, Figure 2: persistent state",
       hint: "Crash all nodes simultaneously, right after a write was acknowledged.",
     },
     {
       scenario: "commit-old-term",
-      does: "A leader commits an entry of an earlier term because a majority has it.",
-      right: "commitIndex = N if a majority has entry N\n  and log[N].term is currentTerm",
-      wrong: "commitIndex = N if a majority has entry N",
+      description: "A leader commits an entry of an earlier term because a majority has it.",
+      correctRule: "commitIndex = N if a majority has entry N\n  and log[N].term is currentTerm",
+      buggyRule: "commitIndex = N if a majority has entry N",
       source: "Raft, §5.4.2 and Figure 8",
       hint: "It takes several leaders. Crash each one when its newest entry is on a few nodes only, and let an earlier leader recover.",
     },
     {
       scenario: "match-index-too-high",
-      does: "A leader treats a heartbeat response as an acknowledgment of entries that it sent later.",
-      right:
+      description: "A leader treats a heartbeat response as an acknowledgment of entries that it sent later.",
+      correctRule:
         "on a successful reply:\n  matchIndex = prevLogIndex + number of entries\n  in the corresponding request",
-      wrong: "on a successful reply:\n  matchIndex = nextIndex − 1",
+      buggyRule: "on a successful reply:\n  matchIndex = nextIndex − 1",
       source: "Raft, Figure 2: matchIndex",
       hint: "Cut the leader off from most followers just after a write has reached it, and crash it soon afterwards.",
     },
     {
       scenario: "commit-most-frequent",
-      does: "A leader commits up to the most common matchIndex instead of the index that a majority has reached.",
-      right: "sort matchIndex of all nodes\ncommitIndex = the median",
-      wrong: "count how often each matchIndex occurs\ncommitIndex = the most frequent one",
+      description:
+        "A leader commits up to the most common matchIndex instead of the index that a majority has reached.",
+      correctRule: "sort matchIndex of all nodes\ncommitIndex = the median",
+      buggyRule: "count how often each matchIndex occurs\ncommitIndex = the most frequent one",
       source: "Raft, Figure 2: rules for leaders",
       hint: "Let each follower stop at a different entry: cut them off from the leader one after the other, with a write in between.",
     },
     {
       scenario: "cut-by-late-append",
-      does: "A follower truncates its log after the entries of every message.",
-      right:
+      description: "A follower truncates its log after the entries of every message.",
+      correctRule:
         "on AppendEntries:\n  if an entry conflicts with a new one:\n    delete it and all that follow\n  append what is missing",
-      wrong: "on AppendEntries:\n  delete all after prevLogIndex\n  append the entries",
+      buggyRule: "on AppendEntries:\n  delete all after prevLogIndex\n  append the entries",
       source: "Raft, Figure 2: AppendEntries, steps 3 and 4",
       hint: "Slow down the link to a follower briefly, so that a message with one entry arrives after a message with two.",
     },
@@ -72,30 +73,30 @@ export const raft: ProtocolExercises = {
 export const multiPaxos: ProtocolExercises = {
   name: "paxos",
   title: "Multi-Paxos",
-  others: ["A proposer considers a command chosen when a minority has accepted it."],
+  distractors: ["A proposer considers a command chosen when a minority has accepted it."],
   bugs: [
     {
       scenario: "paxos-ignore-accepted",
-      does: "A proposer proposes its own command although a promise has reported another one.",
-      right:
+      description: "A proposer proposes its own command although a promise has reported another one.",
+      correctRule:
         "with promises of a majority:\n  propose the command of the highest ballot in them\n  or, if there is none, the client's",
-      wrong: "with promises of a majority:\n  propose the client's command",
+      buggyRule: "with promises of a majority:\n  propose the client's command",
       source: "Paxos Made Simple, §2.2, phase 2 (a)",
       hint: "Cut a proposer off right after its command was accepted, and let a client write through another node.",
     },
     {
       scenario: "paxos-forget-promise",
-      does: "An acceptor loses its promises and votes after a crash.",
-      right: "before responding to Prepare or Accept:\n  write the promise or the vote to the disk",
-      wrong: "before responding to Prepare or Accept:\n  keep the promise or the vote in memory",
+      description: "An acceptor loses its promises and votes after a crash.",
+      correctRule: "before responding to Prepare or Accept:\n  write the promise or the vote to the disk",
+      buggyRule: "before responding to Prepare or Accept:\n  keep the promise or the vote in memory",
       source: "Paxos Made Simple, §2.5",
       hint: "Crash an acceptor between two writes, and leave it alone with a node that has missed the first one.",
     },
     {
       scenario: "paxos-accept-anything",
-      does: "An acceptor votes for a ballot below the one that it has promised.",
-      right: "on Accept(ballot):\n  vote if ballot ≥ promised",
-      wrong: "on Accept(ballot):\n  vote",
+      description: "An acceptor votes for a ballot below the one that it has promised.",
+      correctRule: "on Accept(ballot):\n  vote if ballot ≥ promised",
+      buggyRule: "on Accept(ballot):\n  vote",
       source: "Paxos Made Simple, §2.2, phase 2 (b)",
       hint: "Slow a proposer's link right after it has its promises, so that its Accept arrives after another node's Prepare.",
     },

@@ -6,10 +6,10 @@ export interface ExerciseBug {
    */
   readonly scenario: string;
   /** Description of the buggy behavior. It is the correct answer to the exercise's multiple-choice question. */
-  readonly does: string;
+  readonly description: string;
   /** The correct rule and its buggy variant, as pseudocode with one step per line. */
-  readonly right: string;
-  readonly wrong: string;
+  readonly correctRule: string;
+  readonly buggyRule: string;
   readonly source: string;
   /** Suggestion for which faults to try. */
   readonly hint: string;
@@ -17,7 +17,7 @@ export interface ExerciseBug {
    * Wrong answers for the multiple-choice question: bugs that this code does not have. Default: the protocol's other
    * bugs, followed by `ProtocolExercises.distractors`.
    */
-  readonly others?: readonly string[];
+  readonly distractors?: readonly string[];
 }
 
 /**
@@ -33,5 +33,5 @@ export interface ProtocolExercises {
    * Additional wrong answers for a protocol that has few bugs to choose from. No variant of the protocol may actually
    * have these bugs.
    */
-  readonly others: readonly string[];
+  readonly distractors: readonly string[];
 }

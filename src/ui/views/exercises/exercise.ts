@@ -41,8 +41,8 @@ export function exerciseAfter(name: string): Exercise | undefined {
 }
 
 function toExercise(all: ProtocolExercises, bug: ExerciseBug, index: number): Exercise {
-  const right = bug.does;
-  const choices = [right, ...distractors(all, bug, index)].toSorted();
+  const correct = bug.description;
+  const choices = [correct, ...pickDistractors(all, bug, index)].toSorted();
   return {
     name: `${all.name}-${index + 1}`,
     title: `${all.title} ${index + 1}`,
@@ -50,7 +50,7 @@ function toExercise(all: ProtocolExercises, bug: ExerciseBug, index: number): Ex
     question: {
       question: "Which rule does the code break?",
       choices,
-      answer: choices.indexOf(right) + 1,
+      answer: choices.indexOf(correct) + 1,
     },
   };
 }
@@ -59,11 +59,11 @@ function toExercise(all: ProtocolExercises, bug: ExerciseBug, index: number): Ex
  * Returns three wrong answers for the question. By default, they describe the next bugs in the protocol's list,
  * wrapping around.
  */
-function distractors(
-  { bugs, others }: ProtocolExercises,
-  own: ExerciseBug,
+function pickDistractors(
+  { bugs, distractors: others }: ProtocolExercises,
+  bug: ExerciseBug,
   index: number,
 ): readonly string[] {
-  const following = [...bugs.slice(index + 1), ...bugs.slice(0, index)].map(({ does }) => does);
-  return (own.others ?? [...following, ...others]).slice(0, 3);
+  const following = [...bugs.slice(index + 1), ...bugs.slice(0, index)].map(({ description }) => description);
+  return (bug.distractors ?? [...following, ...others]).slice(0, 3);
 }

@@ -15,18 +15,18 @@ interface Props {
  * Shows the correct answer, the protocol's rule next to the buggy one, and a link to a schedule that exposes the bug.
  */
 export function Explanation({ exercise: { question, bug }, chosen }: Props): ReactNode {
-  const right = question.answer - 1;
+  const correct = question.answer - 1;
   const name = `known-bad/${bug.scenario}`;
   return (
     <section className="predict" aria-label="The bug">
-      <h2>{chosen === right ? "Correct" : "Incorrect"}</h2>
+      <h2>{chosen === correct ? "Correct" : "Incorrect"}</h2>
       <ul>
-        {[...new Set([chosen, right])].map((index) => (
-          <li key={index} className={index === right ? "chosen" : ""}>
-            <span className="choice-mark">{index === right ? <CheckIcon /> : <XIcon />}</span>
+        {[...new Set([chosen, correct])].map((index) => (
+          <li key={index} className={index === correct ? "chosen" : ""}>
+            <span className="choice-mark">{index === correct ? <CheckIcon /> : <XIcon />}</span>
             <span>
               {question.choices[index]}
-              {index !== right && <span className="quiet"> (this code follows that rule)</span>}
+              {index !== correct && <span className="quiet"> (this code follows that rule)</span>}
             </span>
           </li>
         ))}
@@ -34,11 +34,11 @@ export function Explanation({ exercise: { question, bug }, chosen }: Props): Rea
       <dl className="bug-lines">
         <dt>The protocol</dt>
         <dd>
-          <Rule text={bug.right} other={bug.wrong} />
+          <Rule text={bug.correctRule} other={bug.buggyRule} />
         </dd>
         <dt>This code</dt>
         <dd className="wrong">
-          <Rule text={bug.wrong} other={bug.right} />
+          <Rule text={bug.buggyRule} other={bug.correctRule} />
         </dd>
       </dl>
       <p className="xs quiet">{bug.source}</p>

@@ -12,12 +12,12 @@ const PAGES = [
 
 interface Props {
   /** URL fragment of the current page, if it is one of the navigation links. */
-  readonly here?: string;
+  readonly currentHash?: string;
   readonly title?: string;
 }
 
 /** Header for pages without a run. */
-export function PageHead({ here, title }: Props): ReactNode {
+export function PageHead({ currentHash, title }: Props): ReactNode {
   return (
     <header className="head page-head">
       <a className="mark" href="#/gallery" aria-label="Lightcone: the gallery">
@@ -32,7 +32,12 @@ export function PageHead({ here, title }: Props): ReactNode {
       )}
       <nav className="push" aria-label="Page">
         {PAGES.map(([hash, name]) => (
-          <a key={hash} className="button" href={hash} aria-current={hash === here ? "page" : undefined}>
+          <a
+            key={hash}
+            className="button"
+            href={hash}
+            aria-current={hash === currentHash ? "page" : undefined}
+          >
             {name}
           </a>
         ))}

@@ -33,30 +33,30 @@ const PREFIXES = ["a-", "b-"] as const;
 
 /** Exports a view as an image in the current theme. Returns undefined if the view is not displayed. */
 export async function exportImage(
-  what: ImageSubject,
+  subject: ImageSubject,
   format: ImageFormat,
   { side, isPhone }: ExportSource,
 ): Promise<ImageFile | undefined> {
   const sides = sidesToExport(side);
-  const drawings = what === "stage" ? topologies(sides.length) : diagrams(sides, isPhone);
+  const drawings = subject === "stage" ? topologies(sides.length) : diagrams(sides, isPhone);
   const style = { fill: token("ink-2"), style: `font: 600 12px ${token("sans")}` };
-  const drawing = arrange(drawings, sideNames(sides), what === "stage" ? "row" : "column", style);
+  const drawing = arrange(drawings, sideNames(sides), subject === "stage" ? "row" : "column", style);
   const { info } = side.run.getState();
   if (drawing === undefined || info === undefined) return undefined;
   const { timeUs } = side.playhead.getState();
-  const picture = addFrame(
+  const image = addFrame(
     drawing,
     drawings.length > 1 ? comparisonCaption(info, timeUs) : captionOf(info, timeUs),
   );
-  const svg = (styles?: string): string => svgDocument(picture, styles);
-  const content = format === "png" ? await toPng(svg, picture) : new Blob([svg()], { type: "image/svg+xml" });
-  return { name: `${runName(info.fileName, info.seed)}.${what}.${format}`, content };
+  const svg = (styles?: string): string => svgDocument(image, styles);
+  const content = format === "png" ? await toPng(svg, image) : new Blob([svg()], { type: "image/svg+xml" });
+  return { name: `${runName(info.fileName, info.seed)}.${subject}.${format}`, content };
 }
 
 /** Renders the displayed topology views, with run A first. */
 function topologies(maxCount: number): Drawing[] {
   const shown = [...document.querySelectorAll("svg.topology-drawing")].slice(0, maxCount);
-  return shown.flatMap((stage, index) => renderTopologySvg(stage, PREFIXES[index]!) ?? []);
+  return shown.flatMap((topology, index) => renderTopologySvg(topology, PREFIXES[index]!) ?? []);
 }
 
 function diagrams(sides: readonly Side[], isPhone: boolean): Drawing[] {
@@ -90,7 +90,7 @@ function addFrame({ width, height, body }: Drawing, caption: string): SvgImage {
   return {
     width: Math.ceil(width) + 2 * MARGIN_PX,
     height: Math.ceil(height) + 2 * MARGIN_PX + CAPTION_PX,
-    paper: token("paper"),
+    background: token("paper"),
     title: caption,
     body: `<g transform="translate(${MARGIN_PX} ${MARGIN_PX})">${body}</g>\n${line}`,
   };
@@ -108,15 +108,15 @@ function token(name: string): string {
 function sidesToExport(page: Side): readonly Side[] {
   if (useCompared.getState().info === undefined) return [page];
   const now = playheadNow();
-  const there = {
+  const comparedPlayhead = {
     ...now,
     event: comparedEventAt(now.event, now.timeUs),
     seenEvent: comparedEventAt(now.seenEvent, now.seenUs),
   };
   const other: Side = {
-    isPage: false,
+    isMain: false,
     run: useCompared,
-    playhead: createStore(() => there),
+    playhead: createStore(() => comparedPlayhead),
     selection: createStore(() => ({ selection: { kind: "none" } as const, hovered: -1 })),
   };
   return [page, other];

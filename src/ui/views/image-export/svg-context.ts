@@ -29,7 +29,7 @@ export class SvgContext {
   readonly #saved: Style[] = [];
   #path = new SvgPath();
   /** Clip path ID of the currently open group. */
-  #open = "";
+  #openClipId = "";
   #style: Style = {
     fillStyle: "#000",
     strokeStyle: "#000",
@@ -51,7 +51,7 @@ export class SvgContext {
     const clips = this.#clips.map(
       (d, index) => `<clipPath id="${this.#prefix}clip-${index + 1}"><path d="${d}"/></clipPath>`,
     );
-    const end = this.#open === "" ? "" : "</g>";
+    const end = this.#openClipId === "" ? "" : "</g>";
     return `<defs>${clips.join("")}</defs>\n${this.#shapes.join("\n")}${end}`;
   }
 
@@ -168,10 +168,10 @@ export class SvgContext {
   #add(name: string, attributes: Attributes, content = ""): void {
     const { clip } = this.#style;
     let shape = element(name, attributes, content);
-    if (clip !== this.#open) {
-      const end = this.#open === "" ? "" : "</g>";
+    if (clip !== this.#openClipId) {
+      const end = this.#openClipId === "" ? "" : "</g>";
       shape = clip === "" ? end + shape : `${end}<g clip-path="url(#${clip})">${shape}`;
-      this.#open = clip;
+      this.#openClipId = clip;
     }
     this.#shapes.push(shape);
   }

@@ -89,7 +89,7 @@ function copyOf(from: Element, parentStyles: Styles, patterns: TopologyPatterns)
     ...(computed.transform === "none" || from.hasAttribute("transform")
       ? []
       : [["transform", computed.transform] as const]),
-  ].map(([name, value]) => [name, patterns.in(value)] as const);
+  ].map(([name, value]) => [name, patterns.rewriteReferences(value)] as const);
   const content = contentOf(from, styles, patterns);
   if (content === "" && !isShape(from)) return "";
   const text = attributes.map(([name, value]) => ` ${name}="${escapeText(value)}"`).join("");
@@ -139,7 +139,7 @@ class TopologyPatterns {
   }
 
   /** Rewrites the pattern references in an attribute value to their new IDs, and copies those patterns. */
-  in(value: string): string {
+  rewriteReferences(value: string): string {
     return value.replaceAll(/url\("?[^"#]*#([^")]+)"?\)/g, (_, id: string) => {
       const pattern = document.getElementById(id);
       if (pattern !== null && !this.#copies.has(id)) this.#copies.set(id, this.#copyOf(pattern));

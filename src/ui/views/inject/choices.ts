@@ -20,12 +20,12 @@ export function choicesFor(target: FaultTarget, names: readonly string[]): Fault
   const atUs = Math.ceil(playheadNow().timeUs);
   const { data, info, frame } = runNow();
   const links = frame?.links ?? [];
-  const inForce = new Set(links.map(({ kind }) => kind));
+  const active = new Set(links.map(({ kind }) => kind));
   if (target.kind === "link") {
     const ends = [target.from, target.to];
-    const here = links.filter(({ from, to }) => ends.includes(from) && ends.includes(to));
-    const kinds = new Set(here.map(({ kind }) => kind));
-    return linkFaults(names[target.from] ?? "", names[target.to] ?? "", atUs, kinds, inForce);
+    const localLinks = links.filter(({ from, to }) => ends.includes(from) && ends.includes(to));
+    const kinds = new Set(localLinks.map(({ kind }) => kind));
+    return linkFaults(names[target.from] ?? "", names[target.to] ?? "", atUs, kinds, active);
   }
   if (target.kind === "message") {
     const [from = "", to = ""] = [names[target.from], names[target.to]];
@@ -60,7 +60,7 @@ export function choicesFor(target: FaultTarget, names: readonly string[]): Fault
   const { event } = playheadNow();
   const name = names[target.node] ?? "";
   const phase = data?.nodes.at(target.node, event);
-  const groups = nodeFaults(name, phase?.status ?? "up", inForce, atUs);
+  const groups = nodeFaults(name, phase?.status ?? "up", active, atUs);
   if (phase?.status !== "up" || styleOfRole(phase.role) !== "leader") return groups;
   const system = info?.nodes[target.node]?.group;
   const others =

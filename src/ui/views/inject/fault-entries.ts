@@ -24,10 +24,10 @@ import type { FaultTarget } from "./fault-menu-store.ts";
 export type FaultChoice = {
   readonly label: string;
   /** Full label for use outside the menu's context. Default: `label`. */
-  readonly whole?: string;
+  readonly fullLabel?: string;
 } & ({ readonly yaml: string; readonly atUs?: number } | { readonly form: FaultForm });
 
-export const fullFaultLabel = ({ label, whole }: FaultChoice): string => whole ?? label;
+export const fullFaultLabel = ({ label, fullLabel }: FaultChoice): string => fullLabel ?? label;
 
 type Condition = LinkFrame["kind"];
 
@@ -35,38 +35,42 @@ type Condition = LinkFrame["kind"];
 export function nodeFaults(
   name: string,
   status: NodeStatus,
-  inForce: ReadonlySet<Condition>,
+  active: ReadonlySet<Condition>,
   atUs: number,
 ): FaultChoice[][] {
-  const life: FaultChoice[] =
+  const lifecycle: FaultChoice[] =
     status === "down"
-      ? [{ label: "Restart", whole: `Restart ${name}`, yaml: `restart: ${name}` }]
+      ? [{ label: "Restart", fullLabel: `Restart ${name}`, yaml: `restart: ${name}` }]
       : [
-          { label: "Crash", whole: `Crash ${name}`, yaml: `crash: ${name}` },
+          { label: "Crash", fullLabel: `Crash ${name}`, yaml: `crash: ${name}` },
           status === "paused"
-            ? { label: "Resume", whole: `Resume ${name}`, yaml: `resume: ${name}` }
-            : { label: "Pause", whole: `Pause ${name}`, yaml: `pause: ${name}` },
+            ? { label: "Resume", fullLabel: `Resume ${name}`, yaml: `resume: ${name}` }
+            : { label: "Pause", fullLabel: `Pause ${name}`, yaml: `pause: ${name}` },
           {
             label: "Isolate from all others",
-            whole: `Isolate ${name} from all others`,
+            fullLabel: `Isolate ${name} from all others`,
             yaml: `isolate: ${name}`,
           },
           {
             label: "For a while…",
-            whole: `Pause, crash or isolate ${name} for a while…`,
+            fullLabel: `Pause, crash or isolate ${name} for a while…`,
             form: outageForm(name, atUs),
           },
         ];
   const slow: FaultChoice[] = [
-    { label: "Slow its CPU…", whole: `Slow ${name}'s CPU…`, form: slowNodeForm(name, atUs) },
-    { label: "Disk fault…", whole: `Disk fault on ${name}: stall, lose writes…`, form: diskForm(name, atUs) },
+    { label: "Slow its CPU…", fullLabel: `Slow ${name}'s CPU…`, form: slowNodeForm(name, atUs) },
+    {
+      label: "Disk fault…",
+      fullLabel: `Disk fault on ${name}: stall, lose writes…`,
+      form: diskForm(name, atUs),
+    },
     {
       label: "Step its clock…",
-      whole: `Step ${name}'s clock, or let it drift…`,
+      fullLabel: `Step ${name}'s clock, or let it drift…`,
       form: clockForm(name, atUs),
     },
   ];
-  return [life, healChoices(inForce, inForce), slow].filter((group) => group.length > 0);
+  return [lifecycle, healChoices(active, active), slow].filter((group) => group.length > 0);
 }
 
 /**
@@ -81,36 +85,36 @@ export function systemFaults(
   atUs: number,
 ): FaultChoice[][] {
   const leader: FaultChoice[] = [
-    { label: "Crash its leader", whole: `Crash the leader of ${name}`, yaml: `crash: ${name}.leader` },
-    { label: "Pause its leader", whole: `Pause the leader of ${name}`, yaml: `pause: ${name}.leader` },
+    { label: "Crash its leader", fullLabel: `Crash the leader of ${name}`, yaml: `crash: ${name}.leader` },
+    { label: "Pause its leader", fullLabel: `Pause the leader of ${name}`, yaml: `pause: ${name}.leader` },
     {
       label: "Isolate its leader",
-      whole: `Isolate the leader of ${name}`,
+      fullLabel: `Isolate the leader of ${name}`,
       yaml: `isolate: ${name}.leader`,
     },
   ];
   const whole: FaultChoice[] = [
-    { label: "Crash all of it", whole: `Crash all of ${name}`, yaml: `crash: ${name}` },
-    { label: "Restart all of it", whole: `Restart all of ${name}`, yaml: `restart: ${name}` },
+    { label: "Crash all of it", fullLabel: `Crash all of ${name}`, yaml: `crash: ${name}` },
+    { label: "Restart all of it", fullLabel: `Restart all of ${name}`, yaml: `restart: ${name}` },
     {
       label: "All of it, for a while…",
-      whole: `Pause, crash or isolate all of ${name} for a while…`,
+      fullLabel: `Pause, crash or isolate all of ${name} for a while…`,
       form: outageForm(name, atUs),
     },
   ];
-  const apart = others.map((other): FaultChoice => ({
+  const partitions = others.map((other): FaultChoice => ({
     label: `Partition from ${other}`,
-    whole: `Partition ${name} from ${other}`,
+    fullLabel: `Partition ${name} from ${other}`,
     yaml: `partition: [[${name}], [${other}]]`,
   }));
-  return [hasRoles ? leader : [], whole, apart].filter((group) => group.length > 0);
+  return [hasRoles ? leader : [], whole, partitions].filter((group) => group.length > 0);
 }
 
 /** Returns the admin commands for a leader. */
 export function leaderCommands(name: string, others: readonly string[]): FaultChoice[] {
   return others.map((other) => ({
     label: `Transfer leadership to ${other}`,
-    whole: `Transfer leadership from ${name} to ${other}`,
+    fullLabel: `Transfer leadership from ${name} to ${other}`,
     yaml: `{ admin: ${name}, command: transfer-leadership, target: ${other} }`,
   }));
 }
@@ -127,7 +131,7 @@ const HEAL_ENTRIES: readonly {
       ["cut", "cuts"],
       ["partition", "partitions"],
     ],
-    label: (words) => `Heal ${words}`,
+    label: (conditions) => `Heal ${conditions}`,
   },
   {
     yaml: "heal: links",
@@ -137,7 +141,7 @@ const HEAL_ENTRIES: readonly {
       ["duplicate", "duplicating"],
       ["reorder", "reordering"],
     ],
-    label: (words) => `Heal ${words} links`,
+    label: (conditions) => `Heal ${conditions} links`,
   },
 ];
 
@@ -145,11 +149,11 @@ const HEAL_ENTRIES: readonly {
  * Returns the menu items that heal any of the network conditions in `local`. Healing applies to the whole network, so
  * each label lists every condition in `active` that the item heals.
  */
-function healChoices(here: ReadonlySet<Condition>, inForce: ReadonlySet<Condition>): FaultChoice[] {
-  return HEAL_ENTRIES.filter(({ labels }) => labels.some(([kind]) => here.has(kind))).map(
+function healChoices(local: ReadonlySet<Condition>, active: ReadonlySet<Condition>): FaultChoice[] {
+  return HEAL_ENTRIES.filter(({ labels }) => labels.some(([kind]) => local.has(kind))).map(
     ({ yaml, labels, label }) => {
-      const lifted = labels.filter(([kind]) => inForce.has(kind)).map(([, word]) => word);
-      return { label: label(formatWordList(lifted)), yaml };
+      const healed = labels.filter(([kind]) => active.has(kind)).map(([, word]) => word);
+      return { label: label(formatWordList(healed)), yaml };
     },
   );
 }
@@ -164,24 +168,28 @@ export function linkFaults(
   from: string,
   to: string,
   atUs: number,
-  here: ReadonlySet<Condition>,
-  inForce: ReadonlySet<Condition>,
+  local: ReadonlySet<Condition>,
+  active: ReadonlySet<Condition>,
 ): FaultChoice[][] {
   const both = (one: (a: string, b: string) => FaultChoice): FaultChoice[] => [one(from, to), one(to, from)];
   return [
     [
       ...both((a, b) => ({ label: `Cut ${a} to ${b}`, yaml: `cut: [${a}, ${b}]` })),
-      { label: "Cut for a while…", whole: `Cut ${from} – ${to} for a while…`, form: cutForm(from, to, atUs) },
+      {
+        label: "Cut for a while…",
+        fullLabel: `Cut ${from} – ${to} for a while…`,
+        form: cutForm(from, to, atUs),
+      },
     ],
     [
-      { label: "Slow…", whole: `Slow ${from} – ${to}…`, form: slowLinkForm(from, to, atUs) },
+      { label: "Slow…", fullLabel: `Slow ${from} – ${to}…`, form: slowLinkForm(from, to, atUs) },
       {
         label: "Lose, duplicate, reorder…",
-        whole: `Lose, duplicate, reorder messages ${from} – ${to}…`,
+        fullLabel: `Lose, duplicate, reorder messages ${from} – ${to}…`,
         form: lossyLinkForm(from, to, atUs),
       },
     ],
-    healChoices(here, inForce),
+    healChoices(local, active),
   ].filter((group) => group.length > 0);
 }
 
@@ -195,13 +203,13 @@ export function messageFaults(message: MessageNames, nowUs: number): FaultChoice
     [
       {
         label: "Drop this message",
-        whole: `Drop ${formatMessage(message)}`,
+        fullLabel: `Drop ${formatMessage(message)}`,
         yaml: messageYaml("drop-message", message),
         atUs,
       },
       {
         label: "Delay this message…",
-        whole: `Delay ${formatMessage(message)}…`,
+        fullLabel: `Delay ${formatMessage(message)}…`,
         form: delayForm(message, atUs),
       },
     ],
@@ -216,7 +224,7 @@ function formatMessage({ type, from, to, sentUs }: MessageNames): string {
 export function clientFaults(name: string, key: string, atUs: number, kind: string): FaultChoice[][] {
   const form = operationForm(name, key, atUs, kind);
   if (form === undefined) return [];
-  return [[{ label: "Issue an operation…", whole: `${name} issues an operation…`, form }]];
+  return [[{ label: "Issue an operation…", fullLabel: `${name} issues an operation…`, form }]];
 }
 
 export function formatFaultTarget(target: FaultTarget, names: readonly string[]): string {

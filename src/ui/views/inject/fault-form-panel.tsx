@@ -46,10 +46,10 @@ function Fields({ form }: { readonly form: FaultForm }): ReactNode {
   const submit = (event: FormEvent): void => {
     event.preventDefault();
     setBusy(true);
-    void send(form, values).then((found) => {
+    void send(form, values).then((error) => {
       setBusy(false);
-      setProblem(found);
-      if (found !== "") return;
+      setProblem(error);
+      if (error !== "") return;
       announce(`${form.title}: done`);
       closeFaultForm();
     });
@@ -73,7 +73,7 @@ function Fields({ form }: { readonly form: FaultForm }): ReactNode {
       )}
       <p className="fault-form-ends">
         <button type="submit" className="primary" disabled={isBusy}>
-          {form.submit}
+          {form.submitLabel}
         </button>
         <button type="button" onClick={closeFaultForm}>
           Cancel
@@ -108,9 +108,9 @@ function Field({ id, field, value, onChange }: FieldProps): ReactNode {
         />
       ) : (
         <select id={id} value={value} onChange={(event) => onChange(event.currentTarget.value)}>
-          {choices.map(([choice, words]) => (
+          {choices.map(([choice, choiceLabel]) => (
             <option key={choice} value={choice}>
-              {words}
+              {choiceLabel}
             </option>
           ))}
         </select>

@@ -23,7 +23,7 @@ export type Values = Readonly<Record<string, string>>;
 /** A fault form. `toChanges` converts its values to a sequence of edits or an error message. */
 export interface FaultForm {
   readonly title: string;
-  readonly submit: string;
+  readonly submitLabel: string;
   readonly fields: readonly FormField[];
   toChanges(values: Values): Result<readonly Change[], string>;
 }
@@ -36,13 +36,13 @@ export function createInjectionForm(
   toYaml: (values: Values) => string,
 ): FaultForm {
   const toChanges: FaultForm["toChanges"] = (values) => ok([{ do: "inject", atUs, yaml: toYaml(values) }]);
-  return { title, submit: "Inject", fields, toChanges };
+  return { title, submitLabel: "Inject", fields, toChanges };
 }
 
 const DURATION_FIELD = { name: "for", label: "for", value: "", hint: "permanent if empty" } as const;
 
 export function outageForm(node: string, atUs: number): FaultForm {
-  const what = {
+  const kindField = {
     name: "what",
     label: "what",
     value: "pause",
@@ -52,7 +52,7 @@ export function outageForm(node: string, atUs: number): FaultForm {
       ["isolate", "isolate from all others"],
     ],
   } as const;
-  const fields = [what, { ...DURATION_FIELD, value: "500ms" }];
+  const fields = [kindField, { ...DURATION_FIELD, value: "500ms" }];
   return createInjectionForm(`${node}, for a while`, atUs, fields, (values) =>
     entry([values["what"]!, node], ["for", values["for"]]),
   );
@@ -69,7 +69,7 @@ export function slowNodeForm(node: string, atUs: number): FaultForm {
 }
 
 export function diskForm(node: string, atUs: number): FaultForm {
-  const what = {
+  const kindField = {
     name: "what",
     label: "what",
     value: "disk-stall",
@@ -81,13 +81,13 @@ export function diskForm(node: string, atUs: number): FaultForm {
   return createInjectionForm(
     `Disk of ${node}`,
     atUs,
-    [what, { ...DURATION_FIELD, value: "500ms" }],
+    [kindField, { ...DURATION_FIELD, value: "500ms" }],
     (values) => entry([values["what"]!, node], ["for", values["for"]]),
   );
 }
 
 export function clockForm(node: string, atUs: number): FaultForm {
-  const what = {
+  const kindField = {
     name: "what",
     label: "what",
     value: "clock-step",
@@ -111,7 +111,7 @@ export function clockForm(node: string, atUs: number): FaultForm {
     only: { field: "what", values: ["clock-drift"] },
   };
   const duration = { ...DURATION_FIELD, only: { field: "what", values: ["clock-drift"] } };
-  return createInjectionForm(`Clock of ${node}`, atUs, [what, step, drift, duration], (values) =>
+  return createInjectionForm(`Clock of ${node}`, atUs, [kindField, step, drift, duration], (values) =>
     values["what"] === "clock-step"
       ? entry(["clock-step", node], ["by", values["step"]])
       : entry(["clock-drift", node], ["by", values["drift"]], ["for", values["for"]]),
@@ -156,7 +156,7 @@ export function slowLinkForm(from: string, to: string, atUs: number): FaultForm 
 }
 
 export function lossyLinkForm(from: string, to: string, atUs: number): FaultForm {
-  const what = {
+  const kindField = {
     name: "what",
     label: "messages",
     value: "packet-loss",
@@ -167,7 +167,7 @@ export function lossyLinkForm(from: string, to: string, atUs: number): FaultForm
     ],
   } as const;
   const probability = { name: "probability", label: "probability", value: "50%" };
-  const fields = [directionField(from, to), what, probability, DURATION_FIELD];
+  const fields = [directionField(from, to), kindField, probability, DURATION_FIELD];
   return createInjectionForm("Lose, duplicate, reorder", atUs, fields, (values) =>
     entry(
       [values["what"]!, values["direction"]!],
@@ -218,7 +218,7 @@ export function editForm(fault: number, atUs: number, yaml: string): FaultForm {
     if (values["at"] !== at) changes.push({ do: "fault-time", fault, atUs: time.value });
     return ok(changes);
   };
-  return { title: "Edit this fault", submit: "Apply", fields, toChanges };
+  return { title: "Edit this fault", submitLabel: "Apply", fields, toChanges };
 }
 
 /** Formats a fault entry as a YAML flow map, omitting empty values. */

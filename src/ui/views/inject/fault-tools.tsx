@@ -13,19 +13,19 @@ import "./fault-tools.css";
 export function FaultTools({ children }: { readonly children?: ReactNode }): ReactNode {
   const info = useRun((state) => state.info);
   const isPhone = useIsPhone();
-  const [isWanted, setWanted] = useState(false);
+  const [isRequested, setRequested] = useState(false);
   if (info === undefined) return null;
   return (
     <div className="fault-tools">
       {isPhone && info.branches.length > 1 && <BranchesButton />}
       <UndoRedo info={info} />
       {children}
-      {isWanted ? (
+      {isRequested ? (
         <Suspense fallback={<InjectButton />}>
           <InjectMenu info={info} />
         </Suspense>
       ) : (
-        <InjectButton onClick={() => setWanted(true)} />
+        <InjectButton onClick={() => setRequested(true)} />
       )}
     </div>
   );

@@ -67,8 +67,8 @@ export function InjectMenu({ info }: { readonly info: RunInfo }): ReactNode {
           </Submenu>
           <Submenu title="Messages in flight">
             {inFlightTargets().map((flight) => {
-              const words = `${info.tags[flight.tag]?.name} ${nameOf(flight.from)} to ${nameOf(flight.to)}`;
-              const label = `${words}, sent ${formatSeconds(flight.sentUs, 6)}`;
+              const description = `${info.tags[flight.tag]?.name} ${nameOf(flight.from)} to ${nameOf(flight.to)}`;
+              const label = `${description}, sent ${formatSeconds(flight.sentUs, 6)}`;
               return item(label, { kind: "message", ...flight }, flight.record);
             })}
           </Submenu>

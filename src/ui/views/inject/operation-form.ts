@@ -3,7 +3,7 @@ import { createInjectionForm, type FaultForm, type FormField } from "./fault-for
 /** Operations that the user can issue for one kind of workload. */
 interface WorkloadOperations {
   /** Operation selected by default. */
-  readonly first: string;
+  readonly defaultOperation: string;
   readonly choices: readonly (readonly [f: string, words: string])[];
   /** Fields other than the key, in the order of the operations' arguments. */
   readonly fields: readonly FormField[];
@@ -15,38 +15,41 @@ const READ = ["read", "read"] as const;
 
 const kinds: Readonly<Record<string, WorkloadOperations>> = {
   "key-value": {
-    first: "write",
+    defaultOperation: "write",
     choices: [READ, ["write", "write"], ["cas", "compare and set"], ["delete", "delete"]],
-    fields: [part("expected", "if it is", "1", ["cas"]), part("value", "value", "100", ["write", "cas"])],
+    fields: [
+      argumentField("expected", "if it is", "1", ["cas"]),
+      argumentField("value", "value", "100", ["write", "cas"]),
+    ],
   },
   "write-then-read": {
-    first: "write",
+    defaultOperation: "write",
     choices: [READ, ["write", "write"]],
-    fields: [part("value", "value", "100", ["write"])],
+    fields: [argumentField("value", "value", "100", ["write"])],
   },
   set: {
-    first: "add",
+    defaultOperation: "add",
     choices: [READ, ["add", "add"], ["remove", "remove"]],
-    fields: [part("element", "element", "100", ["add", "remove"])],
+    fields: [argumentField("element", "element", "100", ["add", "remove"])],
   },
   counter: {
-    first: "add",
+    defaultOperation: "add",
     choices: [READ, ["add", "add"]],
-    fields: [part("amount", "amount", "1", ["add"])],
+    fields: [argumentField("amount", "amount", "1", ["add"])],
   },
   text: {
-    first: "insert",
+    defaultOperation: "insert",
     choices: [READ, ["insert", "insert"], ["delete", "delete"]],
     fields: [
-      part("position", "position", "0", ["insert", "delete"]),
-      { ...part("text", "text", "abc", ["insert"]), isText: true },
-      part("count", "characters", "1", ["delete"]),
+      argumentField("position", "position", "0", ["insert", "delete"]),
+      { ...argumentField("text", "text", "abc", ["insert"]), isText: true },
+      argumentField("count", "characters", "1", ["delete"]),
     ],
   },
   transactions: {
-    first: "txn",
+    defaultOperation: "txn",
     choices: [["txn", "transaction"]],
-    fields: [{ ...part("steps", "micro-operations", "[r, x], [r, y]", ["txn"]), isCode: true }],
+    fields: [{ ...argumentField("steps", "micro-operations", "[r, x], [r, y]", ["txn"]), isCode: true }],
     isKeyless: true,
   },
 };
@@ -63,12 +66,12 @@ export function operationForm(
 ): FaultForm | undefined {
   const operations = kinds[kind];
   if (operations === undefined) return undefined;
-  const { first, choices, fields: parts, isKeyless } = operations;
-  const what = { name: "what", label: "operation", value: first, choices };
+  const { defaultOperation, choices, fields: argumentFields, isKeyless } = operations;
+  const operationField = { name: "what", label: "operation", value: defaultOperation, choices };
   const keys = isKeyless === true ? [] : [{ name: "key", label: "key", value: key }];
-  const fields: FormField[] = [what, ...keys, ...parts];
+  const fields: FormField[] = [operationField, ...keys, ...argumentFields];
   return createInjectionForm(`${client} issues an operation`, atUs, fields, (values) => {
-    const f = values["what"] ?? first;
+    const f = values["what"] ?? defaultOperation;
     const shown = fields.slice(1).filter(({ only }) => only === undefined || only.values.includes(f));
     const given = shown.map(({ name, isText }) => yamlOf(values[name] ?? "", isText === true));
     const isKeyAlone = isKeyless !== true && given.length === 1;
@@ -77,7 +80,7 @@ export function operationForm(
   });
 }
 
-function part(name: string, label: string, value: string, operations: readonly string[]): FormField {
+function argumentField(name: string, label: string, value: string, operations: readonly string[]): FormField {
   return { name, label, value, only: { field: "what", values: operations } };
 }
 

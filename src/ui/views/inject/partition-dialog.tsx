@@ -14,7 +14,7 @@ import "./partition.css";
 
 /** Dialog for choosing the sides of a partition without a pointer. */
 export function PartitionDialog(): ReactNode {
-  const isOpen = usePartitioning((state) => state.by === "list");
+  const isOpen = usePartitioning((state) => state.mode === "list");
   const info = useRun((state) => state.info);
   return (
     <Dialog.Root open={isOpen && info !== undefined} onOpenChange={(open) => !open && endPartition()}>
@@ -35,12 +35,12 @@ interface GroupProps {
   readonly group: NodeGroup;
   /** Nodes on the first side. */
   readonly first: ReadonlySet<number>;
-  readonly put: (nodes: readonly number[], isFirst: boolean) => void;
-  readonly choice: (node: number) => ReactNode;
+  readonly setSide: (nodes: readonly number[], isFirst: boolean) => void;
+  readonly renderNode: (node: number) => ReactNode;
 }
 
 /** Checkboxes for a whole group and for each of its nodes. */
-function GroupChoice({ group: { name, nodes }, first, put, choice }: GroupProps): ReactNode {
+function GroupChoice({ group: { name, nodes }, first, setSide, renderNode }: GroupProps): ReactNode {
   const count = nodes.filter((node) => first.has(node)).length;
   const mark = (box: HTMLInputElement | null): void => {
     if (box !== null) box.indeterminate = count > 0 && count < nodes.length;
@@ -52,11 +52,11 @@ function GroupChoice({ group: { name, nodes }, first, put, choice }: GroupProps)
           ref={mark}
           type="checkbox"
           checked={count === nodes.length}
-          onChange={() => put(nodes, count < nodes.length)}
+          onChange={() => setSide(nodes, count < nodes.length)}
         />
         {name}
       </label>
-      {nodes.slice(0, MAX_LISTED).map(choice)}
+      {nodes.slice(0, MAX_LISTED).map(renderNode)}
     </div>
   );
 }
@@ -77,16 +77,16 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
     ids.filter((id) => first.has(id)),
     ids.filter((id) => !first.has(id) && isReplica(id)),
   ];
-  const put = (nodes: readonly number[], isFirst: boolean): void => {
+  const setSide = (nodes: readonly number[], isFirst: boolean): void => {
     const next = new Set(first);
     for (const node of nodes)
       if (isFirst) next.add(node);
       else next.delete(node);
     setFirst(next);
   };
-  const choice = (id: number): ReactNode => (
+  const renderNode = (id: number): ReactNode => (
     <label key={id}>
-      <input type="checkbox" checked={first.has(id)} onChange={() => put([id], !first.has(id))} />
+      <input type="checkbox" checked={first.has(id)} onChange={() => setSide([id], !first.has(id))} />
       {names[id]}
     </label>
   );
@@ -106,9 +106,9 @@ function Choice({ info }: { readonly info: RunInfo }): ReactNode {
       <fieldset>
         <legend>Replicas on one side; the rest are on the other</legend>
         {groups.length === 0 ? (
-          <div className="partition-nodes">{ids.slice(0, MAX_LISTED).map(choice)}</div>
+          <div className="partition-nodes">{ids.slice(0, MAX_LISTED).map(renderNode)}</div>
         ) : (
-          groups.map((group) => <GroupChoice key={group.name} {...{ group, first, put, choice }} />)
+          groups.map((group) => <GroupChoice key={group.name} {...{ group, first, setSide, renderNode }} />)
         )}
       </fieldset>
       <p className="partition-label" aria-live="polite">

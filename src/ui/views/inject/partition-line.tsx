@@ -34,14 +34,14 @@ interface Props {
  */
 export function PartitionLine(props: Props): ReactNode {
   const { nodes, isReplica, names, groups, points, radius, width, height } = props;
-  const begun = usePartitioning((state) => state.from);
-  const [line, setLine] = useState<DrawnLine | undefined>(begun && { from: begun, to: begun });
-  const ground = useRef<SVGRectElement>(null);
+  const start = usePartitioning((state) => state.from);
+  const [line, setLine] = useState<DrawnLine | undefined>(start && { from: start, to: start });
+  const background = useRef<SVGRectElement>(null);
   useEscape();
   const sides = line !== undefined && isLine(line) ? sidesOf(line, nodes, points) : undefined;
   const isReady = sides !== undefined && isPartition(sides, isReplica);
   const pointOf = (event: PointerEvent): Point => {
-    const box = ground.current!.getBoundingClientRect();
+    const box = background.current!.getBoundingClientRect();
     return { x: event.clientX - box.left, y: event.clientY - box.top };
   };
   const onPointerDown = (event: PointerEvent): void => {
@@ -54,9 +54,9 @@ export function PartitionLine(props: Props): ReactNode {
     setLine(undefined);
     if (!isReady) return;
     endPartition();
-    const words = formatPartitionSides(sides, names, groups);
+    const label = formatPartitionSides(sides, names, groups);
     void inject(partitionYaml(sides, names, "", groups)).then((errors) =>
-      announce(errors[0]?.problem ?? `Partition ${words}`),
+      announce(errors[0]?.problem ?? `Partition ${label}`),
     );
   };
   return (
@@ -67,7 +67,7 @@ export function PartitionLine(props: Props): ReactNode {
       onPointerUp={onPointerUp}
       onPointerCancel={() => setLine(undefined)}
     >
-      <rect ref={ground} className="partition-ground" width={width} height={height} />
+      <rect ref={background} className="partition-ground" width={width} height={height} />
       {line !== undefined && <Wall line={extendLine(line, width, height)} isReady={isReady} />}
       {sides !== undefined && <Marks sides={sides} points={points} radius={radius} />}
       <text className="mid tf tb halo" x={width / 2} y={height - 8}>

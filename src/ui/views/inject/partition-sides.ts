@@ -30,9 +30,9 @@ export function sidesOf(line: DrawnLine, nodes: readonly number[], points: reado
 /** Extends a line so that it crosses a drawing of the given size. */
 export function extendLine({ from, to }: DrawnLine, width: number, height: number): DrawnLine {
   const length = Math.hypot(to.x - from.x, to.y - from.y) || 1;
-  const far = (width + height) / length;
-  const dx = (to.x - from.x) * far;
-  const dy = (to.y - from.y) * far;
+  const scale = (width + height) / length;
+  const dx = (to.x - from.x) * scale;
+  const dy = (to.y - from.y) * scale;
   return { from: { x: from.x - dx, y: from.y - dy }, to: { x: to.x + dx, y: to.y + dy } };
 }
 

@@ -6,17 +6,17 @@ interface Partitioning {
    * Input mode. With `line`, the next drag across the topology view partitions the nodes. With `list`, a dialog prompts
    * for the sides.
    */
-  readonly by: "line" | "list" | undefined;
+  readonly mode: "line" | "list" | undefined;
   /** Start of the line, if the mode was entered by Shift-dragging from the background. */
   readonly from: Point | undefined;
 }
 
-export const usePartitioning = create<Partitioning>(() => ({ by: undefined, from: undefined }));
+export const usePartitioning = create<Partitioning>(() => ({ mode: undefined, from: undefined }));
 
-export function beginPartition(by: "line" | "list", from?: Point): void {
-  usePartitioning.setState({ by, from });
+export function beginPartition(mode: "line" | "list", from?: Point): void {
+  usePartitioning.setState({ mode, from });
 }
 
 export function endPartition(): void {
-  usePartitioning.setState({ by: undefined, from: undefined });
+  usePartitioning.setState({ mode: undefined, from: undefined });
 }

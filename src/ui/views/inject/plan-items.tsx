@@ -29,8 +29,8 @@ export function PlanItems({ fault, near }: Props): ReactNode {
       {label}
     </DropdownMenu.Item>
   );
-  const applyChange = (change: Change, done: string): void =>
-    void edit(change).then((errors) => announce(errors[0]?.problem ?? done));
+  const applyChange = (change: Change, successMessage: string): void =>
+    void edit(change).then((errors) => announce(errors[0]?.problem ?? successMessage));
   return (
     <>
       <DropdownMenu.Label className="menu-label">

@@ -25,11 +25,11 @@ export function EventChange({ event }: { readonly event: number }): ReactNode {
       </h3>
       {effect.nodes.map(({ node, changes }) => (
         <dl key={node} className="changes" aria-label={`What changed at ${names?.[node]?.name}`}>
-          {changes.map(({ what, before, after }) => (
-            <div key={what}>
+          {changes.map(({ label, before, after }) => (
+            <div key={label}>
               <dt>
                 {effect.nodes.length > 1 && `${names?.[node]?.name} `}
-                {what}
+                {label}
               </dt>
               <dd>
                 <span className="quiet">{before === "" ? "none" : before}</span>{" "}
@@ -40,7 +40,7 @@ export function EventChange({ event }: { readonly event: number }): ReactNode {
           ))}
         </dl>
       ))}
-      <MessageList title="Sent here" messages={effect.sent} names="to" />
+      <MessageList title="Sent here" messages={effect.sent} endpoint="to" />
     </>
   );
 }
@@ -52,8 +52,8 @@ function useEffectOf(event: number): Effect | undefined {
   useEffect(() => {
     if (text === undefined) return;
     let isStale = false;
-    void effectOf(event).then((answer) => {
-      if (!isStale) setEffect(answer);
+    void effectOf(event).then((result) => {
+      if (!isStale) setEffect(result);
     });
     return () => {
       isStale = true;

@@ -68,14 +68,15 @@ function EventDetails({ event }: { readonly event: number }): ReactNode {
 function EventViolations({ event }: { readonly event: number }): ReactNode {
   const checks = useRun((state) => state.report?.checks);
   const isHidden = useLesson(isWithheld);
-  const broken = checks?.filter((check) => check.verdict === "invalid" && check.event === event) ?? [];
-  const [first] = broken;
+  const violated = checks?.filter((check) => check.verdict === "invalid" && check.event === event) ?? [];
+  const [first] = violated;
   if (isHidden || first === undefined) return null;
   return (
     <section className="violated">
       <h3>
         <span>
-          Why {formatWordList(broken.map(({ name }) => name))} {broken.length === 1 ? "is" : "are"} violated
+          Why {formatWordList(violated.map(({ name }) => name))} {violated.length === 1 ? "is" : "are"}{" "}
+          violated
         </span>
       </h3>
       {first.witness === undefined && <p>{first.why}</p>}
@@ -171,8 +172,8 @@ function useEventDetail(event: number): EventDetail | undefined {
     // Depending on `text` refetches the detail after an edit.
     if (text === undefined) return;
     let isStale = false;
-    void eventDetail(event).then((answer) => {
-      if (!isStale) setDetail(answer);
+    void eventDetail(event).then((result) => {
+      if (!isStale) setDetail(result);
     });
     return () => {
       isStale = true;

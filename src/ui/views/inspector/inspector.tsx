@@ -37,7 +37,7 @@ const GroupPanel = onDemandWithoutSuspense(
 const ComponentPanel = onDemandWithoutSuspense(
   async () => (await import("../build/component-panel.tsx")).ComponentPanel,
 );
-const MarksList = onDemand(async () => (await import("../bookmarks/bookmark-list.tsx")).BookmarkList);
+const BookmarkList = onDemand(async () => (await import("../bookmarks/bookmark-list.tsx")).BookmarkList);
 
 /** Side panel with the selection, verdicts, and parameters. */
 export function Inspector(): ReactNode {
@@ -56,13 +56,13 @@ export function SelectionPanel(): ReactNode {
   // Hide the node list in the scenario builder, where the user edits whole systems and their node counts instead of
   // single nodes.
   const isBuilding = useView((state) => state.isBuilding === true);
-  const hasMarks = useBookmarks((state) => state.marks.length > 0);
+  const hasBookmarks = useBookmarks((state) => state.marks.length > 0);
   const panel = useRef<HTMLElement>(null);
   // Scroll to the top when the selection changes.
-  const chosen = JSON.stringify(selection);
+  const selectionKey = JSON.stringify(selection);
   useEffect(() => {
-    if (chosen !== "") panel.current?.closest(".inspector, .view-body")?.scrollTo({ top: 0 });
-  }, [chosen]);
+    if (selectionKey !== "") panel.current?.closest(".inspector, .view-body")?.scrollTo({ top: 0 });
+  }, [selectionKey]);
   return (
     <>
       <section ref={panel} className="panel">
@@ -76,7 +76,7 @@ export function SelectionPanel(): ReactNode {
         {selection.kind === "event" && <EventPanel event={selection.event} />}
         {selection.kind === "operation" && <OperationPanel index={selection.index} />}
       </section>
-      <Suspense fallback={null}>{hasMarks && <MarksList />}</Suspense>
+      <Suspense fallback={null}>{hasBookmarks && <BookmarkList />}</Suspense>
     </>
   );
 }

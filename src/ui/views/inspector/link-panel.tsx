@@ -89,7 +89,7 @@ function Direction({ from, to }: Endpoints): ReactNode {
         </span>
       </h3>
       <Traffic from={from} to={to} inFlight={messages.length} />
-      <MessageList title="In flight" messages={messages} names="to" />
+      <MessageList title="In flight" messages={messages} endpoint="to" />
     </section>
   );
 }

@@ -12,11 +12,11 @@ interface Props {
   readonly title: string;
   readonly messages: readonly InFlight[];
   /** Which end of the message to name in each row: the sender or the receiver. */
-  readonly names: "from" | "to";
+  readonly endpoint: "from" | "to";
 }
 
 /** Lists messages in flight. Selecting one shows its latency and outcome. */
-export function MessageList({ title, messages, names }: Props): ReactNode {
+export function MessageList({ title, messages, endpoint }: Props): ReactNode {
   if (messages.length === 0) return null;
   const soonest = messages.toSorted((a, b) => a.arrivesUs - b.arrivesUs);
   const uniqueKey = createUniqueKeys();
@@ -33,7 +33,7 @@ export function MessageList({ title, messages, names }: Props): ReactNode {
               `${message.cause} ${message.from} ${message.to} ${message.tag} ${message.arrivesUs}`,
             )}
           >
-            <Line message={message} names={names} />
+            <Line message={message} endpoint={endpoint} />
           </li>
         ))}
       </ul>
@@ -42,21 +42,27 @@ export function MessageList({ title, messages, names }: Props): ReactNode {
   );
 }
 
-function Line({ message, names }: { readonly message: InFlight; readonly names: "from" | "to" }): ReactNode {
+function Line({
+  message,
+  endpoint,
+}: {
+  readonly message: InFlight;
+  readonly endpoint: "from" | "to";
+}): ReactNode {
   const tag = useRun((state) => state.info?.tags[message.tag]?.name);
-  const peer = useRun((state) => state.info?.nodes[message[names]]?.name);
+  const peer = useRun((state) => state.info?.nodes[message[endpoint]]?.name);
   // Subscribe to whole percentages to avoid rerendering on every animation frame.
   usePlayhead((state) => percentRemaining(message, state.timeUs));
-  const leftUs = Math.max(0, message.arrivesUs - playheadNow().timeUs);
+  const remainingUs = Math.max(0, message.arrivesUs - playheadNow().timeUs);
   return (
     <button type="button" className="line" onClick={() => selectFlight(message)}>
       <span>
-        {tag} {names} {peer}
+        {tag} {endpoint} {peer}
       </span>
       <span className={message.willDrop || message.blocked ? "look-fault" : "quiet"}>
         {message.willDrop
           ? "will be dropped"
-          : `${leftUs > 0 ? `${formatTime(leftUs)} to go` : "arrived"}${message.blocked ? ", link cut" : ""}`}
+          : `${remainingUs > 0 ? `${formatTime(remainingUs)} to go` : "arrived"}${message.blocked ? ", link cut" : ""}`}
       </span>
     </button>
   );

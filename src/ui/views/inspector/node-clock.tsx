@@ -46,13 +46,13 @@ interface TimerProps {
 }
 
 function Timer({ node, name, dueUs }: TimerProps): ReactNode {
-  const leftUs = Math.round((dueUs - useShownTimeUs()) / 100) * 100;
+  const remainingUs = Math.round((dueUs - useShownTimeUs()) / 100) * 100;
   return (
     <button type="button" className="line" onClick={() => goToTimer(node, name, dueUs)}>
       <span>{name}</span>
       <span>
-        {leftUs < 0 ? "was due" : "fires"} at {formatSeconds(dueUs)}
-        {leftUs > 0 && `, in ${formatTime(leftUs)}`}
+        {remainingUs < 0 ? "was due" : "fires"} at {formatSeconds(dueUs)}
+        {remainingUs > 0 && `, in ${formatTime(remainingUs)}`}
       </span>
     </button>
   );

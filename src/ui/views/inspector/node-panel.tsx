@@ -71,8 +71,8 @@ function InFlightMessages({ node }: { readonly node: number }): ReactNode {
   );
   return (
     <>
-      <MessageList title="In flight to it" messages={inbound} names="from" />
-      <MessageList title="In flight from it" messages={outbound} names="to" />
+      <MessageList title="In flight to it" messages={inbound} endpoint="from" />
+      <MessageList title="In flight from it" messages={outbound} endpoint="to" />
     </>
   );
 }
@@ -155,14 +155,14 @@ type Cell = NonNullable<NodeFrame["log"]>[number];
 /** Shows the newest entries of a node's log. Each links to the event at which the node appended it. */
 function NodeLog({ node, log }: { readonly node: number; readonly log: readonly Cell[] }): ReactNode {
   const termLabel = useRun((state) => state.info?.nodes[node]?.termLabel) ?? "term";
-  const open = log.filter((cell) => !cell.committed).length;
+  const uncommitted = log.filter((cell) => !cell.committed).length;
   const newest = log.slice(-SHORT_CELLS);
   const isLong = newest.some(({ index, label }) => Math.max(`${index}`.length, label.length) > SHORT_TEXT);
   return (
     <>
       <h3>
         <span>Log: {termLabel} of each entry</span>
-        <span>{open === 0 ? "all committed" : `${formatInteger(open)} not committed`}</span>
+        <span>{uncommitted === 0 ? "all committed" : `${formatInteger(uncommitted)} not committed`}</span>
       </h3>
       <ol className={isLong ? "log long" : "log"}>
         {newest.slice(isLong ? -LONG_CELLS : 0).map((cell) => (

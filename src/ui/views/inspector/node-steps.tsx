@@ -8,12 +8,17 @@ export function NodeSteps({ node }: { readonly node: number }): ReactNode {
   const name = useRun((state) => state.info?.nodes[node]?.name);
   const lanes = useRun((state) => state.data?.lanes);
   useRun((state) => state.version);
-  const hasLast = usePlayhead((state) => (lanes?.previous(node, state.event) ?? -1) >= 0);
+  const hasPrevious = usePlayhead((state) => (lanes?.previous(node, state.event) ?? -1) >= 0);
   const hasNext = usePlayhead((state) => (lanes?.next(node, state.event) ?? -1) >= 0);
   if (name === undefined) return null;
   return (
     <p className="panel-actions">
-      <button type="button" className="textual" disabled={!hasLast} onClick={() => stepAndAnnounce(-1, node)}>
+      <button
+        type="button"
+        className="textual"
+        disabled={!hasPrevious}
+        onClick={() => stepAndAnnounce(-1, node)}
+      >
         Previous event of {name}
       </button>
       <button type="button" className="textual" disabled={!hasNext} onClick={() => stepAndAnnounce(1, node)}>

@@ -7,7 +7,7 @@ import type { RunInfo } from "../../../session/index.ts";
  */
 export function describeUserChanges(
   { params, set, seed, branch, branches }: Pick<RunInfo, "params" | "set" | "seed" | "branch" | "branches">,
-  ownSeed?: string,
+  originalSeed?: string,
 ): readonly string[] {
   const values = set.map(([path]) => {
     const param = params.find((one) => one.path === path || one.name === path);
@@ -16,12 +16,12 @@ export function describeUserChanges(
   const edits: string[] = [];
   let at = branches.find(({ id }) => id === branch);
   while (at?.parent !== undefined) {
-    const { what, parent } = at;
-    if (what === "edited scenario") edits.push("the scenario's text");
-    else if (!/^\S+: /.test(what) && !what.startsWith("seed ")) edits.push("the faults");
+    const { description, parent } = at;
+    if (description === "edited scenario") edits.push("the scenario's text");
+    else if (!/^\S+: /.test(description) && !description.startsWith("seed ")) edits.push("the faults");
     at = branches.find(({ id }) => id === parent);
   }
-  const isOtherSeed = ownSeed === undefined ? seed !== branches[0]?.seed : seed !== ownSeed;
+  const isOtherSeed = originalSeed === undefined ? seed !== branches[0]?.seed : seed !== originalSeed;
   return Array.from(new Set([...values, ...(isOtherSeed ? ["the seed"] : []), ...edits]));
 }
 
@@ -31,8 +31,8 @@ export function describeUserChanges(
  */
 export function hasOtherChanges(
   { set, seed }: Pick<RunInfo, "set" | "seed">,
-  ownSeed: string,
+  originalSeed: string,
   wanted: RunInfo["set"],
 ): boolean {
-  return seed !== ownSeed || set.some(([path]) => !wanted.some(([other]) => other === path));
+  return seed !== originalSeed || set.some(([path]) => !wanted.some(([other]) => other === path));
 }

@@ -13,10 +13,10 @@ import { hasOtherChanges } from "./user-changes.ts";
 
 /** Renders list items for the lesson's claims about other settings, each with a button that runs those settings. */
 export function VariantClaims(): ReactNode {
-  const elsewhere = useRun((state) => state.info?.claimsElsewhere) ?? [];
+  const claims = useRun((state) => state.info?.claimsElsewhere) ?? [];
   const isReadOnly = useIsHidden("changes");
   const uniqueKey = createUniqueKeys();
-  return elsewhere.map(({ description, set }) => (
+  return claims.map(({ description, set }) => (
     <li key={uniqueKey(description)}>
       <button
         type="button"

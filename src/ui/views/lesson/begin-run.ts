@@ -27,30 +27,30 @@ export function beginRun(view: View, hasNavigatedAway: () => boolean): void {
   const fromUs = timeUs(view?.from) ?? 0;
   const toUs = timeUs(view?.to) ?? 0;
   const { predict } = useLesson.getState();
-  const opening = openingLine(view);
+  const intro = openingLine(view);
   const reducedMotion = prefersReducedMotion();
   setRequestedSpeed(view?.speed);
   if (toUs > fromUs) setView({ spanUs: toUs - fromUs });
-  if (opening !== undefined) {
-    useLesson.setState({ opening });
+  if (intro !== undefined) {
+    useLesson.setState({ intro });
     select({ kind: "none" });
   }
-  const atUs = opening !== undefined && reducedMotion ? askedAtUs(predict!) : fromUs;
+  const atUs = intro !== undefined && reducedMotion ? askedAtUs(predict!) : fromUs;
   if (atUs > 0) {
     resetPlayhead(atUs);
     settle();
   }
   if (reducedMotion) return;
-  if (opening === undefined) return play();
+  if (intro === undefined) return play();
   setTimeout(() => {
-    const isUntouched = playheadNow().timeUs === atUs && useLesson.getState().opening === opening;
+    const isUntouched = playheadNow().timeUs === atUs && useLesson.getState().intro === intro;
     if (!hasNavigatedAway() && isUntouched) play();
   }, OPENING_DELAY_MS);
 }
 
 /** Shows the opening line while the run is still loading. */
 export function showOpeningLine(view: View): void {
-  useLesson.setState({ opening: openingLine(view) });
+  useLesson.setState({ intro: openingLine(view) });
 }
 
 /** Returns the line shown above the topology view, or undefined if there is no unanswered question. */

@@ -34,10 +34,10 @@ function NextLesson({ lesson }: { readonly lesson: string }): ReactNode {
   const coursePosition = positionInCourse(course, lesson) ?? coursePositionOfUrl(lesson);
   const next = findNextLesson(lesson, coursePosition);
   const untilUs = useRun((state) => state.info?.untilUs ?? Infinity);
-  const isSeen = usePlayhead((state) => state.seenUs >= untilUs);
+  const isPlayedToEnd = usePlayhead((state) => state.seenUs >= untilUs);
   useEffect(() => {
-    if (isSeen) markLessonCompleted(lesson);
-  }, [isSeen, lesson]);
+    if (isPlayedToEnd) markLessonCompleted(lesson);
+  }, [isPlayedToEnd, lesson]);
   if (next === undefined && coursePosition === undefined) return null;
   return (
     <p className="lesson-next">

@@ -8,7 +8,7 @@ import { PredictionForm } from "./prediction.tsx";
 import "./lesson.css";
 
 // Load the lesson body, and with it the Markdown parser, only when a lesson is first shown.
-const Reading = onDemandWithoutSuspense(
+const LessonBody = onDemandWithoutSuspense(
   async () => (await import("./lesson-body.tsx")).LessonBody,
   <p className="quiet">Fetching the lesson…</p>,
 );
@@ -33,9 +33,9 @@ export function LessonPanel(): ReactNode {
 function Lesson(): ReactNode {
   const status = useLesson((state) => state.status);
   const text = useLesson((state) => state.text);
-  const isWriting = useLesson((state) => state.isWriting);
+  const isWriting = useLesson((state) => state.isEditing);
   const seenUs = usePlayhead((state) => state.seenUs);
-  const isRead = useLesson((state) => isExplained(state, seenUs));
+  const isRevealed = useLesson((state) => isExplained(state, seenUs));
   return (
     <aside className="lesson" aria-label="Lesson">
       {/* A scrollable region must be reachable by keyboard. */}
@@ -48,8 +48,8 @@ function Lesson(): ReactNode {
         ) : (
           <PredictionForm />
         )}
-        {status === "loading" && isRead && !isWriting && <p className="quiet">Fetching the lesson…</p>}
-        {status === "ready" && isRead && !isWriting && <Reading text={text} />}
+        {status === "loading" && isRevealed && !isWriting && <p className="quiet">Fetching the lesson…</p>}
+        {status === "ready" && isRevealed && !isWriting && <LessonBody text={text} />}
       </div>
       <p className="lesson-foot">
         <button type="button" className="textual" onClick={() => setView({ isHelpOpen: true })}>
@@ -59,7 +59,7 @@ function Lesson(): ReactNode {
           type="button"
           className="textual second wide write-toggle"
           aria-pressed={isWriting}
-          onClick={() => useLesson.setState({ isWriting: !isWriting })}
+          onClick={() => useLesson.setState({ isEditing: !isWriting })}
         >
           {isWriting ? "Read it" : "Write"}
         </button>

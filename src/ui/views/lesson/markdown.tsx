@@ -127,18 +127,18 @@ function withTerms(text: string): ReactNode {
 
 /** Renders inline code. Invariant names link to the glossary. */
 function code(text: string): ReactNode {
-  const tried = inTryParagraph ? renderTryCode?.(text) : undefined;
-  if (tried !== undefined) return tried;
+  const custom = inTryParagraph ? renderTryCode?.(text) : undefined;
+  if (custom !== undefined) return custom;
   const term = text.includes("/") ? termNamed(text) : undefined;
-  const words = <code>{text}</code>;
-  return term === undefined ? words : <GlossaryTerm term={term}>{words}</GlossaryTerm>;
+  const element = <code>{text}</code>;
+  return term === undefined ? element : <GlossaryTerm term={term}>{element}</GlossaryTerm>;
 }
 
 /** Renders emphasis. If the text is the title of another lesson, links to that lesson. */
 function emphasis({ text, tokens }: Tokens.Em): ReactNode {
   const other = findScenarioByTitle(text);
-  const words = <em>{inline(tokens)}</em>;
-  return other === undefined ? words : <a href={runHash({ name: other.name })}>{words}</a>;
+  const element = <em>{inline(tokens)}</em>;
+  return other === undefined ? element : <a href={runHash({ name: other.name })}>{element}</a>;
 }
 
 /** Wraps nodes in a fragment. Passing them as separate arguments avoids the need for keys. */

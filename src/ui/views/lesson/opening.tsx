@@ -10,7 +10,7 @@ import "./opening.css";
 
 /** Shows an introductory line and then the question, above the topology view, while the rest of the UI is hidden. */
 export function Opening(): ReactNode {
-  const line = useLesson((state) => state.opening);
+  const line = useLesson((state) => state.intro);
   const predict = useLesson((state) => state.predict);
   const isQuestionPending = usePlayhead(({ timeUs, gateUs, event }) => timeUs === gateUs && event >= 0);
   useEffect(loadLesson, []);

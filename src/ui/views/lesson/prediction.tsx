@@ -110,7 +110,7 @@ function Answer({ predict, answer }: AnswerProps): ReactNode {
   const isChanged = useRun((state) => state.info?.questionWrittenFor !== undefined);
   const isUngraded = useLesson((state) => state.isUngraded && answer !== "skipped") || isChanged;
   const isGraded = isRevealed && !isUngraded;
-  const right = isGraded ? predict.answer - 1 : -1;
+  const correct = isGraded ? predict.answer - 1 : -1;
   const uniqueKey = createUniqueKeys();
   return (
     <section className="predict" aria-label="Your prediction">
@@ -119,11 +119,11 @@ function Answer({ predict, answer }: AnswerProps): ReactNode {
         {predict.choices.map((text, index) => (
           <li key={uniqueKey(text)} className={index === answer ? "chosen" : ""}>
             <span className="choice-mark">
-              {index === right ? <CheckIcon /> : isGraded && index === answer && <XIcon />}
+              {index === correct ? <CheckIcon /> : isGraded && index === answer && <XIcon />}
             </span>
             <span>
               {text}
-              {index === right && <span className="visually-hidden"> (correct)</span>}
+              {index === correct && <span className="visually-hidden"> (correct)</span>}
               {index === answer && (
                 <span className="quiet"> (you said this{reason === "" ? "" : `: ${reason}`})</span>
               )}

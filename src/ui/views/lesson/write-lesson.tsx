@@ -53,10 +53,10 @@ function save(): void {
 const EMPTY: Prediction = { question: "", choices: ["", ""], answer: 1 };
 
 function Question(): ReactNode {
-  const asked = useRun((state) => state.info?.predict) ?? EMPTY;
-  const [draft, setDraft] = useState<Prediction>(asked);
+  const current = useRun((state) => state.info?.predict) ?? EMPTY;
+  const [draft, setDraft] = useState<Prediction>(current);
   const [problem, setProblem] = useState("");
-  const change = (more: Partial<Prediction>): void => setDraft({ ...draft, ...more });
+  const change = (patch: Partial<Prediction>): void => setDraft({ ...draft, ...patch });
   const submit = (event: FormEvent): void => {
     event.preventDefault();
     const choices = draft.choices.map((choice) => choice.trim()).filter((choice) => choice !== "");

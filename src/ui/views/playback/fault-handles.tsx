@@ -43,7 +43,7 @@ export function FaultHandles({ marks, x, rows, isPhone }: Props): ReactNode {
   const helpId = useId();
   const list = useRef<HTMLDivElement>(null);
   if (handles.length === 0) return null;
-  const reachable = handles.some(({ entry }) => entry === current) ? current : handles[0]!.entry;
+  const tabStop = handles.some(({ entry }) => entry === current) ? current : handles[0]!.entry;
   const atOf = ({ entry, fromUs }: Handle): number =>
     mover.moved?.entry === entry ? mover.moved.atUs : fromUs;
   const moveFocus = (from: Handle, by: number): void => {
@@ -72,11 +72,11 @@ export function FaultHandles({ marks, x, rows, isPhone }: Props): ReactNode {
             ...handleExtent(handle, isPhone ? handle.fromUs : handles[index + 1]?.fromUs, x),
             top: rows.bars - 8,
           }}
-          isReachable={handle.entry === reachable}
+          isTabStop={handle.entry === tabStop}
           helpId={helpId}
           onFocus={() => setCurrent(handle.entry)}
           onMove={(atUs) => mover.move({ entry: handle.entry, atUs })}
-          onRelease={mover.settle}
+          onRelease={mover.commit}
           onCancel={mover.cancel}
           onKeyDown={(event) => onKeyDown(event, handle)}
         />
@@ -96,7 +96,7 @@ interface HandleProps {
   readonly near: readonly number[];
   readonly x: TimeScale;
   readonly bounds: { readonly left: number; readonly width: number; readonly top: number };
-  readonly isReachable: boolean;
+  readonly isTabStop: boolean;
   readonly helpId: string;
   readonly onFocus: () => void;
   readonly onMove: (atUs: number) => void;
@@ -106,7 +106,7 @@ interface HandleProps {
 }
 
 /** A single fault handle. Dragging moves the fault in time, and clicking opens its menu. */
-function HandleButton({ handle, near, x, bounds, isReachable, helpId, ...on }: HandleProps): ReactNode {
+function HandleButton({ handle, near, x, bounds, isTabStop, helpId, ...on }: HandleProps): ReactNode {
   const press = useRef<{ readonly x: number; readonly atUs: number; isDrag: boolean }>(undefined);
   const onPointerDown = (event: PointerEvent): void => {
     if (event.button !== 0) return;
@@ -133,7 +133,7 @@ function HandleButton({ handle, near, x, bounds, isReachable, helpId, ...on }: H
       className="fault-handle"
       data-entry={handle.entry}
       style={{ ...bounds, height: MIN_TARGET_PX }}
-      tabIndex={isReachable ? 0 : -1}
+      tabIndex={isTabStop ? 0 : -1}
       aria-haspopup="menu"
       aria-label={accessibleName(handle)}
       aria-describedby={helpId}
@@ -183,9 +183,9 @@ function overlappingEntries(handle: Handle, handles: readonly Handle[], x: TimeS
 }
 
 function accessibleName({ text, fromUs, isDisabled, isManual, isOperation }: Handle): string {
-  const what = isOperation ? text.replace(/^operation/, "Manual operation:") : `Fault ${text}`;
+  const subject = isOperation ? text.replace(/^operation/, "Manual operation:") : `Fault ${text}`;
   const notes = `${isDisabled ? ", disabled" : ""}${isManual && !isOperation ? ", manual" : ""}`;
-  return `${what} at ${formatSeconds(fromUs)} seconds${notes}`;
+  return `${subject} at ${formatSeconds(fromUs)} seconds${notes}`;
 }
 
 /** Returns the time to which a key press moves a fault, or undefined if the key does not move faults. */
@@ -213,7 +213,7 @@ interface Mover {
   /** Like `move`, but commits automatically after a short pause in key presses. */
   nudge(moved: MovedFault): void;
   /** Commits the move to the fault schedule. */
-  settle(): void;
+  commit(): void;
   cancel(): void;
 }
 
@@ -230,7 +230,7 @@ function useMovedFault(): Mover {
     latest.current = next;
     setMoved(next);
   }, []);
-  const settle = useCallback(() => {
+  const commit = useCallback(() => {
     const done = latest.current;
     clearTimeout(timer.current);
     latest.current = undefined;
@@ -243,10 +243,10 @@ function useMovedFault(): Mover {
   const nudge = useCallback(
     (next: MovedFault) => {
       move(next);
-      timer.current = window.setTimeout(settle, DEBOUNCE_MS);
+      timer.current = window.setTimeout(commit, DEBOUNCE_MS);
     },
-    [move, settle],
+    [move, commit],
   );
   useEffect(() => () => clearTimeout(timer.current), []);
-  return { moved, move, nudge, settle, cancel: () => move(undefined) };
+  return { moved, move, nudge, commit, cancel: () => move(undefined) };
 }

@@ -64,16 +64,16 @@ export function faultMarks(
  */
 export function thinMarks(marks: readonly FaultMark[], untilUs: number): readonly FaultMark[] {
   if (marks.length <= MAX_MARKS) return marks;
-  const kept = new Map<string, FaultMark>();
+  const retained = new Map<string, FaultMark>();
   for (const mark of marks) {
     const column = Math.floor(Math.min(1, mark.fromUs / untilUs) * MAX_MARKS);
     const key =
       (mark.entry ?? MAX_MARKS) < MAX_MARKS
         ? mark.key
         : `${column} ${firstWord(mark.text)} ${mark.isDisabled}`;
-    if (mark.toUs > (kept.get(key)?.toUs ?? -1)) kept.set(key, mark);
+    if (mark.toUs > (retained.get(key)?.toUs ?? -1)) retained.set(key, mark);
   }
-  return [...kept.values()];
+  return [...retained.values()];
 }
 
 function unscheduledMark(span: FaultSpan, computedUs: number): FaultMark {
@@ -105,10 +105,10 @@ const MESSAGE_FAULT =
  * AppendEntries n1→n2`.
  */
 function shortenFaultText(text: string): string {
-  const [, what, type, from, to, by = "", hit = ""] = MESSAGE_FAULT.exec(text) ?? [];
-  if (what === undefined) return formatFaultLabel(text.replace(/ \[.*\]$/, "")).replace(/^operation /, "");
+  const [, action, type, from, to, by = "", hit = ""] = MESSAGE_FAULT.exec(text) ?? [];
+  if (action === undefined) return formatFaultLabel(text.replace(/ \[.*\]$/, "")).replace(/^operation /, "");
   const kind = type !== "" ? type : hit === "" || hit.startsWith("no such") ? "" : `${firstWord(hit)} `;
-  return formatFaultLabel(`${what} ${kind}${from}→${to}${by}`);
+  return formatFaultLabel(`${action} ${kind}${from}→${to}${by}`);
 }
 
 function firstWord(text: string): string {

@@ -27,7 +27,7 @@ export function FaultMarks({ marks, labels, x, rows }: Props): ReactNode {
     return (
       <g key={mark.key} className={mark.isManual ? "manual-fault" : ""}>
         {mark.isDisabled ? (
-          <MutedMark x={at} y={rows.bars + BAR / 2} />
+          <DisabledMark x={at} y={rows.bars + BAR / 2} />
         ) : mark.isOperation ? (
           <path
             className="operation-point"
@@ -60,7 +60,7 @@ export function FaultMarks({ marks, labels, x, rows }: Props): ReactNode {
 }
 
 /** Draws a disabled fault as a hollow, struck-through square. */
-function MutedMark({ x, y }: { readonly x: number; readonly y: number }): ReactNode {
+function DisabledMark({ x, y }: { readonly x: number; readonly y: number }): ReactNode {
   return (
     <path className="fault-disabled" d={`M${x - 4} ${y - 4}h8v8h-8zM${x - 7} ${y + 6}L${x + 7} ${y - 6}`} />
   );

@@ -82,21 +82,21 @@ function ProjectedKeys(): ReactNode {
   if (!isProjector) return null;
   return (
     <dl className="projected-keys">
-      {PROJECTED.map(([keys, does]) => (
-        <div key={does}>
+      {PROJECTED_SHORTCUTS.map(([keys, action]) => (
+        <div key={action}>
           <dt>
             {keys.map((key) => (
               <kbd key={key}>{key}</kbd>
             ))}
           </dt>
-          <dd>{does}</dd>
+          <dd>{action}</dd>
         </div>
       ))}
     </dl>
   );
 }
 
-const PROJECTED: readonly (readonly [keys: readonly string[], does: string])[] = [
+const PROJECTED_SHORTCUTS: readonly (readonly [keys: readonly string[], does: string])[] = [
   [["Space"], "play"],
   [["Left", "Right"], "event"],
   [["PgUp", "PgDn"], "moment"],
@@ -202,22 +202,22 @@ function SpeedControl(): ReactNode {
   const speed = usePlayhead((state) => roundSpeed(state.speed));
   const isAuto = usePlayhead((state) => state.pace === "auto");
   const isPhone = useIsPhone();
-  const words = formatSpeed(speed);
+  const speedText = formatSpeed(speed);
   if (!isPhone)
     return (
       <div className="speed">
         <Slider speed={speed} isAuto={isAuto} />
         <output>
-          {words}
+          {speedText}
           {isAuto && <small className="wide"> auto</small>}
         </output>
       </div>
     );
   return (
     <Popover
-      trigger={words}
+      trigger={speedText}
       triggerClass="speed-now"
-      triggerLabel={`Speed: ${words}`}
+      triggerLabel={`Speed: ${speedText}`}
       label="Playback speed"
       className="speed"
     >

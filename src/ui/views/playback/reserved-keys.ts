@@ -1,5 +1,5 @@
-const REMOTE = ["PageUp", "PageDown"];
-const STEPS = ["ArrowLeft", "ArrowRight", "Home", "End"];
+const REMOTE_KEYS = ["PageUp", "PageDown"];
+const STEP_KEYS = ["ArrowLeft", "ArrowRight", "Home", "End"];
 
 /**
  * For each CSS selector, the keys that a matching focused control handles itself. All other keys control playback, even
@@ -13,8 +13,8 @@ const RESERVED_KEYS: readonly (readonly [
   ["input:not([type=checkbox]):not([type=radio]), select", "all but a remote's"],
   ["textarea, [contenteditable]", "all"],
   ["[role=menu], [role=listbox], [role=dialog]", "all"],
-  ["[role=slider]", [...STEPS, ...REMOTE]],
-  ["[role=tab]", [" ", ...STEPS]],
+  ["[role=slider]", [...STEP_KEYS, ...REMOTE_KEYS]],
+  ["[role=tab]", [" ", ...STEP_KEYS]],
   ["[type=radio]", [" ", "ArrowLeft", "ArrowRight"]],
   ["button, summary, [type=checkbox], [role=button]", [" "]],
 ];
@@ -22,7 +22,8 @@ const RESERVED_KEYS: readonly (readonly [
 /** Returns whether the focused control handles this key itself. */
 export function controlHandlesKey(focused: Pick<Element, "closest">, key: string): boolean {
   return RESERVED_KEYS.some(([selector, keys]) => {
-    const isOwn = typeof keys === "string" ? keys === "all" || !REMOTE.includes(key) : keys.includes(key);
+    const isOwn =
+      typeof keys === "string" ? keys === "all" || !REMOTE_KEYS.includes(key) : keys.includes(key);
     return isOwn && focused.closest(selector) !== null;
   });
 }

@@ -23,9 +23,9 @@ export function stepAndAnnounce(direction: Direction, node?: number): void {
 
 /** Steps to the next or previous key event and announces it to screen readers. */
 export function stepKeyEventAndAnnounce(direction: Direction): void {
-  const moment = stepKeyEvent(direction);
+  const keyEvent = stepKeyEvent(direction);
   const none = direction > 0 ? "No later key event computed yet" : "No earlier key event";
-  announce(moment === undefined ? none : `${formatPlayheadTime()}: ${moment.text}`);
+  announce(keyEvent === undefined ? none : `${formatPlayheadTime()}: ${keyEvent.text}`);
 }
 
 function formatPlayheadTime(): string {

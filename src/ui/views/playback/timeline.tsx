@@ -63,7 +63,7 @@ export function Timeline(): ReactNode {
             {!isPhone && branches.rows.length > 0 && (
               <BranchLines rows={branches.rows} x={x} heights={rows} />
             )}
-            <KeyEventMarks x={x} rows={rows} isPhone={isPhone} onPress={scrub.offer} />
+            <KeyEventMarks x={x} rows={rows} isPhone={isPhone} onPress={scrub.setPendingJump} />
             <PlayheadMarker x={x} rows={rows} />
           </>
         )}
@@ -158,9 +158,9 @@ function SimulationProgress({
   const computedUs = useRun((state) => state.computedUs);
   const done = useRun((state) => state.done);
   const y = rows.line;
-  const words = `computed to ${formatSeconds(computedUs, 1)}`;
+  const label = `computed to ${formatSeconds(computedUs, 1)}`;
   // Keep the label inside the right edge.
-  const labelX = Math.min(x(computedUs) + 8, x(untilUs) + 24 - textWidth(words, rows.labelPitch));
+  const labelX = Math.min(x(computedUs) + 8, x(untilUs) + 24 - textWidth(label, rows.labelPitch));
   return (
     <>
       <line className="to-compute" x1={x(computedUs)} x2={x(untilUs)} y1={y} y2={y} />
@@ -168,7 +168,7 @@ function SimulationProgress({
       {!done && <path className="computed" d={`M${x(computedUs)} ${y - 5}v10`} />}
       {!done && !isPhone && (
         <text className="t3" x={labelX} y={rows.labels}>
-          {words}
+          {label}
         </text>
       )}
     </>
@@ -195,21 +195,21 @@ interface ScrubHandlers extends Readonly<
    * Registers the action that seeks to a pressed marker. A marker calls this before its pointer event bubbles up to the
    * timeline.
    */
-  readonly offer: (jump: () => void) => void;
+  readonly setPendingJump: (jump: () => void) => void;
 }
 
 /** Returns pointer handlers for scrubbing from anywhere on the timeline. */
 function useScrub(x: TimeScale): ScrubHandlers {
-  const offered = useRef<() => void>(undefined);
+  const pendingJump = useRef<() => void>(undefined);
   const scrub = useRef<Scrub>(undefined);
-  const offer = useCallback((jump: () => void) => void (offered.current = jump), []);
+  const setPendingJump = useCallback((jump: () => void) => void (pendingJump.current = jump), []);
   return {
-    offer,
+    setPendingJump,
     onPointerDown: (event) => {
       event.currentTarget.setPointerCapture(event.pointerId);
       pause();
-      scrub.current = new Scrub(pxOf(event), (px) => seek(roundedTimeAt(x, px)), offered.current);
-      offered.current = undefined;
+      scrub.current = new Scrub(pxOf(event), (px) => seek(roundedTimeAt(x, px)), pendingJump.current);
+      pendingJump.current = undefined;
     },
     onPointerMove: (event) => scrub.current?.move(pxOf(event)),
     onPointerUp: () => {

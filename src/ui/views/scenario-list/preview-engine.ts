@@ -13,14 +13,14 @@ export interface PreviewRun {
 }
 
 /** Length of the preview window before and after the fault, in multiples of the typical message latency. */
-const BEFORE = 8;
-const AFTER = 56;
+const LATENCIES_BEFORE = 8;
+const LATENCIES_AFTER = 56;
 /** Wall-clock limit for computing one preview. */
 const TIME_LIMIT_MS = 1_500;
 const ADVANCE_MS = 25;
 
 let engine: Engine | undefined;
-let users = 0;
+let refCount = 0;
 let queue: Promise<unknown> = Promise.resolve();
 const previewCache = new Map<string, PreviewRun | undefined>();
 
@@ -29,10 +29,10 @@ const previewCache = new Map<string, PreviewRun | undefined>();
  * reference-counted and stops on the last release.
  */
 export function acquirePreviewEngine(): () => void {
-  users++;
+  refCount++;
   return () => {
-    users--;
-    if (users > 0) return;
+    refCount--;
+    if (refCount > 0) return;
     engine?.stop();
     engine = undefined;
     queue = Promise.resolve();
@@ -69,10 +69,10 @@ export function summaryOf(entry: GalleryEntry, isWanted: () => boolean): Promise
     const opened = await open(entry, isWanted);
     if (opened === undefined) return undefined;
     while (isWanted()) {
-      const progress = await opened.mine.ask((api) => api.advance(ADVANCE_MS));
+      const progress = await opened.mine.send((api) => api.advance(ADVANCE_MS));
       if (progress === undefined) return undefined;
       if (progress.done || progress.budget !== undefined)
-        return (await opened.mine.ask((api) => api.evaluate()))?.summary;
+        return (await opened.mine.send((api) => api.evaluate()))?.summary;
     }
     return undefined;
   };
@@ -91,7 +91,7 @@ async function open(
   if (file === undefined || !isWanted()) return undefined;
   engine ??= startEngine(() => (engine = undefined));
   const mine = engine;
-  const opened = await mine.ask((api) => api.open(file));
+  const opened = await mine.send((api) => api.open(file));
   return opened?.ok === true ? { mine, info: opened.value } : undefined;
 }
 
@@ -109,7 +109,7 @@ async function compute(
     questionUs === undefined ? windowOf(data, faultUs) : windowBefore(data, questionUs);
   const endMs = performance.now() + TIME_LIMIT_MS;
   for (let isDone = false; !isDone && performance.now() < endMs;) {
-    const progress = await mine.ask((api) => api.advance(ADVANCE_MS));
+    const progress = await mine.send((api) => api.advance(ADVANCE_MS));
     if (progress === undefined) return undefined;
     data.append(progress);
     isDone = progress.done || progress.budget !== undefined || progress.computedUs > window().toUs;
@@ -125,12 +125,12 @@ function windowOf(data: RunData, focusUs: number | undefined): { fromUs: number;
   const at = focusUs ?? leader?.timeUs ?? 0;
   const typicalLatencyUs = data.medianFlightUs;
   const isElection = focusUs === undefined && leader !== undefined;
-  const fromUs = Math.max(0, at - typicalLatencyUs * (isElection ? AFTER * 0.6 : BEFORE));
-  return { fromUs, toUs: fromUs + typicalLatencyUs * (BEFORE + AFTER) };
+  const fromUs = Math.max(0, at - typicalLatencyUs * (isElection ? LATENCIES_AFTER * 0.6 : LATENCIES_BEFORE));
+  return { fromUs, toUs: fromUs + typicalLatencyUs * (LATENCIES_BEFORE + LATENCIES_AFTER) };
 }
 
 function windowBefore({ medianFlightUs }: RunData, toUs: number): { fromUs: number; toUs: number } {
-  return { fromUs: Math.max(0, toUs - medianFlightUs * (BEFORE + AFTER)), toUs };
+  return { fromUs: Math.max(0, toUs - medianFlightUs * (LATENCIES_BEFORE + LATENCIES_AFTER)), toUs };
 }
 
 function parsePositiveUs(text: string | undefined): number | undefined {

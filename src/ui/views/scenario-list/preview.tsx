@@ -53,22 +53,22 @@ function usePreview(
     if (element === null) return;
     let isMounted = true;
     const release = acquirePreviewEngine();
-    const make = async (): Promise<void> => {
-      const made = await previewOf(entry, beforeQuestion, () => isMounted);
+    const loadPreview = async (): Promise<void> => {
+      const preview = await previewOf(entry, beforeQuestion, () => isMounted);
       if (!isMounted) return;
-      setRun(made);
+      setRun(preview);
       onReady?.();
     };
     const observer = new IntersectionObserver(
-      ([seen]) => {
-        if (seen?.isIntersecting !== true) return;
+      ([intersection]) => {
+        if (intersection?.isIntersecting !== true) return;
         observer.disconnect();
-        void make();
+        void loadPreview();
       },
       { rootMargin: "200px" },
     );
     if (onReady === undefined) observer.observe(element);
-    else void make();
+    else void loadPreview();
     return () => {
       isMounted = false;
       observer.disconnect();

@@ -90,7 +90,7 @@ export function exchangeOf(load: RunLoad, clients: CallGroup, row: number): Exch
   const target = clients.calls[0]!;
   const own = load.clients(clients.name, row);
   const balancer = clients.through.get(target);
-  const known = {
+  const clientSide = {
     first: own.started,
     retries: own.repeated,
     sent: own.sent,
@@ -103,16 +103,16 @@ export function exchangeOf(load: RunLoad, clients: CallGroup, row: number): Exch
   const isService = load.group(target)?.kind === "service";
   if (!isService || callers.some(({ kind }) => kind !== "clients"))
     return {
-      ...known,
-      forwarded: balancer === undefined ? undefined : estimateForwarded(load, balancer, known, row),
+      ...clientSide,
+      forwarded: balancer === undefined ? undefined : estimateForwarded(load, balancer, clientSide, row),
       rejected: 0,
       overflowed: 0,
     };
   const { offered, repeated, rejected, overflowed } = load.service(target, row);
-  const begun = load.callerRequestRate(target, row);
-  const fraction = begun === 0 ? 1 / callers.length : own.started / begun;
+  const totalStarted = load.callerRequestRate(target, row);
+  const fraction = totalStarted === 0 ? 1 / callers.length : own.started / totalStarted;
   return {
-    ...known,
+    ...clientSide,
     forwarded:
       balancer === undefined ? undefined : { sent: offered * fraction, retries: repeated * fraction },
     rejected: rejected * fraction,

@@ -24,7 +24,7 @@ export function GroupButton({ group, status, box, children }: Props): ReactNode 
   const { name, kind } = group;
   const side = useSide();
   const isSelected = useSelection(({ selection }) => selection.kind === "group" && selection.name === name);
-  const hasFaults = side.isPage && isSelected && kind !== "clients";
+  const hasFaults = side.isMain && isSelected && kind !== "clients";
   const open = ({ currentTarget }: MouseEvent | KeyboardEvent): void => {
     if (hasFaults) openFaultMenu({ kind: "system", name }, currentTarget);
     else selectOn(side, { kind: "group", name });
@@ -40,7 +40,7 @@ export function GroupButton({ group, status, box, children }: Props): ReactNode 
         role="button"
         tabIndex={0}
         aria-haspopup={hasFaults ? "menu" : undefined}
-        aria-label={`${name}, ${status}${!side.isPage ? ", in run B" : hasFaults ? ": faults" : ""}`}
+        aria-label={`${name}, ${status}${!side.isMain ? ", in run B" : hasFaults ? ": faults" : ""}`}
         onClick={open}
         onKeyDown={(event) => {
           if (event.key !== "Enter" && event.key !== " ") return;

@@ -12,20 +12,20 @@ export function groupFacts(load: RunLoad, group: CallGroup, timeUs: number): rea
   const row = load.rowAt(timeUs);
   const facts = ownFacts(load, group, row);
   return load.isStale(group.nodes, timeUs)
-    ? facts.map((fact) => (fact.isLevel === true ? { ...fact, value: "–" } : fact))
+    ? facts.map((fact) => (fact.isGauge === true ? { ...fact, value: "–" } : fact))
     : [...facts, ...waitFacts(load, group, row)];
 }
 
 /** Returns the nonzero counts of waiting requests that `ownFacts` does not show separately. */
 function waitFacts(load: RunLoad, { name, kind }: CallGroup, row: number): readonly Fact[] {
-  const level = (measure: string): number | undefined => load.series(name).at(measure, row);
-  const [queued = 0, waiting] = [level("queued"), level("queue-length")];
+  const gauge = (measure: string): number | undefined => load.series(name).at(measure, row);
+  const [queued = 0, waiting] = [gauge("queued"), gauge("queue-length")];
   const counts = {
     "waiting for CPU or resume": waiting === undefined ? queued : 0,
     "waiting for CPU": waiting === undefined ? 0 : queued - waiting,
     "waiting for a connection or resume": kind === "load-balancer" ? waiting : 0,
-    "running in excess of cores": level("waiting for cpu"),
-    "calls waiting in bulkheads": level("waiting for pool"),
+    "running in excess of cores": gauge("waiting for cpu"),
+    "calls waiting in bulkheads": gauge("waiting for pool"),
   };
   return Object.entries(counts).flatMap(([label, count = 0]) =>
     count > 0 ? [{ label, value: formatInteger(count), isLong: true }] : [],
@@ -55,15 +55,15 @@ function clientFacts(load: RunLoad, name: string, row: number): readonly Sampled
 }
 
 function balancerFacts(load: RunLoad, name: string, row: number): readonly SampledFact[] {
-  const growth = (measure: string): string => rate(load.rate(name, measure, row) ?? 0);
-  const level = (measure: string): string => formatInteger(load.series(name).at(measure, row) ?? 0);
+  const counterRate = (measure: string): string => rate(load.rate(name, measure, row) ?? 0);
+  const gauge = (measure: string): string => formatInteger(load.series(name).at(measure, row) ?? 0);
   return [
-    { label: "offered", value: growth("offered") },
-    { label: "responses", value: growth("answered") },
-    { label: "no response", value: growth("failed") },
-    { label: "retried", value: growth("retried") },
-    { label: "in flight", isLevel: true, value: level("in flight") },
-    { label: "servers in use", isLevel: true, value: formatInteger(load.serversInUse(name, row)) },
+    { label: "offered", value: counterRate("offered") },
+    { label: "responses", value: counterRate("answered") },
+    { label: "no response", value: counterRate("failed") },
+    { label: "retried", value: counterRate("retried") },
+    { label: "in flight", isGauge: true, value: gauge("in flight") },
+    { label: "servers in use", isGauge: true, value: formatInteger(load.serversInUse(name, row)) },
   ];
 }
 
@@ -92,13 +92,13 @@ function serviceFacts(load: RunLoad, name: string, row: number): readonly Sample
   return [
     {
       label: "busy now",
-      isLevel: true,
+      isGauge: true,
       value: `${formatInteger(busy)} of ${pluralize(slots, "slot")}`,
       isLong: true,
     },
     {
       label: "waiting now",
-      isLevel: true,
+      isGauge: true,
       value: `${formatInteger(waiting)}${capacitySuffix}`,
       isLong: true,
     },
@@ -108,7 +108,7 @@ function serviceFacts(load: RunLoad, name: string, row: number): readonly Sample
       isLong: true,
     },
     { label: "offered", value: rate(offered) },
-    { label: "estimated capacity", isLevel: true, value: capacity === undefined ? "–" : rate(capacity) },
+    { label: "estimated capacity", isGauge: true, value: capacity === undefined ? "–" : rate(capacity) },
     { label: "retries", value: rate(repeated) },
     { label: "rejected", value: rate(rejected) },
   ];

@@ -32,8 +32,8 @@ import "./group-panel.css";
  */
 export function GroupPanel({ tools }: { readonly tools?: ReactNode }): ReactNode {
   const now = useLoad();
-  const chosen = useSelection(({ selection }) => (selection.kind === "group" ? selection.name : ""));
-  const group = now?.load.group(chosen) ?? now?.load.groups.find(isMeasured);
+  const selected = useSelection(({ selection }) => (selection.kind === "group" ? selection.name : ""));
+  const group = now?.load.group(selected) ?? now?.load.groups.find(isMeasured);
   if (now === undefined || group === undefined) return null;
   const { load, row, timeUs } = now;
   const facts = groupFacts(load, group, timeUs);

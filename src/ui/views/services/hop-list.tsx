@@ -49,11 +49,11 @@ export function HopList({ label, hops, showsRequests, selection }: Props): React
 }
 
 function formatHopOutcome(
-  { isLost, sentUs, answer = "", respondedUs = Infinity }: HopInfo,
+  { isLost, sentUs, result = "", respondedUs = Infinity }: HopInfo,
   seenUs: number,
   isShort: boolean,
 ): string {
   if (isLost) return "is lost";
   if (respondedUs > seenUs) return isShort ? "no response yet" : "no response";
-  return isShort ? answer : `${answer}, ${formatTime(respondedUs - sentUs)}`;
+  return isShort ? result : `${result}, ${formatTime(respondedUs - sentUs)}`;
 }

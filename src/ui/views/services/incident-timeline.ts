@@ -31,10 +31,10 @@ export function incidentTimeline(
   data: RunData,
   service: string,
   untilUs: number,
-  missedIds?: readonly number[],
+  skippedIds?: readonly number[],
 ): readonly IncidentEvent[] {
   const row = load.rowAt(untilUs);
-  const faults = latestIncidentFaults(load, data, service, untilUs, missedIds);
+  const faults = latestIncidentFaults(load, data, service, untilUs, skippedIds);
   const [first] = faults;
   if (first === undefined) return alertEvents(load, 0, untilUs);
   const from = load.rowAt(first.startUs);
@@ -49,10 +49,10 @@ export function incidentTimeline(
 
 function faultEvents(fault: FaultSpan, untilUs: number): readonly IncidentEvent[] {
   const { startUs, endUs = Infinity, text } = fault;
-  const words = formatFaultLabel(text).replace(/ \[.*\]$/, "");
-  const begins: IncidentEvent = { kind: "fault", timeUs: startUs, text: words };
+  const label = formatFaultLabel(text).replace(/ \[.*\]$/, "");
+  const start: IncidentEvent = { kind: "fault", timeUs: startUs, text: label };
   const isOver = !isInstant(fault) && endUs <= untilUs;
-  return isOver ? [begins, { kind: "fault", timeUs: endUs, text: `${words}: ended` }] : [begins];
+  return isOver ? [start, { kind: "fault", timeUs: endUs, text: `${label}: ended` }] : [start];
 }
 
 function leaderEvents({ keyEvents }: RunData, fromUs: number, untilUs: number): readonly IncidentEvent[] {
@@ -76,18 +76,18 @@ function alertEvents(load: RunLoad, fromUs: number, untilUs: number): readonly I
 
 function overloadEvents(load: RunLoad, service: string, from: number, to: number): readonly IncidentEvent[] {
   const { saturation, retries, rejections } = findOverloadOnset(load, service, from, to);
-  const level = (name: string, at: number): number => load.series(service).at(name, at) ?? 0;
+  const gauge = (name: string, at: number): number => load.series(service).at(name, at) ?? 0;
   const eventAt = (at: number | undefined, text: (row: number) => string): readonly IncidentEvent[] =>
     at === undefined ? [] : [{ kind: "load", timeUs: load.timeAt(at), text: text(at) }];
   return [
     ...eventAt(saturation, (at) => {
-      const slots = level("slots", at);
+      const slots = gauge("slots", at);
       return slots === 1 ? "the only slot is busy" : `all ${formatInteger(slots)} slots are busy`;
     }),
     ...eventAt(retries, () => "callers retry"),
     ...eventAt(
       rejections,
-      (at) => `${formatInteger(level("queue-length", at))} queued: a full queue rejects requests`,
+      (at) => `${formatInteger(gauge("queue-length", at))} queued: a full queue rejects requests`,
     ),
   ];
 }

@@ -39,7 +39,7 @@ const DEBOUNCE_MS = 600;
  * creates a branch.
  */
 export function LoadDial({ load, clients, row }: Props): ReactNode {
-  const { isPage } = useSide();
+  const { isMain } = useSide();
   const isReadOnly = useIsHidden("changes");
   const now = unsampledLoad(clients.name, load.timeAt(row)) ?? load.clients(clients.name, row).load;
   const [draftRate, setDraftRate] = useState<number>();
@@ -56,7 +56,7 @@ export function LoadDial({ load, clients, row }: Props): ReactNode {
     return limits.get(key);
   };
   const hasRate = runNow().info?.nodes[clients.nodes[0]!]?.hasRate === true;
-  if (!hasRate || !isPage) return null;
+  if (!hasRate || !isMain) return null;
   const peakLoad = load.maxLoad(clients.name);
   // Base the scale on the throughput limit at the start of the run, so that the scale does not change during a drag.
   const initial = limitAt(-1)?.perSecond ?? 0;
@@ -145,11 +145,13 @@ function unsampledLoad(name: string, sampledUs: number): number | undefined {
 async function applyLoadChange(name: string, perSecond: number): Promise<void> {
   const atUs = Math.ceil(playheadNow().timeUs);
   const yaml = entryOf(name, `${Number(perSecond.toPrecision(6))}/s`);
-  const same = runNow().info?.faults.find(
+  const existing = runNow().info?.faults.find(
     (fault) => fault.isManual && fault.atUs === atUs && isLoadChangeFor(name, fault),
   );
   const errors = await edit(
-    same?.entry === undefined ? { do: "inject", atUs, yaml } : { do: "fault-text", fault: same.entry, yaml },
+    existing?.entry === undefined
+      ? { do: "inject", atUs, yaml }
+      : { do: "fault-text", fault: existing.entry, yaml },
   );
   if (errors.length === 0)
     announce(

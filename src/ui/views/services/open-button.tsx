@@ -16,7 +16,7 @@ interface Props {
 
 /** Button that switches the topology view to a system's nodes. */
 export function OpenButton({ group: { name }, x, y, textSize, anchor }: Props): ReactNode {
-  const { isPage } = useSide();
+  const { isMain } = useSide();
   const width = textSize * 3;
   return (
     <g
@@ -25,7 +25,7 @@ export function OpenButton({ group: { name }, x, y, textSize, anchor }: Props): 
       // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
       role="button"
       tabIndex={0}
-      aria-label={`open ${name}${isPage ? "" : ", in run B"}`}
+      aria-label={`open ${name}${isMain ? "" : ", in run B"}`}
       onClick={() => openGroup(name)}
       onKeyDown={(event) => {
         if (event.key !== "Enter" && event.key !== " ") return;

@@ -25,10 +25,10 @@ export function ServicesTopology({
   readonly info: RunInfo;
   readonly data: RunData;
 }): ReactNode {
-  const { isPage } = useSide();
+  const { isMain } = useSide();
   // Editing and partitioning operate on nodes, so they need the node view.
-  const isEditing = useTopologyEdit((state) => state.isEditing) && isPage;
-  const isPartitioning = usePartitioning((state) => state.by === "line") && isPage;
+  const isEditing = useTopologyEdit((state) => state.isEditing) && isMain;
+  const isPartitioning = usePartitioning((state) => state.mode === "line") && isMain;
   const name = useOpened((state) => state.name);
   const opened = useMemo(() => callGraphOf(info), [info]).find((group) => group.name === name);
   useEffect(() => () => openGroup(""), []);

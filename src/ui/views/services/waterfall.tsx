@@ -64,16 +64,16 @@ export function Waterfall({ operation }: { readonly operation: Operation }): Rea
 }
 
 function formatAttemptOutcome(
-  { sentUs, isLost, answer = "" }: AttemptInfo,
+  { sentUs, isLost, result = "" }: AttemptInfo,
   respondedUs: number | undefined,
   abandonedUs: number,
   isOver: boolean,
 ): string {
   if (isLost) return "is lost";
   if (respondedUs === undefined) return isOver ? "never responds" : "is processing or queueing it";
-  const words = answer === "ok" ? "responds" : answer === "fail" || answer === "info" ? "fails" : answer;
+  const verb = result === "ok" ? "responds" : result === "fail" || result === "info" ? "fails" : result;
   const late = respondedUs > abandonedUs ? `, ${formatTime(respondedUs - abandonedUs)} too late` : "";
-  return `${words} after ${formatTime(respondedUs - sentUs)}${late}`;
+  return `${verb} after ${formatTime(respondedUs - sentUs)}${late}`;
 }
 
 function useAttempts(operation: Operation): readonly AttemptInfo[] {

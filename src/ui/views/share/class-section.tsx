@@ -44,15 +44,15 @@ export function ClassSection({ state }: { readonly state: LinkState }): ReactNod
       )}
       <fieldset>
         <legend>Students may</legend>
-        {PERMISSIONS.map(([part, words]) => (
-          <label key={part}>
+        {PERMISSIONS.map(([permission, words]) => (
+          <label key={permission}>
             <input
               type="checkbox"
-              checked={!hidden.includes(part)}
+              checked={!hidden.includes(permission)}
               onChange={({ currentTarget }) =>
                 setHidden(
                   PERMISSIONS.map(([one]) => one).filter((one) =>
-                    one === part ? !currentTarget.checked : hidden.includes(one),
+                    one === permission ? !currentTarget.checked : hidden.includes(one),
                   ),
                 )
               }
@@ -132,7 +132,7 @@ function ClassLinkButton({ state }: { readonly state: LinkState }): ReactNode {
       </DownloadRun>
     );
   return (
-    <CopyButton className="outline" text={link} what="the link for a class">
+    <CopyButton className="outline" text={link} itemName="the link for a class">
       Copy link for a class
     </CopyButton>
   );

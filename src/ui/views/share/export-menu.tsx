@@ -18,11 +18,11 @@ const TRACES: readonly (readonly [format: ExportFormat, name: string, opensIn: s
   ["csv", "CSV", "spreadsheets, pandas, R: a row for each event"],
 ];
 
-const PICTURES: readonly (readonly [what: ImageSubject, name: string])[] = [
+const IMAGES: readonly (readonly [what: ImageSubject, name: string])[] = [
   ["stage", "Topology"],
   ["diagram", "Space-time diagram"],
 ];
-const PICTURE_FORMATS: readonly ImageFormat[] = ["svg", "png"];
+const IMAGE_FORMATS: readonly ImageFormat[] = ["svg", "png"];
 
 /** Exports the run for other tools or as images. All files are generated locally. */
 export function ExportMenu(): ReactNode {
@@ -32,14 +32,20 @@ export function ExportMenu(): ReactNode {
   const isPhone = useIsPhone();
 
   /** Runs one export at a time and shows any error next to the buttons. */
-  const runExport = async (what: string, write: () => Promise<string>): Promise<void> => {
+  const runExport = async (subject: string, write: () => Promise<string>): Promise<void> => {
     setBusy(true);
-    setStatusText(`Writing ${what}…`);
-    setStatusText(await write().catch((error: unknown) => `${what} could not be written: ${String(error)}.`));
+    setStatusText(`Writing ${subject}…`);
+    setStatusText(
+      await write().catch((error: unknown) => `${subject} could not be written: ${String(error)}.`),
+    );
     setBusy(false);
   };
-  const picture = async (what: ImageSubject, format: ImageFormat, name: string): Promise<string> => {
-    const file = await exportImage(what, format, { side, isPhone });
+  const exportImageFile = async (
+    subject: ImageSubject,
+    format: ImageFormat,
+    name: string,
+  ): Promise<string> => {
+    const file = await exportImage(subject, format, { side, isPhone });
     if (file === undefined) return `${name} is not visible. Show it, then export it.`;
     saveFile(file.name, file.content);
     return `Saved ${file.name}.`;
@@ -66,17 +72,17 @@ export function ExportMenu(): ReactNode {
       <PartialRunNote />
       <h3>Images</h3>
       <ul>
-        {PICTURES.map(([what, name]) => (
-          <li key={what}>
+        {IMAGES.map(([subject, name]) => (
+          <li key={subject}>
             <span>{name}</span>
-            {PICTURE_FORMATS.map((format) => (
+            {IMAGE_FORMATS.map((format) => (
               <button
                 key={format}
                 type="button"
                 className="textual"
                 disabled={isBusy}
                 aria-label={`${name} as ${format.toUpperCase()}`}
-                onClick={() => void runExport(name, () => picture(what, format, name))}
+                onClick={() => void runExport(name, () => exportImageFile(subject, format, name))}
               >
                 {format.toUpperCase()}
               </button>

@@ -11,7 +11,7 @@ import type { Shared } from "./use-shared.ts";
 export function LinkSection({ shared }: { readonly shared: Shared }): ReactNode {
   const [startsAtPlayhead, setStartsAtPlayhead] = useState(true);
   const title = useRun((state) => state.info?.title ?? "");
-  const link = startsAtPlayhead ? shared.here : shared.start;
+  const link = startsAtPlayhead ? shared.playheadUrl : shared.startUrl;
   const { run, position } = shared.state;
   const why = whyNoLink(link);
   return (
@@ -34,7 +34,7 @@ export function LinkSection({ shared }: { readonly shared: Shared }): ReactNode 
               aria-label="Link to this run"
               onFocus={(event) => event.currentTarget.select()}
             />
-            <CopyButton className="primary" text={link} what="the link">
+            <CopyButton className="primary" text={link} itemName="the link">
               Copy link
             </CopyButton>
           </p>
@@ -50,7 +50,7 @@ export function LinkSection({ shared }: { readonly shared: Shared }): ReactNode 
             <span className="quiet">
               {formatInteger(link.length)} characters{formatBranchCount(run.branches.length)}
             </span>
-            <CopyButton className="textual push" text={embedHtml(link, title)} what="embed code">
+            <CopyButton className="textual push" text={embedHtml(link, title)} itemName="embed code">
               Copy embed code
             </CopyButton>
           </p>

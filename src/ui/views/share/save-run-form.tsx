@@ -11,9 +11,9 @@ export function SaveRunForm({ state }: { readonly state: LinkState }): ReactNode
   const [typed, setTyped] = useState<string>();
   const [outcome, setOutcome] = useState<{ readonly saved?: string; readonly error?: string }>({});
   useEffect(() => {
-    void listStoredRuns().then((kept) => {
-      if (kept.ok) setNames(kept.value.map((run) => run.name));
-      else setOutcome({ error: kept.error });
+    void listStoredRuns().then((result) => {
+      if (result.ok) setNames(result.value.map((run) => run.name));
+      else setOutcome({ error: result.error });
     });
   }, []);
   const name = typed ?? unusedRunName(title, names);
@@ -21,9 +21,9 @@ export function SaveRunForm({ state }: { readonly state: LinkState }): ReactNode
   const onSubmit = (event: FormEvent): void => {
     event.preventDefault();
     const wanted = name.trim();
-    void storeNamedRun(wanted, state, historyEntryState().unsaved).then((kept) => {
-      setOutcome(kept.ok ? { saved: wanted } : { error: kept.error });
-      if (kept.ok) setNames([...names, wanted]);
+    void storeNamedRun(wanted, state, historyEntryState().unsaved).then((result) => {
+      setOutcome(result.ok ? { saved: wanted } : { error: result.error });
+      if (result.ok) setNames([...names, wanted]);
       // Pin the name. Otherwise the field would switch to the next unused name after saving.
       setTyped(wanted);
     });

@@ -101,7 +101,7 @@ function Fact({ term, text }: { readonly term: string; readonly text: string }):
       <dt>{term}</dt>
       <dd>
         <code>{text}</code>
-        <CopyButton text={text} what={term} />
+        <CopyButton text={text} itemName={term} />
       </dd>
     </div>
   );

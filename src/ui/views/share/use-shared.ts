@@ -8,9 +8,9 @@ import { pause } from "../../run/state/player.ts";
 export interface Shared {
   readonly state: LinkState;
   /** URL that opens at the playhead. */
-  readonly here: string;
+  readonly playheadUrl: string;
   /** URL that opens at the start of the same run, with the same branches. */
-  readonly start: string;
+  readonly startUrl: string;
 }
 
 /** Time to wait for the engine to reach the playhead before the dialog reports a delay. */
@@ -31,11 +31,12 @@ export function useShared(): Shared | "late" | undefined {
       const state = await captureLinkState();
       if (isClosed) return;
       if (state !== undefined) {
-        const [here, start] = await Promise.all([
+        const [playheadHash, startHash] = await Promise.all([
           shortestHashFor(state),
           shortestHashFor(resetLinkPosition(state)),
         ]);
-        if (!isClosed) setShared({ state, here: toAbsoluteUrl(here), start: toAbsoluteUrl(start) });
+        if (!isClosed)
+          setShared({ state, playheadUrl: toAbsoluteUrl(playheadHash), startUrl: toAbsoluteUrl(startHash) });
         return;
       }
       if (performance.now() > endMs) setShared("late");

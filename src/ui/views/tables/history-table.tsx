@@ -80,9 +80,9 @@ function Summary(): ReactNode {
   const report = useRun((state) => state.report);
   const isHidden = useIsHidden("details");
   const withheld = useLesson(isWithheld) || isHidden;
-  const ofHistory = report?.checks.filter((check) => !check.name.includes("/")) ?? [];
+  const historyChecks = report?.checks.filter((check) => !check.name.includes("/")) ?? [];
   if (withheld) return null;
-  return ofHistory.map((check) => (
+  return historyChecks.map((check) => (
     <span key={`${check.name} ${check.why}`} className="table-verdict">
       {check.label ?? check.name}: <CheckMark check={check} />
     </span>

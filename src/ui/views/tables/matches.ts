@@ -8,11 +8,11 @@ export class Matches {
   #next = 0;
 
   /** Scans the items before `end`. Returns false if it ran out of time before finishing. */
-  extend(end: number, isMatch: (index: number) => boolean, isLate: () => boolean): boolean {
+  extend(end: number, isMatch: (index: number) => boolean, isOutOfTime: () => boolean): boolean {
     while (this.#next < end) {
       const stop = Math.min(end, this.#next + SLICE);
       for (; this.#next < stop; this.#next++) if (isMatch(this.#next)) this.#add(this.#next);
-      if (this.#next < end && isLate()) return false;
+      if (this.#next < end && isOutOfTime()) return false;
     }
     return true;
   }

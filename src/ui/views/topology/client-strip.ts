@@ -32,7 +32,7 @@ export function layoutClientStrip(
   side: number,
   hasLabels: boolean,
   textSize: number,
-  must: boolean,
+  force: boolean,
 ): ClientStrip | undefined {
   if (groups.length === 0) return { width: 0, groups: [], side, pitch: { x: 0, y: 0 }, title: 0 };
   const title = textSize * TITLE;
@@ -44,10 +44,10 @@ export function layoutClientStrip(
     groups.reduce((sum, { nodes }) => sum + title + Math.ceil(nodes.length / columns) * pitch.y, 0);
   let columns = 1;
   while (columns < maxColumns && heightWith(columns) > height) columns++;
-  if (heightWith(columns) > height && !must) return undefined;
-  const letters = Math.min(MAX_NAME_LENGTH, Math.max(...groups.map(({ group }) => group.name.length)));
+  if (heightWith(columns) > height && !force) return undefined;
+  const nameLength = Math.min(MAX_NAME_LENGTH, Math.max(...groups.map(({ group }) => group.name.length)));
   return {
-    width: Math.max(columns * pitch.x, letters * textSize * CHAR_WIDTH_EM) + GAP_PX * 2,
+    width: Math.max(columns * pitch.x, nameLength * textSize * CHAR_WIDTH_EM) + GAP_PX * 2,
     groups: groups.map(({ nodes }) => ({ nodes, columns: Math.min(columns, nodes.length) })),
     side,
     pitch,

@@ -52,7 +52,7 @@ const LINE = 1.2;
 export function Clients(props: Props): ReactNode {
   const { clients, names, marks, points, selected, isGrouped, width, height, side, textSize, onOpen } = props;
   const isPhone = props.isPhone && !isGrouped;
-  const sizeFor = (letters: number): number | undefined => nameSizeIn(side * 0.9, letters, side * 0.46);
+  const sizeFor = (maxChars: number): number | undefined => nameSizeIn(side * 0.9, maxChars, side * 0.46);
   const common = sizeFor(Math.max(0, ...clients.map((id) => marks[id]!.length)));
   // Small squares are too dense for labels. The inspector shows the details.
   const isDense = side < textSize * 1.5;
@@ -98,7 +98,7 @@ export function Clients(props: Props): ReactNode {
             textSize={textSize}
             edge={edge}
             isPhone={isPhone}
-            letters={letters}
+            maxChars={letters}
             maxLines={lines[index]!}
           />
         )}
@@ -115,8 +115,8 @@ function availableChars({ x, y }: Point, points: readonly Point[], textSize: num
   const isLeft = x < width / 2;
   const space = points
     .filter((other) => Math.abs(other.y - y) < NODE_EXTENT_PX && (isLeft ? other.x > x : other.x < x))
-    .reduce((least, other) => Math.min(least, isLeft ? other.x : width - other.x), width / 2);
-  return (space - NODE_EXTENT_PX) / ((textSize - 1) * GLYPH);
+    .reduce((min, other) => Math.min(min, isLeft ? other.x : width - other.x), width / 2);
+  return (space - NODE_EXTENT_PX) / ((textSize - 1) * CHAR_WIDTH);
 }
 
 interface SquareProps {
@@ -130,14 +130,14 @@ interface SquareProps {
 }
 
 function Square({ name, mark, side, nameSize, isSelected, onOpen }: SquareProps): ReactNode {
-  const { isPage } = useSide();
+  const { isMain } = useSide();
   const onKeyDown = (event: KeyboardEvent<SVGGElement>): void => {
     if (event.key !== "Enter" && event.key !== " ") return;
     event.preventDefault();
     event.stopPropagation();
     onOpen?.(event.currentTarget);
   };
-  const picture = (
+  const shapes = (
     <>
       {isSelected && (
         <rect
@@ -157,7 +157,7 @@ function Square({ name, mark, side, nameSize, isSelected, onOpen }: SquareProps)
       )}
     </>
   );
-  if (onOpen === undefined) return <g aria-hidden="true">{picture}</g>;
+  if (onOpen === undefined) return <g aria-hidden="true">{shapes}</g>;
   return (
     <g
       className="client-mark"
@@ -165,12 +165,12 @@ function Square({ name, mark, side, nameSize, isSelected, onOpen }: SquareProps)
       // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
       role="button"
       tabIndex={0}
-      aria-haspopup={isPage && isSelected ? "menu" : undefined}
-      aria-label={`${spokenName(name, mark)}${!isPage ? ", in run B" : isSelected ? ": operations" : ""}`}
+      aria-haspopup={isMain && isSelected ? "menu" : undefined}
+      aria-label={`${spokenName(name, mark)}${!isMain ? ", in run B" : isSelected ? ": operations" : ""}`}
       onClick={(event) => onOpen(event.currentTarget)}
       onKeyDown={onKeyDown}
     >
-      {picture}
+      {shapes}
     </g>
   );
 }
@@ -184,12 +184,20 @@ interface ClientLabelProps {
   /** Whether to align labels to the edge regardless of their length. */
   readonly isPhone: boolean;
   /** Maximum characters per line. */
-  readonly letters: number;
+  readonly maxChars: number;
   /** Maximum number of lines. */
   readonly maxLines: number;
 }
 
-function ClientLabel({ client, y, textSize, edge, isPhone, letters, maxLines }: ClientLabelProps): ReactNode {
+function ClientLabel({
+  client,
+  y,
+  textSize,
+  edge,
+  isPhone,
+  maxChars,
+  maxLines,
+}: ClientLabelProps): ReactNode {
   const data = useRun((state) => state.data);
   const event = usePlayhead((state) => state.event);
   // Subscribe to whole milliseconds, the resolution of the label, to avoid needless renders.
@@ -203,11 +211,11 @@ function ClientLabel({ client, y, textSize, edge, isPhone, letters, maxLines }: 
       ? []
       : wrapWords(
           formatResult(operation, event, timeMs, isPhone || maxLines === 2),
-          letters,
+          maxChars,
           maxLines > 2 ? 2 : 1,
         );
   // The inspector and the history show any text that is truncated here.
-  const requestLines = wrapWords(formatRequest(operation, outcome), letters, maxLines - resultLines.length);
+  const requestLines = wrapWords(formatRequest(operation, outcome), maxChars, maxLines - resultLines.length);
   const classOf = (line: number): string => (line < requestLines.length ? "t2" : "t3");
   return (
     <LabelLines lines={[...requestLines, ...resultLines]} {...{ y, textSize, edge, isPhone, classOf }} />
@@ -222,7 +230,7 @@ interface LinesProps extends Pick<ClientLabelProps, "y" | "textSize" | "edge" | 
 /** Draws lines centered on a client's square, or aligned to the edge of the view if they would overflow. */
 function LabelLines({ lines, y, textSize, edge, isPhone, classOf }: LinesProps): ReactNode {
   const longest = Math.max(...lines.map(({ length }) => length));
-  const isCentered = !isPhone && longest * (textSize - 1) * GLYPH <= Math.abs(edge) * 2;
+  const isCentered = !isPhone && longest * (textSize - 1) * CHAR_WIDTH <= Math.abs(edge) * 2;
   const anchor = isCentered ? "mid" : edge < 0 ? "" : "end";
   return lines.map((line, index) => (
     <text
@@ -240,7 +248,7 @@ function LabelLines({ lines, y, textSize, edge, isPhone, classOf }: LinesProps):
 }
 
 /** Average character width, as a fraction of the font size. */
-const GLYPH = 0.54;
+const CHAR_WIDTH = 0.54;
 
 /** Formats a request. A transaction wraps only between its steps. */
 function formatRequest(operation: Operation, outcome: Outcome): string {
@@ -254,8 +262,8 @@ const formatNonbreakingTime = (us: number): string => formatTime(us).replaceAll(
 function formatResult(operation: Operation, event: number, timeMs: number, isShort: boolean): string {
   const outcome = outcomeAt(operation, event);
   if (outcome === "open") {
-    const waitsMs = timeMs - Math.floor(operation.invokeUs / 1_000);
-    return waitsMs > 0 ? `waits ${formatNonbreakingTime(waitsMs * 1_000)}` : "waits";
+    const waitedMs = timeMs - Math.floor(operation.invokeUs / 1_000);
+    return waitedMs > 0 ? `waits ${formatNonbreakingTime(waitedMs * 1_000)}` : "waits";
   }
   if (outcome === "ok") return `ok, ${formatNonbreakingTime(operation.completeUs - operation.invokeUs)}`;
   if (outcome === "info") return isShort ? "unknown" : "no result: unknown";

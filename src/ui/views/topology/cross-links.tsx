@@ -53,8 +53,8 @@ const CLIENT_EXTENT = { aside: 62, above: 36, below: 60 };
 
 /** Returns the first label position that covers no unrelated client, or undefined to use the default. */
 export function findFreeLabelPosition(from: Point, to: Point, clients: readonly Point[]): number | undefined {
-  return LABEL_POSITIONS.find((share) => {
-    const { x, y } = pointAlongLink(from, to, share, 0, 0);
+  return LABEL_POSITIONS.find((fraction) => {
+    const { x, y } = pointAlongLink(from, to, fraction, 0, 0);
     return clients.every(
       (one) =>
         Math.abs(x - one.x) > CLIENT_EXTENT.aside ||
@@ -100,18 +100,18 @@ function boxOf(nodes: readonly number[], points: readonly Point[], radius: numbe
   const own = nodes.flatMap((node) => points[node] ?? []);
   const [xs, ys] = [own.map(({ x }) => x), own.map(({ y }) => y)];
   const [x0, x1, y0, y1] = [Math.min(...xs), Math.max(...xs), Math.min(...ys), Math.max(...ys)];
-  const around = radius + 6;
+  const padding = radius + 6;
   return {
     x: (x0 + x1) / 2,
     y: (y0 + y1) / 2,
-    halfWidth: (x1 - x0) / 2 + around,
-    halfHeight: (y1 - y0) / 2 + around,
+    halfWidth: (x1 - x0) / 2 + padding,
+    halfHeight: (y1 - y0) / 2 + padding,
   };
 }
 
 /** Returns the point where a line toward `to` leaves the box. */
 function edgeOf({ x, y, halfWidth, halfHeight }: Box, to: Point): Point {
   const [dx, dy] = [to.x - x, to.y - y];
-  const share = Math.min(1, halfWidth / Math.max(1, Math.abs(dx)), halfHeight / Math.max(1, Math.abs(dy)));
-  return { x: x + dx * share, y: y + dy * share };
+  const fraction = Math.min(1, halfWidth / Math.max(1, Math.abs(dx)), halfHeight / Math.max(1, Math.abs(dy)));
+  return { x: x + dx * fraction, y: y + dy * fraction };
 }

@@ -24,10 +24,10 @@ export function describeReferences(
 ): string {
   const paths = errors.flatMap(({ line, column }) => pathAt(text, line, column) ?? []);
   const counts = new Map<string, Set<string>>();
-  const words = new Set<string>();
+  const descriptions = new Set<string>();
   for (const { path, data } of paths) {
     const list = path.find((key) => Object.hasOwn(COUNTED, key));
-    if (list === undefined) words.add(describePath(path, data));
+    if (list === undefined) descriptions.add(describePath(path, data));
     else {
       const entries = counts.get(String(list)) ?? new Set();
       counts.set(String(list), entries.add(path.slice(0, path.indexOf(list) + 2).join(" ")));
@@ -37,7 +37,7 @@ export function describeReferences(
     const [one, many] = COUNTED[list]!;
     return `${NUMBERS[size] ?? size} ${size === 1 ? one : many}`;
   });
-  return formatWordList([...words, ...counted]);
+  return formatWordList([...descriptions, ...counted]);
 }
 
 function pathAt(text: string, line: number, column: number): YamlLocation | undefined {

@@ -33,7 +33,7 @@ export function Messages(props: Props): ReactNode {
   const { layout, points, isClient, isPhone, textSize, width, height } = props;
   const timeUs = usePlayhead((state) => state.timeUs);
   const event = usePlayhead((state) => state.event);
-  const { isPage } = useSide();
+  const { isMain } = useSide();
   const data = useRun((state) => state.data);
   const tags = useRun((state) => state.info?.tags);
   const selected = useSelection(({ selection }) =>
@@ -63,11 +63,11 @@ export function Messages(props: Props): ReactNode {
           // Keyboard users have "Inject a fault" for the same actions, and the events table for details.
           <g
             key={flight.record}
-            className={`message ${tag.family} ${position.isDead ? "dead" : ""}`}
+            className={`message ${tag.family} ${position.isDropped ? "dead" : ""}`}
             onClick={({ currentTarget }) => {
               if (flight.record < 0) select({ kind: "event", event: flight.cause });
               else if (flight.record !== selected) select({ kind: "event", event: flight.record });
-              else if (isPage && !position.isDead)
+              else if (isMain && !position.isDropped)
                 openFaultMenu({ kind: "message", ...flight }, currentTarget);
             }}
           >
@@ -75,7 +75,7 @@ export function Messages(props: Props): ReactNode {
             <g transform={`translate(${x} ${y})`}>
               {flight.record === selected && <circle className="node-selected" r={size + 5} />}
               <path className={tag.reply ? "glyph reply" : "glyph"} d={glyphPath(tag.family, size)} />
-              {position.isDead && <path className="message-cross" d={crossPath(size)} />}
+              {position.isDropped && <path className="message-cross" d={crossPath(size)} />}
             </g>
           </g>
         );
@@ -87,7 +87,7 @@ export function Messages(props: Props): ReactNode {
 interface MessagePosition {
   readonly head: Point;
   readonly tail: Point;
-  readonly isDead: boolean;
+  readonly isDropped: boolean;
 }
 
 function positionOf(
@@ -108,7 +108,7 @@ function positionOf(
     timeUs > flight.arrivalUs && fraction === 1
       ? head
       : pointAlongLink(a, b, Math.max(0, fraction - TAIL / length), ...radii);
-  return { head, tail, isDead: wanted > end };
+  return { head, tail, isDropped: wanted > end };
 }
 
 /**

@@ -35,8 +35,8 @@ export const NodeLabel = memo(function NodeLabel(props: Props): ReactNode {
   const { x, anchor, text, strip } = positionOf(side, radius, textSize, cell, name !== undefined);
   const shown = log?.slice(isShort ? -7 : -9) ?? [];
   const width = shown.length * (cell + 2) - 2;
-  const words = formatPhase(phase, isShort);
-  const lines = words === "" ? wrapWords(brief ?? "", BRIEF_CHARS, BRIEF_LINES) : [words];
+  const phaseText = formatPhase(phase, isShort);
+  const lines = phaseText === "" ? wrapWords(brief ?? "", BRIEF_CHARS, BRIEF_LINES) : [phaseText];
   const step = textSize * 1.2;
   // Position of the first line. A multiline label has no row of log entries below it, so its second line uses that
   // space. Above a node, only lines beyond the second shift the label up.

@@ -34,8 +34,10 @@ const MAX_NAME_LENGTH = 20;
  */
 export const NodeMark = memo(function NodeMark(props: Props): ReactNode {
   const { id, name, mark, phase, radius, isSelected, isDifferent, onOpen } = props;
-  const { isPage } = useSide();
-  const words = [spokenName(name, mark), formatPhase(phase), isDifferent ? "differs" : ""].filter(Boolean);
+  const { isMain } = useSide();
+  const labelParts = [spokenName(name, mark), formatPhase(phase), isDifferent ? "differs" : ""].filter(
+    Boolean,
+  );
   const open = (event: MouseEvent | KeyboardEvent): void => onOpen?.(id, event.currentTarget);
   const onKeyDown = (event: KeyboardEvent<SVGGElement>): void => {
     if (event.key !== "Enter" && event.key !== " ") return;
@@ -46,7 +48,7 @@ export const NodeMark = memo(function NodeMark(props: Props): ReactNode {
   if (onOpen === undefined)
     return (
       <g aria-hidden="true">
-        <Picture {...props} />
+        <NodeShapes {...props} />
       </g>
     );
   return (
@@ -56,18 +58,18 @@ export const NodeMark = memo(function NodeMark(props: Props): ReactNode {
       // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
       role="button"
       tabIndex={0}
-      aria-haspopup={isPage && isSelected ? "menu" : undefined}
-      aria-label={`${words.join(", ")}${!isPage ? ", in run B" : isSelected ? ": faults" : ""}`}
+      aria-haspopup={isMain && isSelected ? "menu" : undefined}
+      aria-label={`${labelParts.join(", ")}${!isMain ? ", in run B" : isSelected ? ": faults" : ""}`}
       onClick={open}
       onKeyDown={onKeyDown}
     >
       <circle className="node-hit" r={radius + 8} />
-      <Picture {...props} />
+      <NodeShapes {...props} />
     </g>
   );
 });
 
-function Picture(props: Props): ReactNode {
+function NodeShapes(props: Props): ReactNode {
   const { name, mark, phase, radius, nameSize, isSelected, isDifferent } = props;
   return (
     <>
@@ -119,10 +121,10 @@ interface BodyProps extends Pick<Props, "phase" | "radius"> {
 
 function Body({ phase, radius, rim }: BodyProps): ReactNode {
   if (phase.status === "down") return <circle className="node-ring node-down" r={radius - 2} />;
-  const look = styleOfRole(phase.role);
+  const style = styleOfRole(phase.role);
   return (
     <>
-      {look === "leader" ? (
+      {style === "leader" ? (
         <>
           <circle className="node-ring node-leader" r={radius + 1} />
           <circle
@@ -131,7 +133,7 @@ function Body({ phase, radius, rim }: BodyProps): ReactNode {
           />
         </>
       ) : (
-        <circle className={`node-ring node-${look}`} r={radius - 2} />
+        <circle className={`node-ring node-${style}`} r={radius - 2} />
       )}
       {phase.status === "paused" && (
         <path

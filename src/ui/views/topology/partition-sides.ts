@@ -34,13 +34,13 @@ export function partitionSides(
   const sides = new Map<string, number[]>();
   const bridges: number[] = [];
   for (const node of replicas) {
-    const near = reached.get(node)!;
-    if (near.some((a) => near.some((b) => isCut(a, b, partitions)))) {
+    const reachable = reached.get(node)!;
+    if (reachable.some((a) => reachable.some((b) => isCut(a, b, partitions)))) {
       bridges.push(node);
       continue;
     }
     // Nodes on the same side can reach exactly the same nodes, so that list serves as the key of the side.
-    const key = near.join();
+    const key = reachable.join();
     addToGroup(sides, key, node);
   }
   return sides.size < 2 ? { sides: [replicas], bridges: [] } : { sides: [...sides.values()], bridges };

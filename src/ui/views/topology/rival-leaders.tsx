@@ -13,14 +13,14 @@ export function RivalLeaders(): ReactNode {
   const nodes = useRun((state) => state.info?.nodes) ?? NO_NODES;
   const data = useRun((state) => state.data);
   const systems = useMemo(() => groupsOf(nodes).filter(isSystem), [nodes]);
-  const words = usePlayhead(({ event }) =>
+  const text = usePlayhead(({ event }) =>
     data === undefined
       ? ""
       : rivalsOf(systems, (node) => data.nodes.at(node, event))
           .map((rivals) => `${formatWordList(rivals.map((node) => nodes[node]!.name))} lead`)
           .join("; "),
   );
-  return words === "" ? null : <strong className="rival-leaders">{words}</strong>;
+  return text === "" ? null : <strong className="rival-leaders">{text}</strong>;
 }
 
 /** Returns the leaders of each system that has more than one. */

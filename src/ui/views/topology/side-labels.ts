@@ -43,7 +43,7 @@ export function fitCaptionLines(
   width: number,
   textSize: number,
 ): string[] {
-  const fits = (text: string): boolean => text.length * textSize * GLYPH <= width;
+  const fits = (text: string): boolean => text.length * textSize * CHAR_WIDTH <= width;
   if (verdict === "") return fits(count) ? [count] : [];
   if (fits(`${count}, ${verdict}`)) return [`${count}, ${verdict}`];
   if (maxLines > 1 && fits(count) && fits(verdict)) return [`${count},`, verdict];
@@ -51,4 +51,4 @@ export function fitCaptionLines(
 }
 
 /** Average character width, as a fraction of the font size. */
-const GLYPH = 0.56;
+const CHAR_WIDTH = 0.56;

@@ -16,12 +16,12 @@ import { useGroupTopology } from "./use-group-topology.ts";
 
 /** Header of the topology view, with the clock, the latest key event, active faults, and fault injection tools. */
 export function TopologyHeader({ children }: { readonly children?: ReactNode }): ReactNode {
-  const { isPage } = useSide();
+  const { isMain } = useSide();
   const isPhone = useIsPhone();
   const hasRun = useRun((state) => state.info !== undefined);
-  const isEditing = useTopologyEdit((state) => state.isEditing) && isPage;
+  const isEditing = useTopologyEdit((state) => state.isEditing) && isMain;
   // Compared runs cannot be edited. On phones, the button appears in the settings.
-  const hasEdit = hasRun && isPage && children === undefined && !isPhone && !isEmbedded;
+  const hasEdit = hasRun && isMain && children === undefined && !isPhone && !isEmbedded;
   return (
     <div className="topology-header">
       <Clock />
@@ -76,25 +76,25 @@ function LatestKeyEvent(): ReactNode {
   usePlayhead((state) => data?.keyEvents.countUntil(state.event, NARRATED_KINDS));
   const groupTopology = useGroupTopology(useRun((state) => groupsOf(state.info?.nodes ?? []).length > 0));
   const { run, playhead } = useSide();
-  const moment = data?.keyEvents.last(playhead.getState().event, NARRATED_KINDS);
-  if (moment === undefined) return null;
-  const words = (
+  const keyEvent = data?.keyEvents.last(playhead.getState().event, NARRATED_KINDS);
+  if (keyEvent === undefined) return null;
+  const content = (
     <>
-      <span className="quiet">{formatSeconds(moment.timeUs)}</span> {withoutLongList(moment.text)}
+      <span className="quiet">{formatSeconds(keyEvent.timeUs)}</span> {withoutLongList(keyEvent.text)}
     </>
   );
   // In a comparison, only the main run's key event is a link. The playhead uses that run's event numbers, so it cannot
   // seek to an event of the other run.
   const isPage = run.getState === useRun.getState;
   return (
-    <p className={`last-key-event ${moment.kind === "violation" ? "broken" : ""}`}>
+    <p className={`last-key-event ${keyEvent.kind === "violation" ? "broken" : ""}`}>
       {groupTopology !== undefined && <groupTopology.RivalLeaders />}
       {isPage ? (
-        <button type="button" title="Go to this event" onClick={() => goToEvent(moment.event)}>
-          {words}
+        <button type="button" title="Go to this event" onClick={() => goToEvent(keyEvent.event)}>
+          {content}
         </button>
       ) : (
-        words
+        content
       )}
     </p>
   );

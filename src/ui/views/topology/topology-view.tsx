@@ -63,7 +63,7 @@ interface DrawingProps {
   readonly data: RunData;
 }
 
-const ServicesStage = onDemandWithoutSuspense(
+const ServicesTopology = onDemandWithoutSuspense(
   async () => (await import("../services/services-topology.tsx")).ServicesTopology,
 );
 
@@ -76,7 +76,7 @@ const QueuedMessages = onDemandWithoutSuspense(
  * provides.
  */
 export function TopologyDrawing(props: DrawingProps): ReactNode {
-  return props.data.samples === undefined ? <ClusterDrawing {...props} /> : <ServicesStage {...props} />;
+  return props.data.samples === undefined ? <ClusterDrawing {...props} /> : <ServicesTopology {...props} />;
 }
 
 /** Draws nodes, links, and messages. `only` limits the drawing to the nodes of one system. */
@@ -107,10 +107,10 @@ export function ClusterDrawing({
     info.nodes.map((_, id) => data.nodes.indexAt(id, state.event)).join(),
   );
   const groupKey = usePlayhead((state) => JSON.stringify(partitionsAt(data.faults, state.event)));
-  const { playhead, isPage } = useSide();
+  const { playhead, isMain } = useSide();
   const { event } = playhead.getState();
-  const isEditing = useTopologyEdit((state) => state.isEditing) && isPage;
-  const isPartitioning = usePartitioning((state) => state.by === "line") && isPage;
+  const isEditing = useTopologyEdit((state) => state.isEditing) && isMain;
+  const isPartitioning = usePartitioning((state) => state.mode === "line") && isMain;
   // While a lesson's question is unanswered, captions do not say which side has a majority, because that would often
   // reveal the answer.
   const isQuestionPending = useLesson(isWithheld);
@@ -138,11 +138,11 @@ export function ClusterDrawing({
   const { sides, bridges } = partitioned;
   const clientsOf = useMemo(() => clientSides(clients, sides, partitions), [clients, sides, partitions]);
   const input = useMemo(() => {
-    const nameLetters = Math.max(0, ...replicas.map((id) => marks[id]!.length));
-    const size = { width, height, isPhone, textSize, nameLetters };
+    const maxNameLength = Math.max(0, ...replicas.map((id) => marks[id]!.length));
+    const size = { width, height, isPhone, textSize, maxNameLength };
     return { groups, replicas, clients, clientsOf, ...partitioned, ...size };
   }, [groups, replicas, clients, clientsOf, partitioned, width, height, isPhone, textSize, marks]);
-  const moved = useTopologyEdit((state) => (isPage ? state.moved : undefined));
+  const moved = useTopologyEdit((state) => (isMain ? state.moved : undefined));
   const layout = useMemo(() => {
     const positions = moved === undefined ? info.positions : { ...info.positions, [moved.name]: moved.at };
     const defaultLayout =
@@ -161,7 +161,7 @@ export function ClusterDrawing({
   const sideOf = (node: number): number => sides.findIndex((side) => side.includes(node));
   const isUp = (node: number): boolean => phases[node]?.status === "up";
   const needsMajority = info.nodes.some((node) => node.needsMajority);
-  const words = sides.map((side) =>
+  const captions = sides.map((side) =>
     formatSideCaption({
       own: side.length,
       ownUp: side.filter(isUp).length,
@@ -181,7 +181,7 @@ export function ClusterDrawing({
       // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
       role="group"
       aria-label={summaryOf(names, replicas, phases)}
-      onPointerDown={isPage ? beginLine : undefined}
+      onPointerDown={isMain ? beginLine : undefined}
     >
       {(groups.length === 0 ? [replicas] : groups.filter(isSystem).map(({ nodes }) => nodes)).map(
         (linked) => (
@@ -194,14 +194,14 @@ export function ClusterDrawing({
             messages={messages}
             sideOf={sideOf}
             selected={selectedLink}
-            onOpen={isPage ? openLink : selectLink}
+            onOpen={isMain ? openLink : selectLink}
           />
         ),
       )}
       <Walls
         layout={layout}
         // While the user is drawing a partition, the drawing tool shows its own caption in this space.
-        captions={isPhone || isPartitioning || groups.length > 0 ? [] : words}
+        captions={isPhone || isPartitioning || groups.length > 0 ? [] : captions}
         width={width}
         height={height}
         textSize={textSize}
@@ -246,7 +246,7 @@ export function ClusterDrawing({
               }
               isSelected={selectedNode === id}
               isDifferent={differing.includes(id)}
-              onOpen={isEditing ? undefined : isPage ? openNode : selectNode}
+              onOpen={isEditing ? undefined : isMain ? openNode : selectNode}
             />
           </g>
         );
@@ -276,7 +276,7 @@ export function ClusterDrawing({
         width={width}
         height={height - layout.footLines * textSize * FOOT_LINE}
         textSize={textSize}
-        onOpen={isEditing ? undefined : isPage ? openNode : selectNode}
+        onOpen={isEditing ? undefined : isMain ? openNode : selectNode}
       />
       {groupTopology !== undefined && (
         <groupTopology.CrossLinks
@@ -300,7 +300,7 @@ export function ClusterDrawing({
           nodes={info.nodes}
           isQuestionPending={isQuestionPending}
           textSize={textSize}
-          onOpen={isPage && !isEditing ? openSystem : undefined}
+          onOpen={isMain && !isEditing ? openSystem : undefined}
         />
       )}
       {staleNote !== undefined && (
@@ -374,9 +374,9 @@ function summaryOf(
   replicas: readonly number[],
   phases: readonly Parameters<typeof formatPhase>[0][],
 ): string {
-  const words = replicas.flatMap((id) => {
+  const captions = replicas.flatMap((id) => {
     const phase = phases[id];
     return phase === undefined || formatPhase(phase) === "" ? [] : [`${names[id]} ${formatPhase(phase)}`];
   });
-  return `${pluralize(replicas.length, "node")}. ${words.join("; ")}`;
+  return `${pluralize(replicas.length, "node")}. ${captions.join("; ")}`;
 }

@@ -9,7 +9,7 @@ export function createInlineWorkerPool(
   return new WorkerPool(
     workers.map((api) => ({
       api: api as unknown as Remote<ExperimentWorker>["api"],
-      death: new Promise<never>(() => undefined),
+      crashed: new Promise<never>(() => undefined),
       stop: () => undefined,
     })),
   );

@@ -33,7 +33,7 @@ function rowOf({ index, seed, set }: SweepJob): SweepRow {
 describe("the runs of a sweep", () => {
   it("start with two seeds per combination and match the CLI's results in any completion order", () => {
     const runs = new SweepRuns({ vary, seeds: 40 }, columns);
-    const parts = runs.missing();
+    const parts = runs.remainingJobs();
     expect(parts[0]!.map(({ set, seed }) => [set, seed])).toEqual(
       runs.points.flatMap((set) => [
         [set, "1"],
@@ -41,11 +41,11 @@ describe("the runs of a sweep", () => {
       ]),
     );
     for (const jobs of parts.toReversed()) runs.addRows(jobs.map(rowOf).toReversed());
-    expect([runs.done, runs.total, runs.missing()]).toEqual([240, 240, []]);
+    expect([runs.done, runs.total, runs.remainingJobs()]).toEqual([240, 240, []]);
 
     const command = new CellSweep(columns.results, {
       points: combinationsOf(vary),
-      replication: { confidence: 0.95, mostRuns: 40 },
+      replication: { confidence: 0.95, maxRuns: 40 },
     });
     for (let jobs = command.next(); jobs.length > 0; jobs = command.next()) command.take(jobs.map(rowOf));
     expect(runs.points.map((_, cell) => runs.summaryOf(cell).metrics)).toEqual(
@@ -55,12 +55,12 @@ describe("the runs of a sweep", () => {
 
   it("are reused when the number of seeds changes", () => {
     const before = new SweepRuns({ vary, seeds: 4 }, columns);
-    before.addRows(before.missing().flat().map(rowOf));
+    before.addRows(before.remainingJobs().flat().map(rowOf));
     for (const seeds of [2, 6]) {
       const now = new SweepRuns({ vary, seeds }, columns);
       now.addRows(before.rows.flatMap((row) => withSeeds(row, 4, seeds)));
       expect(now.done).toBe(6 * Math.min(4, seeds));
-      now.addRows(now.missing().flat().map(rowOf));
+      now.addRows(now.remainingJobs().flat().map(rowOf));
       expect(now.rows.map(({ seed, set }) => [seed, set])).toEqual(
         now.points.flatMap((set) => Array.from({ length: seeds }, (_, seed) => [String(seed + 1), set])),
       );

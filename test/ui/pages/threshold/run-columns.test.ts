@@ -12,7 +12,7 @@ test("sorts columns by load, with recovered runs first in each", () => {
     run(90, 4, true),
   ];
   const columns = runColumns(runs);
-  expect(columns.map(({ at, held }) => [at, held])).toEqual([
+  expect(columns.map(({ at, recovered }) => [at, recovered])).toEqual([
     [50, 1],
     [90, 2],
   ]);

@@ -16,9 +16,9 @@ const range = { low: 50, high: 250, unit: "/s" };
 const question = { vary: ["load", range], untilUs: 20_000_000 } as const;
 
 /** Returns the threshold summary for a system whose recovery depends only on its load. */
-function answerFor(comesBack: (load: number) => boolean | null, mostRuns = 400): ThresholdSummary {
-  const plan = { parameter: "load", range, isWhole: false, condition, share: 0.5, confidence: 0.95 };
-  const search = new ThresholdSearch({ ...plan, precision: 0.05, mostRuns });
+function answerFor(comesBack: (load: number) => boolean | null, maxRuns = 400): ThresholdSummary {
+  const plan = { parameter: "load", range, isInteger: false, condition, probability: 0.5, confidence: 0.95 };
+  const search = new ThresholdSearch({ ...plan, precision: 0.05, maxRuns });
   for (let jobs = search.next(); jobs.length > 0; jobs = search.next())
     search.take(
       jobs.map((job) => {

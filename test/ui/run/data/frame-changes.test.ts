@@ -36,11 +36,11 @@ test("lists changed fields with their previous values, and ignores the clock", (
     {
       node: 1,
       changes: [
-        { what: "commitIndex", before: "2", after: "3" },
-        { what: "disk: log", before: "length 3", after: "length 4" },
-        { what: "timer: election", before: "1.000000", after: "" },
-        { what: "role", before: "", after: "leader, term 2" },
-        { what: "disk: not synced", before: "", after: "1" },
+        { label: "commitIndex", before: "2", after: "3" },
+        { label: "disk: log", before: "length 3", after: "length 4" },
+        { label: "timer: election", before: "1.000000", after: "" },
+        { label: "role", before: "", after: "leader, term 2" },
+        { label: "disk: not synced", before: "", after: "1" },
       ],
     },
   ]);

@@ -137,7 +137,7 @@ test("clamps the playhead to the end of a run that became shorter", () => {
   useRun.setState({ info: infoOf(["n1", "n2"], { untilUs: 400_000 }) });
   unsettle(0, playheadNow().timeUs);
   settle();
-  expect(playheadNow()).toMatchObject({ timeUs: 400_000, event: 40, isUnsettled: false });
+  expect(playheadNow()).toMatchObject({ timeUs: 400_000, event: 40, isProvisional: false });
   resetPlayhead(900_000);
   expect(playheadNow().timeUs).toBe(400_000);
 });

@@ -46,9 +46,9 @@ it("computes the number of retries that a retry budget allows", () => {
 });
 
 it("computes the timeout, backoffs and number of attempts", () => {
-  const waitsUs = [50_000, 100_000];
-  expect(attemptsOf(written)).toEqual({ timeoutUs: 1_000_000, waitsUs, tries: 3 });
-  expect(attemptsOf({ timeout: "1s" })).toMatchObject({ waitsUs: [], tries: 1 });
-  expect(attemptsOf({ timeout: "1s", preset: "cockatiel-retry" })).toMatchObject({ tries: Infinity });
+  const backoffsUs = [50_000, 100_000];
+  expect(attemptsOf(written)).toEqual({ timeoutUs: 1_000_000, backoffsUs, maxAttempts: 3 });
+  expect(attemptsOf({ timeout: "1s" })).toMatchObject({ backoffsUs: [], maxAttempts: 1 });
+  expect(attemptsOf({ timeout: "1s", preset: "cockatiel-retry" })).toMatchObject({ maxAttempts: Infinity });
   expect(attemptsOf({})).toBeUndefined();
 });

@@ -22,7 +22,7 @@ function levels(family: RunLevels["family"], results: Record<string, LevelResult
     operations: 1,
     anomalies: [],
     phase: "done",
-    tookMs: 1,
+    elapsedMs: 1,
   } as const;
   return { family, results: known, ...rest };
 }

@@ -37,10 +37,10 @@ test("pinch-zooms around the midpoint, in proportion to the distance between the
   const window = { fromUs: 1_000, toUs: 2_000 };
   // The midpoint moves from 1/2 to 1/4 of the width and the distance doubles, so 1,500 µs ends up a quarter into a 500
   // µs window.
-  expect(pinchWindow(window, { at: 0.5, apart: 0.2 }, { at: 0.25, apart: 0.4 }, 10_000)).toEqual({
+  expect(pinchWindow(window, { at: 0.5, distance: 0.2 }, { at: 0.25, distance: 0.4 }, 10_000)).toEqual({
     fromUs: 1_375,
     toUs: 1_875,
   });
-  expect(pinchWindow(window, { at: 0.5, apart: 0.2 }, { at: 0.5, apart: 0.2 }, 10_000)).toEqual(window);
-  expect(pinchWindow(window, { at: 0.5, apart: 0.4 }, { at: 1, apart: 0.1 }, 3_000).toUs).toBe(3_000);
+  expect(pinchWindow(window, { at: 0.5, distance: 0.2 }, { at: 0.5, distance: 0.2 }, 10_000)).toEqual(window);
+  expect(pinchWindow(window, { at: 0.5, distance: 0.4 }, { at: 1, distance: 0.1 }, 3_000).toUs).toBe(3_000);
 });

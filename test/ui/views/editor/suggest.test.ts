@@ -57,7 +57,7 @@ describe("key completion", () => {
   test("marks a key as required only if every variant requires it", () => {
     const text = `${cluster}faults:\n  - { }\n`;
     const [place] = completionLocations(text, text.length - 3);
-    const needed = suggestionsAt(schema, place!).filter(({ isNeeded }) => isNeeded);
+    const needed = suggestionsAt(schema, place!).filter(({ isRequired }) => isRequired);
     expect(needed.map(({ text: key }) => key)).toEqual(["at"]);
   });
   test("works in a block-style fault", () => {
@@ -110,15 +110,15 @@ describe("explanations", () => {
       path: "network.loss",
       description: "Probability that a message is lost.",
       kind: "a probability",
-      fallback: "0",
+      defaultValue: "0",
       accepted: ["0.05", "5%"],
-      isAll: false,
+      isExhaustive: false,
     });
   });
   test("list all values of an enum", () => {
     expect(explained(`${cluster}  options: { reads: le|ase }`)).toMatchObject({
       path: "cluster.options.reads",
-      isAll: true,
+      isExhaustive: true,
     });
   });
   test("describe a fault's action", () =>

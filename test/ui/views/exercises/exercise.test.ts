@@ -46,8 +46,8 @@ describe.each(all.map((exercise) => [exercise.name, exercise] as const))("%s", (
 
   test("includes the correct answer among four distinct choices", () => {
     expect(new Set(question.choices).size).toBe(4);
-    expect(question.choices[question.answer - 1]).toBe(bug.does);
-    expect(bug.right).not.toBe(bug.wrong);
+    expect(question.choices[question.answer - 1]).toBe(bug.description);
+    expect(bug.correctRule).not.toBe(bug.buggyRule);
   });
 
   test("does not reveal the bug except in the setting that the UI hides", () => {

@@ -107,7 +107,7 @@ describe("a canvas context that records SVG", () => {
   });
 
   it("wraps the drawing in a standalone SVG document", () => {
-    const svg = svgDocument({ width: 10, height: 20, paper: "#fff", title: "A & B", body: "<g/>" });
+    const svg = svgDocument({ width: 10, height: 20, background: "#fff", title: "A & B", body: "<g/>" });
     expect(svg).toContain('width="10" height="20" viewBox="0 0 10 20"');
     expect(svg).toContain("<title>A &amp; B</title>");
     expect(svg).toContain('<rect width="10" height="20" fill="#fff"/>');

@@ -51,6 +51,6 @@ describe("the scenario settings form", () => {
     expect(settings(data, ["network.loss"]).has("network.loss")).toBe(false));
   test("records the original value of a changed setting", () => {
     const changed: unknown = parse("cluster: { nodes: 7, program: raft }\nrun: { until: 10s }");
-    expect(settings(changed).get("cluster.nodes")).toMatchObject({ value: "7", opened: "5" });
+    expect(settings(changed).get("cluster.nodes")).toMatchObject({ value: "7", initialValue: "5" });
   });
 });

@@ -3,10 +3,10 @@ import type { BranchInfo } from "../../../../src/session/index.ts";
 import { describeUserChanges, hasOtherChanges } from "../../../../src/ui/views/inspector/user-changes.ts";
 import { infoOf } from "../../../session/analysis/run-info.ts";
 
-const branch = (id: number, what: string, parent?: number, seed = "1"): BranchInfo => ({
+const branch = (id: number, description: string, parent?: number, seed = "1"): BranchInfo => ({
   id,
-  name: what,
-  what,
+  name: description,
+  description,
   seed,
   divergeUs: 0,
   computedUs: 0,

@@ -664,9 +664,9 @@ test.each([
   const room = { width: 1200, height: 400, textSize: 12 };
   const layout = layoutCallLoop(load.groups, room)!;
   const drawing = CallLoop({ load, row: load.rowAt(9e6), timeUs: 9e6, layout, ...room });
-  const width = (sent / 3) * (layout.band / scaleTop(load.peak));
+  const width = (sent / 3) * (layout.maxFlowWidth / scaleTop(load.peak));
   expect(drawing).toHaveProperty("props.children.0.1.props.width", expect.closeTo(width));
-  expect(width).toBeLessThanOrEqual(layout.band);
+  expect(width).toBeLessThanOrEqual(layout.maxFlowWidth);
 });
 
 /** Returns the values that are drawn in a row of the chart of `s`. */

@@ -19,7 +19,7 @@ const input = (sides: number[][] = [[0, 1, 2]]): TopologyInput => ({
   height: 300,
   isPhone: false,
   textSize: 13,
-  nameLetters: 2,
+  maxNameLength: 2,
 });
 
 test("moves nodes and clients to their configured positions and leaves the others in place", () => {

@@ -20,7 +20,7 @@ function layoutOf(systems: Systems, size: typeof DESKTOP, partition?: number[][]
   const nodes = groupInfos(systems);
   const ids = nodes.map((_, id) => id);
   const partitioned = partitionSides(ids, partition === undefined ? [] : [partition]);
-  const input = { groups: groupsOf(nodes), ...partitioned, ...size, nameLetters: 1 };
+  const input = { groups: groupsOf(nodes), ...partitioned, ...size, maxNameLength: 1 };
   return { ...input, ...layoutGroups(input) };
 }
 

@@ -21,7 +21,7 @@ const stage = (
   height: size[1],
   isPhone,
   textSize: isPhone ? 12 : 13,
-  nameLetters: 2,
+  maxNameLength: 2,
 });
 
 const sizes = [
@@ -148,7 +148,7 @@ test("spaces up to 100 nodes without overlap", () => {
 test("moves long names into the labels and gives them the available space", () => {
   const two = layoutTopology(stage(5, [[0, 1, 2, 3, 4]], [1280, 480]));
   expect(two.nameSize).toBeGreaterThan(12);
-  const long = { ...stage(5, [[0, 1, 2, 3, 4]], [1280, 480]), nameLetters: 18 };
+  const long = { ...stage(5, [[0, 1, 2, 3, 4]], [1280, 480]), maxNameLength: 18 };
   const { nameSize, labelLetters, points, labelSides, radius } = layoutTopology(long);
   expect(nameSize).toBeUndefined();
   expect(labelLetters).toBeGreaterThanOrEqual(18);
@@ -157,7 +157,7 @@ test("moves long names into the labels and gives them the available space", () =
     if (labelSides[node] === "above") expect(y - radius).toBeGreaterThan(13 * 2.85);
     if (labelSides[node] === "below") expect(480 - y - radius).toBeGreaterThan(13 * 2.85);
   }
-  expect(layoutTopology({ ...long, nameLetters: 40 }).labelLetters).toBeLessThan(40);
+  expect(layoutTopology({ ...long, maxNameLength: 40 }).labelLetters).toBeLessThan(40);
 });
 
 test("stacks many clients vertically without overlap", () => {

@@ -57,10 +57,10 @@ function Search(): ReactNode {
   const items = useMemo(() => [...positionItems(search), ...searchPaletteItems(search, all)], [search, all]);
   const at = Math.min(chosen, items.length - 1);
   const onKeyDown = (event: KeyboardEvent): void => {
-    const by = { ArrowDown: 1, ArrowUp: -1, PageDown: 8, PageUp: -8 }[event.key];
-    if (by !== undefined) {
+    const delta = { ArrowDown: 1, ArrowUp: -1, PageDown: 8, PageUp: -8 }[event.key];
+    if (delta !== undefined) {
       event.preventDefault();
-      setChosen(Math.min(Math.max(0, at + by), Math.max(0, items.length - 1)));
+      setChosen(Math.min(Math.max(0, at + delta), Math.max(0, items.length - 1)));
     }
     const item = event.key === "Enter" ? items[at] : undefined;
     if (item === undefined) return;
@@ -88,7 +88,7 @@ function Search(): ReactNode {
         }}
         onKeyDown={onKeyDown}
       />
-      <ResultList items={items} at={at} listId={listId} />
+      <ResultList items={items} activeIndex={at} listId={listId} />
       {items.length === 0 && <p className="palette-none">Nothing found in this run or on this page.</p>}
     </>
   );
@@ -96,15 +96,15 @@ function Search(): ReactNode {
 
 interface ResultListProps {
   readonly items: readonly PaletteItem[];
-  readonly at: number;
+  readonly activeIndex: number;
   readonly listId: string;
 }
 
-function ResultList({ items, at, listId }: ResultListProps): ReactNode {
+function ResultList({ items, activeIndex, listId }: ResultListProps): ReactNode {
   const list = useRef<HTMLDivElement>(null);
   useEffect(() => {
-    list.current?.children[at]?.scrollIntoView({ block: "nearest" });
-  }, [at]);
+    list.current?.children[activeIndex]?.scrollIntoView({ block: "nearest" });
+  }, [activeIndex]);
   return (
     // The preceding input keeps focus and handles keyboard selection.
     // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
@@ -117,7 +117,7 @@ function ResultList({ items, at, listId }: ResultListProps): ReactNode {
           // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
           role="option"
           tabIndex={-1}
-          aria-selected={index === at}
+          aria-selected={index === activeIndex}
           onClick={() => runItem(item)}
         >
           <span className="palette-title">{item.title}</span>

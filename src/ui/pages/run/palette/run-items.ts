@@ -66,13 +66,13 @@ export function runItems(): PaletteItem[] {
   const keyEvents = KEY_EVENT_KINDS.filter((kind) => kind !== "operation")
     .flatMap((kind) => newest(data.keyEvents, kind, seenEvent))
     .sort((a, b) => b.event - a.event)
-    .map((moment) =>
+    .map((keyEvent) =>
       createItem(
         "key event",
-        moment.text,
-        formatSeconds(moment.timeUs),
-        () => goToEvent(moment.event),
-        moment.event,
+        keyEvent.text,
+        formatSeconds(keyEvent.timeUs),
+        () => goToEvent(keyEvent.event),
+        keyEvent.event,
       ),
     );
   return [

@@ -91,7 +91,7 @@ export function Curve(props: Props): ReactNode {
           <path
             className="tenth"
             d={lineOf(
-              deciles.flatMap((tenth, index) => (tenth === undefined ? [] : [[xs[index]!, y(tenth)]])),
+              deciles.flatMap((decile, index) => (decile === undefined ? [] : [[xs[index]!, y(decile)]])),
             )}
           />
           {isOrdered && <path className="mean" d={lineOf(points.map((one) => [one.x, one.y]))} />}
@@ -176,8 +176,8 @@ function Band({ estimate, xs, toY }: BandProps): ReactNode {
     const before = estimate[index]!;
     if (before.low === undefined || next.low === undefined) return null;
     const [left, right] = [xs[index]!, xs[index + 1]!];
-    const least = toY.domain()[0]!;
-    const ends = [before.high!, next.high!, next.low, before.low].map((end) => Math.max(least, end));
+    const lowerBound = toY.domain()[0]!;
+    const ends = [before.high!, next.high!, next.low, before.low].map((end) => Math.max(lowerBound, end));
     const [a, b, c, d] = ends.map(toY);
     // oxlint-disable-next-line react/no-array-index-key
     return <path key={index} className="band" d={`M${left} ${a!}L${right} ${b!}V${c!}L${left} ${d!}z`} />;
@@ -205,15 +205,15 @@ interface AxisValuesProps {
 
 /** Draws as many x-axis labels as fit, giving priority to the selected value. */
 export function AxisValues({ values, xs, here, width, textSize, y }: AxisValuesProps): ReactNode {
-  const taken: (readonly [from: number, to: number])[] = [];
+  const occupied: (readonly [from: number, to: number])[] = [];
   const order = [here, 0, values.length - 1, ...values.keys()];
   const shown = new Map<number, number>();
   for (const index of order) {
     const half = (labelWidth(shortValue(values[index]!), textSize) + MIN_LABEL_GAP) / 2;
     const x = Math.max(half, Math.min(width - half, xs[index]!));
     const [from, to] = [x - half, x + half];
-    if (shown.has(index) || taken.some((other) => from < other[1] && to > other[0])) continue;
-    taken.push([from, to]);
+    if (shown.has(index) || occupied.some((other) => from < other[1] && to > other[0])) continue;
+    occupied.push([from, to]);
     shown.set(index, x);
   }
   return Array.from(shown, ([index, x]) => (

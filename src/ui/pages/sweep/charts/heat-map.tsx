@@ -35,11 +35,11 @@ export function HeatMap(props: Props): ReactNode {
   const { vary, runs, measure, units, scale, rest, selected, onSelect } = props;
   const table = useRef<HTMLTableElement>(null);
   const [[, columns], [, rows]] = vary as [Variations[number], Variations[number]];
-  const [across, up] = shortPaths(vary.map(([path]) => path)) as [string, string];
-  const letters = Math.max(...columns.map((value) => shortValue(value).length));
-  const columnWidth = Math.min(MAX_CELL_WIDTH, Math.max(MIN_CELL_WIDTH, CHAR_WIDTH * (letters + 1)));
+  const [xName, yName] = shortPaths(vary.map(([path]) => path)) as [string, string];
+  const maxLabelLength = Math.max(...columns.map((value) => shortValue(value).length));
+  const columnWidth = Math.min(MAX_CELL_WIDTH, Math.max(MIN_CELL_WIDTH, CHAR_WIDTH * (maxLabelLength + 1)));
   const [x, y, ...others] = valueIndicesOf(vary, selected) as [number, number, ...number[]];
-  const isHere = others.every((valueIndex, index) => valueIndex === rest[index]);
+  const containsSelection = others.every((valueIndex, index) => valueIndex === rest[index]);
   const move = useCallback(
     (event: KeyboardEvent<HTMLElement>): void => {
       const step = STEPS[event.key];
@@ -61,20 +61,24 @@ export function HeatMap(props: Props): ReactNode {
       ref={table}
       className="heat-map"
       style={{ minWidth: ROW_HEADER_WIDTH + columnWidth * columns.length }}
-      aria-label={`${measureTitle(measure, units)}, by ${across} and ${up}`}
+      aria-label={`${measureTitle(measure, units)}, by ${xName} and ${yName}`}
     >
       <thead>
         <tr>
           <th scope="col" rowSpan={2} className="heat-up">
-            {up}
+            {yName}
           </th>
           <th scope="colgroup" colSpan={columns.length} className="heat-across">
-            {across}
+            {xName}
           </th>
         </tr>
         <tr>
           {columns.map((value, valueIndex) => (
-            <th key={uniqueKey(value)} scope="col" className={isHere && valueIndex === x ? "here" : ""}>
+            <th
+              key={uniqueKey(value)}
+              scope="col"
+              className={containsSelection && valueIndex === x ? "here" : ""}
+            >
               {shortValue(value)}
             </th>
           ))}
@@ -84,7 +88,7 @@ export function HeatMap(props: Props): ReactNode {
         {rows
           .map((value, valueIndex) => (
             <tr key={uniqueKey(value)}>
-              <th scope="row" className={isHere && valueIndex === y ? "here" : ""}>
+              <th scope="row" className={containsSelection && valueIndex === y ? "here" : ""}>
                 {shortValue(value)}
               </th>
               {columns.map((other, column) => {
@@ -97,9 +101,9 @@ export function HeatMap(props: Props): ReactNode {
                     <HeatCell
                       {...{ cell, estimate, isSelected, measure, units, onSelect }}
                       set={runs.points[cell]!}
-                      all={summary.runs}
+                      totalRuns={summary.runs}
                       step={estimate.value === undefined ? undefined : scale.stepOf(estimate.value)}
-                      isFirst={isSelected || (!isHere && column === 0 && valueIndex === 0)}
+                      isTabStop={isSelected || (!containsSelection && column === 0 && valueIndex === 0)}
                       onKeyDown={move}
                     />
                   </td>

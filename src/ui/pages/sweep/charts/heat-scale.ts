@@ -14,20 +14,20 @@ export function heatScale(values: readonly number[], isProportion: boolean): Hea
   const low = isProportion ? 0 : Math.min(...values);
   const high = isProportion ? 1 : Math.max(...values);
   const isLogarithmic = !isProportion && low > 0;
-  const toLine = isLogarithmic ? Math.log : (value: number): number => value;
-  const fromLine = isLogarithmic ? Math.exp : (position: number): number => position;
-  const [from, to] = [toLine(low), toLine(high)];
+  const transform = isLogarithmic ? Math.log : (value: number): number => value;
+  const invert = isLogarithmic ? Math.exp : (position: number): number => position;
+  const [from, to] = [transform(low), transform(high)];
   return {
     isLogarithmic,
     bounds: Array.from({ length: HEAT_STEPS + 1 }, (_, step) =>
-      step === 0 ? low : step === HEAT_STEPS ? high : fromLine(from + ((to - from) * step) / HEAT_STEPS),
+      step === 0 ? low : step === HEAT_STEPS ? high : invert(from + ((to - from) * step) / HEAT_STEPS),
     ),
     stepOf: (value) =>
       to === from
         ? HEAT_STEPS / 2
         : Math.min(
             HEAT_STEPS - 1,
-            Math.max(0, Math.floor(((toLine(value) - from) / (to - from)) * HEAT_STEPS)),
+            Math.max(0, Math.floor(((transform(value) - from) / (to - from)) * HEAT_STEPS)),
           ),
   };
 }

@@ -50,15 +50,15 @@ export function axisPositions(values: readonly string[], isLogarithmic = needsLo
   if (!isNumericAxis(values)) return values.map((_, index) => (index + 0.5) / values.length);
   if (values.length === 1) return [0.5];
   const numbers = values.map((text) => parseSliderQuantity(text)!.value);
-  const line = isLogarithmic ? numbers.map(Math.log) : numbers;
-  return line.map((value) => (value - line[0]!) / (line.at(-1)! - line[0]!));
+  const scaled = isLogarithmic ? numbers.map(Math.log) : numbers;
+  return scaled.map((value) => (value - scaled[0]!) / (scaled.at(-1)! - scaled[0]!));
 }
 
 /** Removes duplicates, and sorts the values if all are numeric. */
 export function sortedUniqueValues(values: readonly string[]): string[] {
-  const each = Array.from(new Set(values));
-  const sizes = new Map(each.map((value) => [value, parseSliderQuantity(value)?.value]));
+  const unique = Array.from(new Set(values));
+  const sizes = new Map(unique.map((value) => [value, parseSliderQuantity(value)?.value]));
   return Array.from(sizes.values()).includes(undefined)
-    ? each
-    : each.sort((one, other) => sizes.get(one)! - sizes.get(other)!);
+    ? unique
+    : unique.sort((one, other) => sizes.get(one)! - sizes.get(other)!);
 }

@@ -40,12 +40,15 @@ export function TradeOff({ runs, measure, against, units, selected, onSelect }: 
     toY.ticks(Y_TICKS).map((tick) => formatMeasureNumber(tick, measure, units)),
     textSize,
   );
-  const xEnds = paddedDomain(points.map(({ x }) => x));
+  const xDomain = paddedDomain(points.map(({ x }) => x));
   // The last x-axis label may be centered on the right edge of the plot.
-  const right = Math.max(MIN_RIGHT, labelWidth(formatMeasureNumber(xEnds[1], against, units), textSize) / 2);
-  const toX = scaleLinear(xEnds, [left, Math.max(left, width - right)]);
+  const right = Math.max(
+    MIN_RIGHT,
+    labelWidth(formatMeasureNumber(xDomain[1], against, units), textSize) / 2,
+  );
+  const toX = scaleLinear(xDomain, [left, Math.max(left, width - right)]);
   const order = points.toSorted((a, b) => a.x - b.x || a.y - b.y);
-  const here = order.findIndex(({ cell }) => cell === selected);
+  const selectedIndex = order.findIndex(({ cell }) => cell === selected);
   const formatPoint = ({ cell, x, y }: TradeOffPoint): string =>
     `${formatCombination(runs.points[cell]!)}: ${formatMeasureNumber(x, against, units)} and ${formatMeasureNumber(y, measure, units)}`;
   return (
@@ -61,10 +64,10 @@ export function TradeOff({ runs, measure, against, units, selected, onSelect }: 
           <input
             type="range"
             aria-label={`${measureTitle(measure, units)}, against ${against.name}`}
-            aria-valuetext={here < 0 ? "none" : formatPoint(order[here]!)}
+            aria-valuetext={selectedIndex < 0 ? "none" : formatPoint(order[selectedIndex]!)}
             min={0}
             max={order.length - 1}
-            value={Math.max(0, here)}
+            value={Math.max(0, selectedIndex)}
             onChange={(event) => onSelect(order[event.currentTarget.valueAsNumber]!.cell)}
           />
         )}

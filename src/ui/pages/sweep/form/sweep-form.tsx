@@ -47,7 +47,7 @@ interface Props {
   readonly onChange: (draft: Draft) => void;
   readonly onRun: (variations: Variations) => void;
   /** Starts a sensitivity analysis. */
-  readonly onScreen: () => void;
+  readonly onSensitivityAnalysis: () => void;
   readonly onOptimize: (question: { readonly constraint: string; readonly cost: string }) => void;
   /** Returns to the existing results. */
   readonly onLeave?: (() => void) | undefined;
@@ -60,17 +60,18 @@ export function SweepForm({
   query,
   onChange,
   onRun,
-  onScreen,
+  onSensitivityAnalysis,
   onOptimize,
   onLeave,
 }: Props): ReactNode {
   const id = useId();
   const { vary, seeds, sample } = draft;
   const { params, paths, metrics } = document;
-  const read = sample === undefined ? parseVariedValues(vary) : parseVariedFactors(vary).map(valuesOfFactor);
+  const parsed =
+    sample === undefined ? parseVariedValues(vary) : parseVariedFactors(vary).map(valuesOfFactor);
   const { variations: plan, error } = useVariations(document.from.source, vary, seeds, sample);
   const preview = usePreview(document.from.source, plan, metricsOf(draft));
-  const free = params.find(({ name }) => !vary.some(([other]) => other === name));
+  const unvariedParam = params.find(({ name }) => !vary.some(([other]) => other === name));
   const isReady = plan !== undefined && preview?.prepared?.ok === true;
   return (
     <form
@@ -96,8 +97,8 @@ export function SweepForm({
           // oxlint-disable-next-line react/no-array-index-key
           key={index}
           {...{ name, text, params }}
-          names={`${id}-names`}
-          values={read[index]!}
+          datalistId={`${id}-names`}
+          values={parsed[index]!}
           isSampled={sample !== undefined}
           onChange={(entry) => onChange({ ...draft, vary: vary.with(index, entry) })}
           onRemove={() => onChange({ ...draft, vary: vary.toSpliced(index, 1) })}
@@ -109,7 +110,9 @@ export function SweepForm({
           className="textual"
           onClick={() => {
             const next =
-              free === undefined ? (["", ""] as const) : ([free.name, initialParamValues(free)] as const);
+              unvariedParam === undefined
+                ? (["", ""] as const)
+                : ([unvariedParam.name, initialParamValues(unvariedParam)] as const);
             onChange({ ...draft, vary: [...vary, next] });
           }}
         >
@@ -158,14 +161,19 @@ export function SweepForm({
       <Forecast
         {...{ document, draft, plan }}
         preview={error === undefined ? preview : { error }}
-        isReadable={read.every(({ ok }) => ok)}
+        isValid={parsed.every(({ ok }) => ok)}
       />
       <p className="sweep-actions">
         <button type="submit" className="primary" disabled={!isReady}>
           Run
         </button>
         {vary.length >= 2 && (
-          <button type="button" className="outline" disabled={!read.every(({ ok }) => ok)} onClick={onScreen}>
+          <button
+            type="button"
+            className="outline"
+            disabled={!parsed.every(({ ok }) => ok)}
+            onClick={onSensitivityAnalysis}
+          >
             Sensitivity analysis
           </button>
         )}
@@ -190,14 +198,14 @@ export function SweepForm({
 interface ForecastProps extends Pick<Props, "document" | "draft"> {
   readonly preview: Preview | undefined;
   readonly plan: Variations | undefined;
-  readonly isReadable: boolean;
+  readonly isValid: boolean;
 }
 
 /** Shows the number of runs and their estimated duration, or the reason the sweep cannot start. */
-function Forecast({ document, draft, plan, preview, isReadable }: ForecastProps): ReactNode {
+function Forecast({ document, draft, plan, preview, isValid }: ForecastProps): ReactNode {
   const { vary, seeds, sample } = draft;
   const points = sample === undefined ? undefined : (parseSamplePlan(sample)?.points ?? 0);
-  if (!isReadable || seeds < 1 || points === 0) return null;
+  if (!isValid || seeds < 1 || points === 0) return null;
   if (vary.length > MAX_VARIED_PARAMS && points === undefined)
     return (
       <p className="sweep-forecast">
@@ -247,10 +255,12 @@ function Forecast({ document, draft, plan, preview, isReadable }: ForecastProps)
 
 function formatRejection(prepared: NonNullable<Preview["prepared"]>): string {
   if (prepared.ok) return "";
-  const { errors, refused, tried } = prepared.error;
+  const { errors, invalidCount, checkedCount } = prepared.error;
   const [{ problem, accepted = [], nearest }] = errors as [(typeof errors)[number]];
   const count =
-    refused === tried ? "" : `${formatInteger(refused)} of ${formatInteger(tried)} combinations cannot run: `;
+    invalidCount === checkedCount
+      ? ""
+      : `${formatInteger(invalidCount)} of ${formatInteger(checkedCount)} combinations cannot run: `;
   const help =
     nearest !== undefined
       ? `; did you mean ${nearest}?`

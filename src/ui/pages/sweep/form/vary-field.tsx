@@ -23,7 +23,7 @@ interface Props {
   readonly isSampled: boolean;
   readonly params: readonly Param[];
   /** ID of the `datalist` of suggested names. */
-  readonly names: string;
+  readonly datalistId: string;
   readonly onChange: (entry: readonly [name: string, text: string]) => void;
   readonly onRemove: () => void;
 }
@@ -42,7 +42,7 @@ export function VaryField({
   values,
   isSampled,
   params,
-  names,
+  datalistId,
   onChange,
   onRemove,
 }: Props): ReactNode {
@@ -63,7 +63,7 @@ export function VaryField({
         <input
           type="text"
           aria-label="Setting"
-          list={names}
+          list={datalistId}
           spellCheck={false}
           autoComplete="off"
           placeholder="a parameter or a path"

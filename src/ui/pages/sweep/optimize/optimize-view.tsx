@@ -39,10 +39,10 @@ interface Props {
 export function OptimizeView({ document, urlParams, vary, onChange }: Props): ReactNode {
   const { constraint = "", cost = "" } = urlParams;
   const { source } = document.from;
-  const work = useExperiment(INITIAL_OPTIMIZATION_STATE, (pool, onProgress) =>
+  const experiment = useExperiment(INITIAL_OPTIMIZATION_STATE, (pool, onProgress) =>
     runOptimization(pool, source, { vary, constraint, cost }, onProgress),
   );
-  const { result } = work.found;
+  const { result } = experiment.results;
   const flags = [
     `--constraint ${shellQuote(constraint)}`,
     `--minimize ${shellQuote(cost)}`,
@@ -58,7 +58,7 @@ export function OptimizeView({ document, urlParams, vary, onChange }: Props): Re
         <p>{constraint}</p>
         <h3>Minimize</h3>
         <p>{cost}</p>
-        <ExperimentProgress work={work} />
+        <ExperimentProgress experiment={experiment} />
         <p className="sweep-actions">
           <button type="button" className="outline" onClick={onChange}>
             Change
@@ -66,10 +66,10 @@ export function OptimizeView({ document, urlParams, vary, onChange }: Props): Re
         </p>
         <h3>Same result from a terminal</h3>
         <pre className="mono">{command.replaceAll(" --", " \\\n  --")}</pre>
-        <CopyButton text={command} what="command" />
+        <CopyButton text={command} itemName="command" />
       </aside>
       <main>
-        <Warnings warnings={work.found.warnings} />
+        <Warnings warnings={experiment.results.warnings} />
         {result === undefined ? (
           <p className="sweep-empty">
             All combinations are tried with the same few seeds. Those that clearly fail are dropped, and the
@@ -79,7 +79,7 @@ export function OptimizeView({ document, urlParams, vary, onChange }: Props): Re
           <>
             <p className="sweep-result">{formatOptimizeResult(result, formatCombination)}</p>
             {result.best?.evidence !== undefined && <p>In one example run, {result.best.evidence}.</p>}
-            <CandidateTable {...{ document }} found={work.found} />
+            <CandidateTable {...{ document }} found={experiment.results} />
             {parseSearchCondition(constraint).kind === "expression" && <p>{COUNTING_NOTE}</p>}
           </>
         )}

@@ -74,13 +74,13 @@ export async function runOptimization(
   if (!prepared.ok) return formatErrorLines(prepared.error.errors);
   const { source, warnings } = prepared.value;
   const search = new Optimizer(plan.value);
-  const found = new RunWarnings();
+  const runWarnings = new RunWarnings();
   const failed = new Map<string, string>();
   onProgress({ warnings, expected: search.progress.expected });
   await runExperiment(search, pool.executor(scenarioJobs(source)), {
     signal: pool.signal,
     onResults(rows) {
-      found.take(rows);
+      runWarnings.take(rows);
       for (const row of rows)
         if (row.longRun === undefined && isSatisfied(condition, row) === false)
           failed.set(JSON.stringify(row.set), row.seed);
@@ -92,6 +92,6 @@ export async function runOptimization(
       onProgress(isRoundOver ? { ...progress, result: search.result(), failed: new Map(failed) } : progress);
     },
   });
-  onProgress({ warnings: [...warnings, ...found.warnings()] });
+  onProgress({ warnings: [...warnings, ...runWarnings.warnings()] });
   return undefined;
 }

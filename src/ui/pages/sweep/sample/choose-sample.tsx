@@ -15,17 +15,17 @@ export const SAMPLE_METHOD_LABELS = {
 
 /** Selects between running every combination and sampling the parameter space. */
 export function ChooseSample({ sample, onChange }: Props): ReactNode {
-  const known =
+  const plan =
     sample === undefined ? undefined : (parseSamplePlan(sample) ?? { ...DEFAULT_SAMPLE_PLAN, points: 0 });
   return (
     <>
       <label className="sweep-metrics">
         Combinations
         <select
-          value={known?.method ?? ""}
+          value={plan?.method ?? ""}
           onChange={(event) => {
             const method = event.currentTarget.value as SampleMethod | "";
-            const points = known?.points || DEFAULT_SAMPLE_PLAN.points;
+            const points = plan?.points || DEFAULT_SAMPLE_PLAN.points;
             onChange(method === "" ? undefined : formatSamplePlan({ method, points }));
           }}
         >
@@ -37,17 +37,17 @@ export function ChooseSample({ sample, onChange }: Props): ReactNode {
           ))}
         </select>
       </label>
-      {known !== undefined && (
+      {plan !== undefined && (
         <label className="sweep-seeds">
           Sample size
           <input
             type="number"
             min={2}
             required
-            value={known.points === 0 ? "" : known.points}
+            value={plan.points === 0 ? "" : plan.points}
             onChange={(event) => {
               const points = Math.floor(event.currentTarget.valueAsNumber) || 0;
-              onChange(formatSamplePlan({ method: known.method, points }));
+              onChange(formatSamplePlan({ method: plan.method, points }));
             }}
           />
         </label>

@@ -80,8 +80,8 @@ function Scatter({
   const { width } = useSize(frame);
   const textSize = useTextSize();
   const bottom = bottomMargin(textSize);
-  const known = sortedUniqueValues(values);
-  const positions = axisPositions(known, isLogarithmic);
+  const uniqueValues = sortedUniqueValues(values);
+  const positions = axisPositions(uniqueValues, isLogarithmic);
   const estimates = values.map((_, cell) => getCellEstimate(runs.summaryOf(cell), measure));
   const means = estimates.map(({ value }) => (value === undefined ? {} : { value }));
   const toY = estimateScale(means, [], false, [HEIGHT - bottom, textSize]);
@@ -91,7 +91,7 @@ function Scatter({
     textSize,
   );
   const toX = (position: number): number => left + position * Math.max(0, width - left - RIGHT);
-  const rankByValue = new Map(known.map((value, rank) => [value, rank]));
+  const rankByValue = new Map(uniqueValues.map((value, rank) => [value, rank]));
   const ranks = values.map((value) => rankByValue.get(value)!);
   const order = Array.from(values.keys()).sort((one, other) => ranks[one]! - ranks[other]!);
   const formatPoint = (cell: number): string =>
@@ -136,7 +136,7 @@ function Scatter({
           })}
           <AxisValues
             {...{ width, textSize }}
-            values={known}
+            values={uniqueValues}
             xs={positions.map(toX)}
             here={ranks[selected]!}
             y={HEIGHT - bottom + labelOffset(textSize)}

@@ -12,14 +12,14 @@ import { formatErrorLines } from "../sensitivity/run-sensitivity.ts";
 import { MAX_SWEEP_RUNS, parseSweepPlan } from "../form/parse-plan.ts";
 import { parseVariedFactors, parseSamplePlan } from "./sample-plan.ts";
 
-interface Planned {
+interface VariationsResult {
   /** Undefined if the plan is invalid, too large, or still pending. */
   readonly variations?: Variations;
   /** Error message, set if sampling failed, for example because the scenario rejects a bound of a range. */
   readonly error?: string;
 }
 
-interface VariationsState extends Planned {
+interface VariationsState extends VariationsResult {
   /** Whether the result is still being computed. */
   readonly isPending: boolean;
   /**
@@ -44,7 +44,7 @@ export function useVariations(
   seeds: number,
   sample: string | undefined,
 ): VariationsState {
-  const [found, setFound] = useState<Planned & { readonly of: string }>({ of: "" });
+  const [found, setFound] = useState<VariationsResult & { readonly of: string }>({ of: "" });
   const key = keyOf(vary, sample);
   const all = useMemo(
     () => (sample === undefined ? parseSweepPlan(vary, seeds) : undefined),

@@ -55,7 +55,7 @@ export function Effects({ factors, result, metric, units }: Props): ReactNode {
           </tr>
         </thead>
         <tbody>
-          {rows.map(({ name, size, finding, alone, total }) => (
+          {rows.map(({ name, size, finding, firstOrder, total }) => (
             <tr key={name}>
               <th scope="row">{name}</th>
               <td>
@@ -75,7 +75,7 @@ export function Effects({ factors, result, metric, units }: Props): ReactNode {
               <td className="wide-only">{size === undefined ? "" : finding}</td>
               {hasSobolIndices && (
                 <>
-                  <td className="number wide-only">{formatVarianceFraction(alone)}</td>
+                  <td className="number wide-only">{formatVarianceFraction(firstOrder)}</td>
                   <td className="number wide-only">{formatVarianceFraction(total)}</td>
                 </>
               )}
@@ -103,8 +103,8 @@ export function Effects({ factors, result, metric, units }: Props): ReactNode {
   );
 }
 
-function formatVarianceFraction(share: Estimate | undefined): string {
-  return share === undefined
+function formatVarianceFraction(fraction: Estimate | undefined): string {
+  return fraction === undefined
     ? "–"
-    : `${toPercent(share.low, 0, Math.floor)} to ${toPercent(share.high, 0, Math.ceil)}%`;
+    : `${toPercent(fraction.low, 0, Math.floor)} to ${toPercent(fraction.high, 0, Math.ceil)}%`;
 }

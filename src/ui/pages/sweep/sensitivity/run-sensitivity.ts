@@ -63,18 +63,18 @@ export async function runSensitivityAnalysis(
         factor.kind === "list" ? factor.values : [0, 1].map((end) => factorValue(factor, end)),
       ] as const,
   );
-  const [settled, prepared, varied] = await Promise.all([
+  const [resolved, prepared, varied] = await Promise.all([
     pool.call((api) => api.resolveFactors(document, all)),
     pool.call((api) => api.prepareSweep(document, [], requestedMetrics)),
     pool.call((api) => api.prepareSweep(document, extremes, requestedMetrics)),
   ]);
-  if (!settled.ok) return formatErrorLines(settled.error);
+  if (!resolved.ok) return formatErrorLines(resolved.error);
   if (!prepared.ok) return formatErrorLines(prepared.error.errors);
   const { source, columns, units } = prepared.value;
-  const own = columns.results.flatMap(({ kind, name }) => (kind === "metric" ? [name] : []));
-  const metrics = requestedMetrics.length > 0 ? requestedMetrics : own;
+  const scenarioMetrics = columns.results.flatMap(({ kind, name }) => (kind === "metric" ? [name] : []));
+  const metrics = requestedMetrics.length > 0 ? requestedMetrics : scenarioMetrics;
   if (metrics.length === 0) return "The scenario names no metrics. Name one to measure.";
-  const factors = settled.value;
+  const factors = resolved.value;
   const common = { seeds: 1, confidence: 0.95 };
   const search = new Sensitivity({
     factors,
@@ -85,10 +85,10 @@ export async function runSensitivityAnalysis(
   });
   const { warnings } = varied.ok ? varied.value : prepared.value;
   onProgress({ factors, units, warnings, expected: search.progress.expected });
-  const found = new RunWarnings();
+  const runWarnings = new RunWarnings();
   await runExperiment(search, pool.executor(scenarioJobs(source)), {
     signal: pool.signal,
-    onResults: (rows) => found.take(rows),
+    onResults: (rows) => runWarnings.take(rows),
     // Recompute the result only at the end of a round, when the analysis has received all finished runs. It cannot
     // change in between.
     onProgress: (progress) =>
@@ -96,7 +96,7 @@ export async function runSensitivityAnalysis(
         progress.runs === search.progress.runs ? { ...progress, result: search.result() } : progress,
       ),
   });
-  onProgress({ warnings: [...warnings, ...found.warnings()] });
+  onProgress({ warnings: [...warnings, ...runWarnings.warnings()] });
   return undefined;
 }
 

@@ -26,7 +26,7 @@ interface Props {
 }
 
 /** Number of top-ranked parameters suggested for a sweep. Two are easy to chart. */
-const TOP = 2;
+const SUGGESTED_PARAM_COUNT = 2;
 
 /** Ranks parameters by their effect on each metric, for when a full sweep would take too long. */
 export function SensitivityView(props: Props): ReactNode {
@@ -55,17 +55,17 @@ function Analysis({ document, urlParams, onVary, effort, shown, onShow, onMore }
   const id = useId();
   const { vary, metrics = [] } = urlParams;
   const { source } = document.from;
-  const work = useExperiment(INITIAL_SENSITIVITY_STATE, (pool, onProgress) =>
+  const experiment = useExperiment(INITIAL_SENSITIVITY_STATE, (pool, onProgress) =>
     runSensitivityAnalysis(pool, source, vary, metrics, effort, onProgress),
   );
-  const { result, factors, units } = work.found;
+  const { result, factors, units } = experiment.results;
   const names = Object.keys(result?.metrics ?? {});
   const metric = names.find((name) => name === shown) ?? names[0];
   const top =
     result === undefined || metric === undefined
       ? []
       : rankFactors(factors, result, metric, String)
-          .slice(0, TOP)
+          .slice(0, SUGGESTED_PARAM_COUNT)
           .flatMap(({ name }) => vary.filter(([other]) => other === name));
   return (
     <>
@@ -81,7 +81,7 @@ function Analysis({ document, urlParams, onVary, effort, shown, onShow, onMore }
           ))}
         </dl>
         <RunLength {...{ document, vary }} />
-        <ExperimentProgress work={work} />
+        <ExperimentProgress experiment={experiment} />
         <p className="sweep-actions">
           <button type="button" className="outline" onClick={() => onVary(vary)}>
             Change
@@ -90,7 +90,7 @@ function Analysis({ document, urlParams, onVary, effort, shown, onShow, onMore }
         <Command {...{ document, urlParams, effort }} />
       </aside>
       <main>
-        <Warnings warnings={work.found.warnings} />
+        <Warnings warnings={experiment.results.warnings} />
         {result === undefined || metric === undefined ? (
           <p className="sweep-empty">
             Morris screening changes one setting at a time, from many base points. Sobol indices then divide
@@ -111,7 +111,7 @@ function Analysis({ document, urlParams, onVary, effort, shown, onShow, onMore }
               <button type="button" className="outline" onClick={() => onVary(top)}>
                 Sweep {top.map(([name]) => name).join(" and ")}
               </button>
-              {work.phase === "done" && (
+              {experiment.phase === "done" && (
                 <button type="button" className="outline" onClick={onMore}>
                   Repeat with 4 × the runs
                 </button>
@@ -146,7 +146,7 @@ function Command({
     <>
       <h3>Same result from a terminal</h3>
       <pre className="mono">{command.replaceAll(" --", " \\\n  --")}</pre>
-      <CopyButton text={command} what="command" />
+      <CopyButton text={command} itemName="command" />
     </>
   );
 }

@@ -40,11 +40,11 @@ function culpritOf(
   operations: readonly Operation[],
   relations: LevelWitness["relations"],
 ): Operation | undefined {
-  const before = (operation: Operation): number =>
+  const predecessorCount = (operation: Operation): number =>
     relations.filter(({ to }) => operations[to] === operation).length;
   return operations
     .filter(({ outcome }) => outcome === "ok")
-    .toSorted((a, b) => before(b) - before(a) || b.completeUs - a.completeUs)[0];
+    .toSorted((a, b) => predecessorCount(b) - predecessorCount(a) || b.completeUs - a.completeUs)[0];
 }
 
 function keysOf(operations: readonly Operation[]): Set<string> {
@@ -76,9 +76,9 @@ export function drawnPart({ operations, relations }: ResolvedWitness): {
 } {
   const first = Math.max(0, operations.length - MAX_BARS);
   const shown = operations.slice(first);
-  const whole = relations.map(({ from, to, kind }) => ({ from: from - first, to: to - first, kind }));
-  const joined = whole.filter(({ from, to }) => from >= 0 && to >= 0);
-  const joins = dropImpliedRelations(joined, shown).map(({ from, to, kind }): WitnessJoin => {
+  const reindexed = relations.map(({ from, to, kind }) => ({ from: from - first, to: to - first, kind }));
+  const visible = reindexed.filter(({ from, to }) => from >= 0 && to >= 0);
+  const joins = dropImpliedRelations(visible, shown).map(({ from, to, kind }): WitnessJoin => {
     const isBracket = kind === "real time";
     const label = isBracket
       ? `ended ${formatTime(shown[to]!.invokeUs - shown[from]!.completeUs)} before`

@@ -21,7 +21,7 @@ type Curve = readonly [
 /** A curve and candidate positions for its label, each with an x coordinate, alignment and baseline. */
 export interface Arrow {
   readonly curve: Curve;
-  readonly at: readonly (readonly [x: number, align: "end" | "begin" | "middle", base: number])[];
+  readonly labelPositions: readonly (readonly [x: number, align: "end" | "begin" | "middle", base: number])[];
 }
 
 /** Length of an arrowhead, in pixels. */
@@ -56,7 +56,7 @@ export function arrow(from: PlacedBar, to: PlacedBar, { textSize, width }: Viewp
   if (edge > 0 && outX + 8 < to.x)
     return {
       curve: [outX, from.y + edge, outX, to.y, (outX + to.x) / 2, to.y, to.x - 1, to.y],
-      at: [
+      labelPositions: [
         [Math.min(to.x, to.labelX) - 10, "end", to.y - BAR_HEIGHT / 2 - BAR_LABEL_GAP],
         [outX + 8, "begin", from.y + BAR_HEIGHT / 2 + textSize + 1],
         [outX - 8, "end", middle],
@@ -67,7 +67,7 @@ export function arrow(from: PlacedBar, to: PlacedBar, { textSize, width }: Viewp
   if (edge < 0 && upX >= to.x + 4 && upX <= Math.min(from.x + from.width, to.x + to.width) - 4)
     return {
       curve: [upX, from.y + edge, upX, from.y + edge, upX, to.y - edge, upX, to.y - edge],
-      at: [
+      labelPositions: [
         [upX + 8, "begin", middle],
         [upX - 8, "end", middle],
       ],
@@ -80,7 +80,7 @@ export function arrow(from: PlacedBar, to: PlacedBar, { textSize, width }: Viewp
   if (edge < 0 && inX + 8 < from.x)
     return {
       curve: [from.x, from.y, (inX + from.x) / 2, from.y, inX, from.y, inX, to.y - edge],
-      at: [
+      labelPositions: [
         [inX - 8, "end", middle],
         [inX, "begin", from.y + textSize * 1.4],
         [inX + 8, "begin", to.y + BAR_HEIGHT / 2 + textSize + 1],
@@ -92,7 +92,7 @@ export function arrow(from: PlacedBar, to: PlacedBar, { textSize, width }: Viewp
   const half = (from.y + to.y) / 2;
   return {
     curve: [x1, from.y + edge, x1, half, x2, half, x2, to.y - edge],
-    at: [
+    labelPositions: [
       [x1 + 8, "begin", from.y + edge - BAR_LABEL_GAP],
       [(x1 + x2) / 2, "middle", middle],
     ],
@@ -107,7 +107,7 @@ function arcToTheLeft(from: PlacedBar, to: PlacedBar, base: number): Arrow {
   const bend = Math.min(from.x, to.x) - ARROWHEAD_LENGTH;
   return {
     curve: [from.x, from.y, bend, from.y, bend, to.y, to.x - 1, to.y],
-    at: [
+    labelPositions: [
       [(from.x + to.x) / 2, "begin", base],
       [from.x + 8, "begin", base],
     ],
@@ -119,7 +119,7 @@ function arcToTheRight(from: PlacedBar, to: PlacedBar, bend: number, middle: num
   const [fromEnd, toEnd] = [from.x + from.width, to.x + to.width];
   return {
     curve: [fromEnd, from.y, bend, from.y, bend, to.y, toEnd + 1, to.y],
-    at: [
+    labelPositions: [
       [Math.min(fromEnd, toEnd) - 4, "end", middle],
       [fromEnd, "end", middle + from.y - Math.min(from.y, to.y)],
     ],
@@ -132,7 +132,7 @@ function arcWithinRow(from: PlacedBar, to: PlacedBar, textSize: number): Arrow {
   const [x1, x2] = [from.x + Math.max(2, from.width - 5), to.x + Math.min(5, to.width)];
   return {
     curve: [x1, y, x1, y + textSize, x2, y + textSize, x2, y],
-    at: [
+    labelPositions: [
       [(x1 + x2) / 2, "middle", y + textSize * 1.9],
       [x2 + 8, "begin", y + textSize],
     ],

@@ -20,9 +20,9 @@ export function WitnessDrawing({ witness, callerOf }: Props): ReactNode {
   const { width } = useSize(area);
   const text = useTextWidth(area);
   const { shown, joins } = drawnPart(witness);
-  const whole = shown.map((operation) => barOf(operation, callerOf(operation)));
-  const widthOf = (words: string): number => text.widthOf(words);
-  const bars = whole.map((bar) => ({ ...bar, label: clip(bar.label, width, widthOf) }));
+  const unclippedBars = shown.map((operation) => barOf(operation, callerOf(operation)));
+  const widthOf = (content: string): number => text.widthOf(content);
+  const bars = unclippedBars.map((bar) => ({ ...bar, label: clip(bar.label, width, widthOf) }));
   const layout = layoutWitness(bars, joins, { width: Math.max(200, width), textSize: text.size, widthOf });
   return (
     <div ref={area} className="witness-drawing">
@@ -32,7 +32,7 @@ export function WitnessDrawing({ witness, callerOf }: Props): ReactNode {
           height={layout.height}
           // oxlint-disable-next-line jsx-a11y/prefer-tag-over-role
           role="img"
-          aria-label={`Witness: ${describe(whole, joins)}`}
+          aria-label={`Witness: ${describe(unclippedBars, joins)}`}
         >
           <defs>
             <marker

@@ -119,13 +119,13 @@ function warpedTime(bars: readonly WitnessBar[], left: number, width: number): (
   const gaps = sorted.slice(1).map((us, index) => us - sorted[index]!);
   const medianGap = gaps.toSorted((a, b) => a - b)[gaps.length >> 1] ?? 1;
   const weights = gaps.map((gap) => Math.min(3, Math.max(0.6, Math.sqrt(gap / medianGap))));
-  const whole = weights.reduce((sum, weight) => sum + weight, 0);
+  const totalWeight = weights.reduce((sum, weight) => sum + weight, 0);
   const space = width - left - OPEN_END;
   const positions = new Map<number, number>();
   let at = left;
   sorted.forEach((us, index) => {
     positions.set(us, at);
-    at += ((weights[index] ?? 0) / (whole || 1)) * space;
+    at += ((weights[index] ?? 0) / (totalWeight || 1)) * space;
   });
   return (us) => positions.get(us) ?? width;
 }
@@ -138,7 +138,7 @@ function labelXOf(bar: WitnessBar, x: (us: number) => number, { width, widthOf }
 function rowsOf(
   bars: readonly WitnessBar[],
   callers: readonly string[],
-  wordsOf: (bar: WitnessBar) => readonly [from: number, end: number],
+  labelRangeOf: (bar: WitnessBar) => readonly [from: number, end: number],
 ): { readonly rowOf: readonly number[]; readonly firstOf: readonly number[]; readonly count: number } {
   const rowOf: number[] = [];
   const firstOf: number[] = [];
@@ -148,7 +148,7 @@ function rowsOf(
     const ends: number[] = [];
     bars.forEach((bar, index) => {
       if (bar.caller !== caller) return;
-      const [from, end] = wordsOf(bar);
+      const [from, end] = labelRangeOf(bar);
       const free = ends.findIndex((taken) => taken + 8 <= from);
       const row = free < 0 ? ends.length : free;
       ends[row] = end;
@@ -189,10 +189,10 @@ export function placeArrows(
   const arrows = joins.map(({ from, to }) => arrow(bars[from]!, bars[to]!, space));
   const taken: Box[] = [...bars.map(labelBox), ...arrows.map(boxOfHead)];
   const curves = arrows.flatMap(({ curve }) => pointsOf(curve));
-  return arrows.map(({ curve, at }, index): PlacedJoin => {
+  return arrows.map(({ curve, labelPositions }, index): PlacedJoin => {
     const { label, isOptional = false } = joins[index]!;
     const path = pathOf(curve);
-    const { box, isFree } = placeLabel(label, at, { taken, curves }, space);
+    const { box, isFree } = placeLabel(label, labelPositions, { taken, curves }, space);
     if (label === "" || (isOptional && !isFree)) return { path, label: "", labelX: 0, labelY: 0 };
     taken.push(box);
     return { path, label, labelX: (box.left + box.right) / 2, labelY: box.base };
@@ -231,20 +231,24 @@ const LABEL_OFFSETS: readonly number[] = Array.from(
  * the candidates. If those fail too, uses the first candidate.
  */
 function placeLabel(
-  words: string,
-  at: Arrow["at"],
+  text: string,
+  at: Arrow["labelPositions"],
   { taken, curves }: Obstacles,
   space: WitnessViewport,
 ): { readonly box: Box; readonly isFree: boolean } {
-  const width = space.widthOf(words);
+  const width = space.widthOf(text);
   const positions = at.map(([x, align, base]): Box => {
     const left = align === "begin" ? x : align === "end" ? x - width : x - width / 2;
     return { left, right: left + width, base };
   });
-  const beside = LABEL_OFFSETS.flatMap((step) =>
-    positions.map((place) => ({ ...place, left: place.left + step, right: place.right + step })),
+  const shifted = LABEL_OFFSETS.flatMap((step) =>
+    positions.map((candidate) => ({
+      ...candidate,
+      left: candidate.left + step,
+      right: candidate.right + step,
+    })),
   );
-  const free = [...positions, ...beside].filter(
+  const free = [...positions, ...shifted].filter(
     (box) =>
       box.left >= space.left - 8 &&
       box.right <= space.width &&
@@ -262,11 +266,11 @@ function placeLabel(
   const box = free.find(isClear) ?? free[0];
   if (box !== undefined) return { box, isFree: true };
   const [first] = positions as [Box];
-  const left = clampLabelX(first.left + width / 2, words, space) - width / 2;
+  const left = clampLabelX(first.left + width / 2, text, space) - width / 2;
   return { box: { left, right: left + width, base: first.base }, isFree: false };
 }
 
-function clampLabelX(x: number, words: string, { width, left, widthOf }: WitnessViewport): number {
-  const half = widthOf(words) / 2;
+function clampLabelX(x: number, text: string, { width, left, widthOf }: WitnessViewport): number {
+  const half = widthOf(text) / 2;
   return Math.max(left + half - 8, Math.min(width - half, x));
 }

@@ -42,7 +42,7 @@ export function WitnessSection({
             Show in the run at {formatSeconds(culprit.completeUs)} s
           </button>
         )}
-        <CopyButton text={witnessLines(witness, data)} what="witness" className="outline">
+        <CopyButton text={witnessLines(witness, data)} itemName="witness" className="outline">
           Copy witness
         </CopyButton>
       </div>

@@ -67,17 +67,17 @@ function drawFlows(scene: Scene, { density, edges, widthPx, fraction }: Columns,
   const { context, palette, lanes } = scene;
   const count = edges.length - 1;
   context.fillStyle = palette.flows[family] ?? palette.ink2;
-  for (const [counts, strength] of [
+  for (const [counts, opacity] of [
     [flow.faded, fraction * palette.fade],
     [flow.bright, fraction],
   ] as const) {
     for (let gap = 0; gap + 1 < lanes.length; gap++) {
       const [top, bottom] = [lanes[gap]!.y, lanes[gap + 1]!.y];
       // Scaled so that one message per ten pixels is visible and hundreds per pixel are still distinguishable.
-      const lookOf = (column: number): number =>
+      const styleOf = (column: number): number =>
         stepOf((counts[gap * count + column]! / widthPx) * 4, FULL_INTENSITY_COUNT * 4, STEPS);
-      drawRuns(edges, lookOf, (x, width, step) => {
-        context.globalAlpha = strength * weightOf(family, step);
+      drawRuns(edges, styleOf, (x, width, step) => {
+        context.globalAlpha = opacity * weightOf(family, step);
         context.fillRect(x, top, width, bottom - top);
       });
     }
@@ -104,9 +104,9 @@ function drawHistograms(scene: Scene, { density, edges, widthPx, fraction }: Col
       12,
       (index === 0 ? lane.y - scene.plot.top : lane.y - lanes[index - 1]!.y) * 0.45,
     );
-    const foot = Math.round(lane.y - Math.min(palette.lane / 2, maxHeight / 2));
+    const baseline = Math.round(lane.y - Math.min(palette.lane / 2, maxHeight / 2));
     const heightOf = (column: number): number =>
       stepOf(density.events[index * count + column]! / widthPx, FULL_INTENSITY_COUNT, Math.floor(maxHeight));
-    drawRuns(edges, heightOf, (x, width, height) => context.fillRect(x, foot - height, width, height));
+    drawRuns(edges, heightOf, (x, width, height) => context.fillRect(x, baseline - height, width, height));
   });
 }

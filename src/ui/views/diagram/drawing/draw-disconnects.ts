@@ -8,12 +8,12 @@ import type { Scene } from "../scene.ts";
  * timeout.
  */
 export function drawDisconnects(scene: Scene): void {
-  const strength = 1 - densityOpacity(scene);
-  if (strength === 0) return;
+  const opacity = 1 - densityOpacity(scene);
+  if (opacity === 0) return;
   const { context, palette } = scene;
   const { columns } = scene.data;
   const last = Math.min(scene.seenEvent, columns.lastAt(scene.toUs));
-  context.globalAlpha = strength;
+  context.globalAlpha = opacity;
   context.strokeStyle = palette.fault;
   for (let record = columns.lastAt(scene.fromUs - 1) + 1; record <= last; record++) {
     if (columns.kind[record] !== EventKind.disconnect) continue;

@@ -2,13 +2,13 @@ import { isInstant, type FaultSpan } from "../../../../session/index.ts";
 import { wallHeights } from "../lanes.ts";
 import { seenX, type Scene } from "../scene.ts";
 
-const WALL = 10;
+const WALL_HEIGHT = 10;
 /** With more faults than this, each gets a tick at the top edge instead of a full-height line. */
 const MAX_LINES = 16;
 
 /** Fault kinds that get no band above the lane, because the lane itself is drawn as crashed or paused. */
-const STOPS: readonly string[] = ["crash", "pause"];
-const BAND = 4;
+const STOPPING_FAULTS: readonly string[] = ["crash", "pause"];
+const BAND_HEIGHT = 4;
 
 /**
  * Draws faults:
@@ -25,7 +25,7 @@ export function drawFaults(scene: Scene): void {
   for (const span of spans) {
     const x = scene.x(span.startUs);
     if (span.groups !== undefined) drawWalls(scene, span);
-    else if (!isInstant(span) && !STOPS.includes(span.kind)) drawBand(scene, span);
+    else if (!isInstant(span) && !STOPPING_FAULTS.includes(span.kind)) drawBand(scene, span);
     if (x < scene.plot.left || x > scene.plot.right || x - lastX < 1) continue;
     drawStart(scene, x, span.kind, isCrowded);
     lastX = x;
@@ -46,14 +46,14 @@ function drawWalls(scene: Scene, span: FaultSpan): void {
   const x1 = Math.min(seenX(scene), scene.x(endOf(scene, span)));
   if (x1 <= x0) return;
   for (const y of wallHeights(scene.lanes, span.groups ?? [])) {
-    const top = Math.round(y - WALL / 2);
+    const top = Math.round(y - WALL_HEIGHT / 2);
     context.globalAlpha = 0.55;
     context.fillStyle = palette.faultHatch;
-    context.fillRect(x0, top, x1 - x0, WALL);
+    context.fillRect(x0, top, x1 - x0, WALL_HEIGHT);
     context.globalAlpha = 1;
     context.fillStyle = palette.fault;
     context.fillRect(x0, top, x1 - x0, 1);
-    context.fillRect(x0, top + WALL - 1, x1 - x0, 1);
+    context.fillRect(x0, top + WALL_HEIGHT - 1, x1 - x0, 1);
   }
 }
 
@@ -67,11 +67,13 @@ function drawBand(scene: Scene, span: FaultSpan): void {
       ? [plot.top]
       : span.nodes.flatMap((node) => {
           const lane = scene.laneOf[node];
-          return lane === undefined ? [] : [lane.y - Math.min(palette.lane, lane.height) / 2 - BAND - 1];
+          return lane === undefined
+            ? []
+            : [lane.y - Math.min(palette.lane, lane.height) / 2 - BAND_HEIGHT - 1];
         });
   for (const top of tops) {
     context.fillStyle = palette.faultHatch;
-    context.fillRect(x0, top, x1 - x0, BAND);
+    context.fillRect(x0, top, x1 - x0, BAND_HEIGHT);
     context.fillStyle = palette.fault;
     context.fillRect(x0, top, x1 - x0, 1);
   }

@@ -4,7 +4,7 @@ import { shortName } from "../../../shared/components/short-name.ts";
 import { Operations, outcomeAt } from "../../../../session/index.ts";
 import { visibleFaults } from "./draw-faults.ts";
 import type { Lane } from "../lanes.ts";
-import { lettersIn } from "../name-column.ts";
+import { charsThatFit } from "../name-column.ts";
 import { font, stateLabelTime, type Scene } from "../scene.ts";
 
 /** Draws the time axis and its grid lines. */
@@ -59,8 +59,8 @@ export function drawLaneNames(scene: Scene): void {
   const taken: number[] = [];
   const { event } = stateLabelTime(scene);
   const selectedNode = scene.selected >= 0 ? scene.data.columns.node[scene.selected]! : -1;
-  const letters = lettersIn(scene.plot.left, textSize);
-  drawGroupNames(scene, letters);
+  const maxChars = charsThatFit(scene.plot.left, textSize);
+  drawGroupNames(scene, maxChars);
   for (const { node, name, isClient, y, label } of lanesByPriority(scene, event, selectedNode)) {
     if (taken.some((other) => Math.abs(other - y) < textSize * 0.9)) continue;
     taken.push(y);
@@ -69,12 +69,10 @@ export function drawLaneNames(scene: Scene): void {
     context.fillStyle = node === selectedNode ? palette.accent : palette.ink;
     context.textAlign = label === undefined ? "left" : "right";
     const x = label === undefined ? 4 : scene.plot.left - 8;
-    context.fillText(shortName(label?.name ?? name, letters), x, base);
+    context.fillText(shortName(label?.name ?? name, maxChars), x, base);
     context.textAlign = "left";
-    const [text, color, isStrong] = isClient
-      ? clientLabel(scene, node, event)
-      : roleLabel(scene, node, event);
-    context.font = font(scene, isStrong);
+    const [text, color, isBold] = isClient ? clientLabel(scene, node, event) : roleLabel(scene, node, event);
+    context.font = font(scene, isBold);
     context.fillStyle = color;
     context.fillText(text, scene.plot.right + 12, base);
   }
@@ -104,7 +102,7 @@ function lanesByPriority(
 }
 
 /** Draws each group's name at its first lane. Node names go in a column next to it. */
-function drawGroupNames(scene: Scene, letters: number): void {
+function drawGroupNames(scene: Scene, maxChars: number): void {
   const { context, palette, lanes, plot, textSize } = scene;
   let lastY = -Infinity;
   context.font = font(scene, true);
@@ -113,11 +111,12 @@ function drawGroupNames(scene: Scene, letters: number): void {
   for (const { y, label } of lanes) {
     if (label?.isFirst !== true || y < plot.top || y > plot.bottom || y - lastY < textSize * 0.9) continue;
     lastY = y;
-    const own = lanes.reduce(
-      (most, lane) => (lane.label?.group === label.group ? Math.max(most, lane.label.name.length) : most),
+    const longestNodeName = lanes.reduce(
+      (longest, lane) =>
+        lane.label?.group === label.group ? Math.max(longest, lane.label.name.length) : longest,
       0,
     );
-    context.fillText(shortName(label.group, letters - own - 1), 4, y + textSize * 0.34);
+    context.fillText(shortName(label.group, maxChars - longestNodeName - 1), 4, y + textSize * 0.34);
   }
 }
 
@@ -172,10 +171,10 @@ function putLabel(
   text: string,
   x: number,
   color: string,
-  isStrong: boolean,
+  isBold: boolean,
 ): void {
   const { context, plot } = scene;
-  context.font = font(scene, isStrong);
+  context.font = font(scene, isBold);
   const width = context.measureText(text).width;
   const canvas = plot.right + (scene.isPhone ? 60 : 110);
   const left = Math.min(Math.max(plot.left, x - width / 2), canvas - width);
@@ -197,21 +196,21 @@ function roleLabel(scene: Scene, node: number, event: number): [string, string, 
   scene.context.font = font(scene, true);
   const maxWidth = (scene.isPhone ? PHONE_ROLE_WIDTH_EM : ROLE_WIDTH_EM) * scene.textSize;
   const short = formatPhase(phase, true);
-  const words = scene.isPhone ? [short] : [formatPhase(phase), short];
+  const candidates = scene.isPhone ? [short] : [formatPhase(phase), short];
   // If no form fits, show only the role. The topology view has the full text.
   const text =
-    words.find((word) => scene.context.measureText(word).width <= maxWidth) ??
+    candidates.find((candidate) => scene.context.measureText(candidate).width <= maxWidth) ??
     (phase.status === "up" ? phase.role : short);
   if (phase.status !== "up") return [text, palette.faultInk, true];
-  const look = styleOfRole(phase.role);
-  if (look === "leader") return [text, palette.leader, true];
-  return look === "candidate" ? [text, palette.candidateInk, true] : [text, palette.ink2, false];
+  const style = styleOfRole(phase.role);
+  if (style === "leader") return [text, palette.leader, true];
+  return style === "candidate" ? [text, palette.candidateInk, true] : [text, palette.ink2, false];
 }
 
 function clientLabel(scene: Scene, node: number, event: number): [string, string, boolean] {
   const list = scene.data.operations.ofNode(node);
   const last = list[Operations.countUntil(list, event) - 1];
-  const waits = last !== undefined && outcomeAt(last, event) === "open";
+  const isWaiting = last !== undefined && outcomeAt(last, event) === "open";
   const isShort = scene.isPhone || scene.textSize > 14;
-  return [waits ? (isShort ? "waits" : "awaits a response") : "", scene.palette.ink3, false];
+  return [isWaiting ? (isShort ? "waits" : "awaits a response") : "", scene.palette.ink3, false];
 }

@@ -49,7 +49,7 @@ function strokeLane(scene: Scene, lane: Lane, phase: NodePhase | undefined, x0: 
   const { y, height: pitch } = lane;
   const height = Math.min(scene.isPhone ? palette.lane - 1 : palette.lane, pitch * 0.75);
   const box = [x0, y - height / 2, x1 - x0, height] as const;
-  const look = styleOfRole(phase?.role ?? "");
+  const style = styleOfRole(phase?.role ?? "");
   if (phase?.status === "down" || phase?.status === "paused") {
     context.fillStyle = palette.paper;
     context.fillRect(...box);
@@ -60,10 +60,10 @@ function strokeLane(scene: Scene, lane: Lane, phase: NodePhase | undefined, x0: 
     context.setLineDash(phase.status === "paused" ? [3, 3] : []);
     context.strokeRect(...box);
     context.setLineDash([]);
-  } else if (look === "leader") {
+  } else if (style === "leader") {
     context.fillStyle = palette.leader;
     context.fillRect(...box);
-  } else if (look === "candidate") {
+  } else if (style === "candidate") {
     context.fillStyle = palette.candidateHatch;
     context.fillRect(...box);
     context.lineWidth = 1;

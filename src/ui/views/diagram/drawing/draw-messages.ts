@@ -36,8 +36,8 @@ interface Batch {
  * Draws each message that overlaps the window, from its send to its delivery, its drop, or the end of the played range.
  */
 export function drawMessages(scene: Scene): void {
-  const strength = 1 - densityOpacity(scene);
-  if (strength === 0) return;
+  const opacity = 1 - densityOpacity(scene);
+  if (opacity === 0) return;
   const { columns } = scene.data;
   const first = columns.lastAt(scene.fromUs - 1) + 1;
   const last = Math.min(scene.seenEvent, columns.lastAt(scene.toUs));
@@ -49,7 +49,7 @@ export function drawMessages(scene: Scene): void {
   for (let start = 0; start < flights.length; start += BATCH_SIZE) {
     const batches = new Map<string, Batch>();
     for (const flight of flights.slice(start, start + BATCH_SIZE)) addFlight(scene, batches, flight, drawn);
-    for (const [key, batch] of batches) strokeBatch(scene, key, batch, strength);
+    for (const [key, batch] of batches) strokeBatch(scene, key, batch, opacity);
   }
 }
 
@@ -71,7 +71,7 @@ function addFlight(scene: Scene, batches: Map<string, Batch>, flight: Flight, dr
   const { cone, data } = scene;
   const isFaded =
     cone !== undefined && (flight.record < 0 || !isFlightInCone(cone, data.columns, flight.record));
-  const look = `${tag.family} ${isFaded ? "faded" : ""}`;
+  const style = `${tag.family} ${isFaded ? "faded" : ""}`;
   const x0 = scene.x(flight.sentUs);
   const x1 = scene.x(flight.endUs);
   const end = endOf(scene, flight, from.y, to.y);
@@ -84,10 +84,10 @@ function addFlight(scene: Scene, batches: Map<string, Batch>, flight: Flight, dr
   if (head === undefined && flight.record >= 0)
     scene.hits.push({ x: stop.x, y: stop.y, event: flight.record });
   const pixels = [start.x, start.y, stop.x, stop.y].map(Math.round).join();
-  const lineKey = `${look} ${tag.reply} ${isDropped} ${pixels}`;
+  const lineKey = `${style} ${tag.reply} ${isDropped} ${pixels}`;
   if (drawn.has(lineKey)) return;
   drawn.add(lineKey);
-  const batch = batchOf(scene, batches, look);
+  const batch = batchOf(scene, batches, style);
   batch.lines.moveTo(start.x, start.y);
   batch.lines.lineTo(stop.x, stop.y);
   if (isDropped) addCross(batch.crosses, stop.x, stop.y);
@@ -137,13 +137,13 @@ function endOf(scene: Scene, flight: Flight, y0: number, y1: number): { x: numbe
 
 function wallBetween(scene: Scene, flight: Flight, y0: number, y1: number): number | undefined {
   const down = Math.sign(y1 - y0);
-  const inWay = wallsOf(scene).flatMap(({ startUs, endUs, heights }) =>
+  const crossed = wallsOf(scene).flatMap(({ startUs, endUs, heights }) =>
     startUs > flight.endUs || endUs < flight.sentUs
       ? []
       : heights.filter((y) => (y - y0) * down > 0 && (y1 - y) * down > 0),
   );
-  if (inWay.length === 0) return undefined;
-  return (down > 0 ? Math.min(...inWay) : Math.max(...inWay)) - down * 8;
+  if (crossed.length === 0) return undefined;
+  return (down > 0 ? Math.min(...crossed) : Math.max(...crossed)) - down * 8;
 }
 
 interface Wall {
@@ -159,24 +159,24 @@ const walls = new WeakMap<Scene, readonly Wall[]>();
  * per render.
  */
 function wallsOf(scene: Scene): readonly Wall[] {
-  let known = walls.get(scene);
-  if (known === undefined) {
+  let cached = walls.get(scene);
+  if (cached === undefined) {
     const { longestFlightUs, faults } = scene.data;
-    known = faults.spans.flatMap(({ groups, startUs, endUs = Infinity }) =>
+    cached = faults.spans.flatMap(({ groups, startUs, endUs = Infinity }) =>
       groups === undefined || startUs > scene.toUs + longestFlightUs || endUs < scene.fromUs - longestFlightUs
         ? []
         : [{ startUs, endUs, heights: wallHeights(scene.lanes, groups) }],
     );
-    walls.set(scene, known);
+    walls.set(scene, cached);
   }
-  return known;
+  return cached;
 }
 
-function strokeBatch(scene: Scene, key: string, batch: Batch, strength: number): void {
+function strokeBatch(scene: Scene, key: string, batch: Batch, opacity: number): void {
   const { context, palette } = scene;
   const [family = "other", faded] = key.split(" ");
   const color = palette.families[family] ?? palette.ink2;
-  context.globalAlpha = strength * (faded === "faded" ? palette.fade : 1);
+  context.globalAlpha = opacity * (faded === "faded" ? palette.fade : 1);
   context.lineWidth = palette.line;
   context.strokeStyle = color;
   context.setLineDash(family === "vote" ? [7, 3] : family === "client" ? [2, 2] : []);
@@ -226,8 +226,8 @@ function clip(x0: number, y0: number, x1: number, y1: number, x: number): { x: n
 }
 
 function batchOf(scene: Scene, batches: Map<string, Batch>, key: string): Batch {
-  const known = batches.get(key);
-  if (known !== undefined) return known;
+  const cached = batches.get(key);
+  if (cached !== undefined) return cached;
   const path = scene.newPath ?? ((): Path2D => new Path2D());
   const batch = { lines: path(), filled: path(), hollow: path(), crosses: path() };
   batches.set(key, batch);

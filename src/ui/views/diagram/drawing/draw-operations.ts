@@ -83,8 +83,8 @@ function drawOperation(
   if (context.measureText(text).width > space) return;
   context.fillStyle = scene.palette.ink2;
   context.textAlign = "left";
-  const away = HEIGHT / 2 + (scene.witness?.has(operation.index) === true ? RING : 0);
-  context.fillText(text, x0, lane.isUnder ? lane.y + away + scene.textSize : lane.y - away - 4);
+  const offset = HEIGHT / 2 + (scene.witness?.has(operation.index) === true ? RING : 0);
+  context.fillText(text, x0, lane.isUnder ? lane.y + offset + scene.textSize : lane.y - offset - 4);
 }
 
 /**

@@ -22,12 +22,12 @@ export function drawOutcomes(scene: Scene, lane: Lane): void {
   const columns = timeColumns(data.columns, scene, columnUs(scene));
   const { bounds } = columns;
   const widthPx = widthPxOf(scene, columns);
-  const lookOf = (column: number): number => {
+  const styleOf = (column: number): number => {
     const [from, end] = [bounds[column]!, bounds[column + 1]!];
     const [ok, fail, info] = OUTCOMES.map((outcome) => outcomes.count(outcome, from, end)) as Counts;
     return packStyle(ok, fail, info, widthPx);
   };
-  drawRuns(edgesOf(scene, columns), lookOf, (x, width, look) => drawBar(scene, lane.y, x, width, look));
+  drawRuns(edgesOf(scene, columns), styleOf, (x, width, style) => drawBar(scene, lane.y, x, width, style));
   context.globalAlpha = 1;
 }
 
@@ -46,19 +46,19 @@ function packStyle(ok: number, fail: number, info: number, widthPx: number): num
   );
 }
 
-function drawBar(scene: Scene, y: number, x: number, width: number, look: number): void {
+function drawBar(scene: Scene, y: number, x: number, width: number, style: number): void {
   const { context, palette } = scene;
-  const info = look % RADIX;
-  const fail = Math.min(HEIGHT - info, Math.floor(look / RADIX) % RADIX);
-  const strength = 0.35 + 0.65 * (Math.floor(look / RADIX / RADIX) / STEPS);
+  const info = style % RADIX;
+  const fail = Math.min(HEIGHT - info, Math.floor(style / RADIX) % RADIX);
+  const opacity = 0.35 + 0.65 * (Math.floor(style / RADIX / RADIX) / STEPS);
   const top = Math.round(y - HEIGHT / 2);
-  context.globalAlpha = strength;
+  context.globalAlpha = opacity;
   context.fillStyle = palette.info;
   if (info > 0) context.fillRect(x, top, width, info);
   context.fillStyle = palette.ok;
   const ok = HEIGHT - info - fail;
   if (ok > 0) context.fillRect(x, top + info + fail, width, ok);
   context.fillStyle = palette.fail;
-  context.globalAlpha = strength * 0.5;
+  context.globalAlpha = opacity * 0.5;
   if (fail > 0) context.fillRect(x, top + info, width, fail);
 }

@@ -18,7 +18,7 @@ export function drawTerms(scene: Scene, lane: Lane): void {
   const { palette, plot } = scene;
   const top = Math.round(lane.y + Math.min(palette.lane, lane.height * 0.75) / 2) + 1;
   const limit = seenX(scene);
-  let figureEnd = -Infinity;
+  let numberEndX = -Infinity;
   for (const { term, startUs, endUs } of visibleTerms(scene, lane)) {
     if (term <= 0) continue;
     for (const [fromUs, toUs, isFaded] of coneParts(scene, lane.node, startUs, endUs)) {
@@ -30,8 +30,8 @@ export function drawTerms(scene: Scene, lane: Lane): void {
     const [x0, x1] = [Math.max(plot.left, scene.x(startUs)), Math.min(limit, scene.x(endUs))];
     if (x1 <= x0) continue;
     drawNotch(scene, x0, top);
-    if (lane.height >= MIN_NUMBERED_LANE_HEIGHT && x0 > figureEnd)
-      figureEnd = drawTermNumber(scene, term, x0, x1, top);
+    if (lane.height >= MIN_NUMBERED_LANE_HEIGHT && x0 > numberEndX)
+      numberEndX = drawTermNumber(scene, term, x0, x1, top);
   }
 }
 

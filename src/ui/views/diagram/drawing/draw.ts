@@ -35,7 +35,7 @@ export function drawDiagram(scene: Scene, width: number, height: number): boolea
   drawDisconnects(scene);
   drawOperations(scene);
   drawDifference(scene);
-  drawTimerEvents(scene);
+  addTimerHitTargets(scene);
   const isFinished = drawTimestamps(scene);
   drawUnplayed(scene);
   drawMatches(scene);
@@ -58,7 +58,7 @@ function drawScrollBar({ context, palette, plot, overflow }: Scene): void {
 }
 
 /** Registers hit targets for timer and disk events, which have no line but can be selected. */
-function drawTimerEvents(scene: Scene): void {
+function addTimerHitTargets(scene: Scene): void {
   if (densityOpacity(scene) === 1) return;
   const { columns } = scene.data;
   const first = columns.lastAt(scene.fromUs - 1) + 1;

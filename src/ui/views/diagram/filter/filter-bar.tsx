@@ -47,10 +47,10 @@ function SearchField(): ReactNode {
         onChange={(event) => setFilter({ search: event.currentTarget.value })}
         onKeyDown={onKeyDown}
       />
-      <button type="button" className="small" disabled={!found.isAny} onClick={() => goToMatch(-1)}>
+      <button type="button" className="small" disabled={!found.hasMatches} onClick={() => goToMatch(-1)}>
         Previous
       </button>
-      <button type="button" className="small" disabled={!found.isAny} onClick={() => goToMatch(1)}>
+      <button type="button" className="small" disabled={!found.hasMatches} onClick={() => goToMatch(1)}>
         Next
       </button>
       <output className="quiet">{found.text}</output>
@@ -59,7 +59,7 @@ function SearchField(): ReactNode {
 }
 
 /** Returns the search status: the number of matches among played events, and which one is at the playhead. */
-function useSearchStatus(): { readonly isAny: boolean; readonly text: string } {
+function useSearchStatus(): { readonly hasMatches: boolean; readonly text: string } {
   const info = useRun((state) => state.info);
   const data = useRun((state) => state.data);
   const event = usePlayhead((state) => (state.isPlaying ? -1 : state.event));
@@ -69,13 +69,13 @@ function useSearchStatus(): { readonly isAny: boolean; readonly text: string } {
   const now = info === undefined || data === undefined ? undefined : currentSearch(info, data);
   const isComplete = now?.isComplete ?? true;
   useRetry(!isComplete);
-  if (now === undefined) return { isAny: false, text: "" };
+  if (now === undefined) return { hasMatches: false, text: "" };
   const count = now.search.count(seenEvent + 1);
   const more = isComplete ? "" : " so far";
-  if (count === 0) return { isAny: false, text: `nothing found${more}` };
+  if (count === 0) return { hasMatches: false, text: `nothing found${more}` };
   const at =
     event >= 0 && now.search.isMatch(event) ? `${formatInteger(now.search.count(event + 1))} of ` : "";
-  return { isAny: true, text: `${at}${formatInteger(count)}${at === "" ? " found" : ""}${more}` };
+  return { hasMatches: true, text: `${at}${formatInteger(count)}${at === "" ? " found" : ""}${more}` };
 }
 
 /** Moves the playhead and selection to the next or previous match among played events. */
@@ -126,9 +126,9 @@ function Timestamps(): ReactNode {
           setFilter({ timestamps: event.currentTarget.value as DiagramFilter["timestamps"] })
         }
       >
-        {choices.map(([value, word]) => (
+        {choices.map(([value, label]) => (
           <option key={value} value={value}>
-            {word}
+            {label}
           </option>
         ))}
       </select>

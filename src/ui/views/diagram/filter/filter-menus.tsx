@@ -12,7 +12,7 @@ export function MessageFilter(): ReactNode {
   const messages = tags.filter((tag) => tag.family !== "timer");
   const hidden = messages.filter(({ name }) => hiddenTags.includes(name)).length;
   return (
-    <Menu label="Messages" hidden={hidden} onAll={() => setFilter({ hiddenTags: [] })}>
+    <Menu label="Messages" hidden={hidden} onShowAll={() => setFilter({ hiddenTags: [] })}>
       {messages.map((tag) => (
         <label key={tag.name} className="filter-row">
           <input
@@ -35,7 +35,7 @@ export function NodeFilter(): ReactNode {
   const thinNodes = useFilter((state) => state.thinNodes);
   const hidden = nodes.filter(({ name }) => hiddenNodes.includes(name)).length;
   return (
-    <Menu label="Nodes" hidden={hidden} onAll={() => setFilter({ hiddenNodes: [], thinNodes: [] })}>
+    <Menu label="Nodes" hidden={hidden} onShowAll={() => setFilter({ hiddenNodes: [], thinNodes: [] })}>
       {nodes.map(({ name }) => (
         <div key={name} className="filter-row">
           <label>
@@ -67,12 +67,12 @@ const NONE: readonly never[] = [];
 interface MenuProps {
   readonly label: string;
   readonly hidden: number;
-  readonly onAll: () => void;
+  readonly onShowAll: () => void;
   readonly children: ReactNode;
 }
 
 /** Popover menu whose button shows the number of hidden items. */
-function Menu({ label, hidden, onAll, children }: MenuProps): ReactNode {
+function Menu({ label, hidden, onShowAll, children }: MenuProps): ReactNode {
   return (
     <Popover.Root>
       <Popover.Trigger className="small filter-menu-button">
@@ -92,7 +92,7 @@ function Menu({ label, hidden, onAll, children }: MenuProps): ReactNode {
           aria-label={`${label} in the diagram`}
         >
           {children}
-          <button type="button" className="textual xs" onClick={onAll}>
+          <button type="button" className="textual xs" onClick={onShowAll}>
             Show all
           </button>
         </Popover.Content>

@@ -27,7 +27,7 @@ export class Search {
   /** Filters for event classes and for individual events. */
   readonly #classFilter: EventFilter | undefined;
   readonly #filter: EventFilter | undefined;
-  #isWanted = new Uint8Array(0);
+  #classMatches = new Uint8Array(0);
   /**
    * Sorted event indexes of the faults and operations whose text matches. Events whose `EventClass` already matches are
    * left out, so that none is counted twice.
@@ -53,7 +53,8 @@ export class Search {
     const endMs = performance.now() + budgetMs;
     while (this.#seenOperations < all.length && performance.now() < endMs) {
       const end = Math.min(all.length, this.#seenOperations + BATCH_SIZE);
-      for (; this.#seenOperations < end; this.#seenOperations++) this.#look(all[this.#seenOperations]!);
+      for (; this.#seenOperations < end; this.#seenOperations++)
+        this.#searchOperation(all[this.#seenOperations]!);
     }
     return this.#seenOperations === all.length;
   }
@@ -62,13 +63,13 @@ export class Search {
   count(end: number): number {
     const { classes } = this.#data;
     const others = rank(this.#faults, end) + rank(this.#operations, end);
-    return classes.countWanted(this.#isWanted, end) + others;
+    return classes.countWanted(this.#classMatches, end) + others;
   }
 
   /** Returns the first match in [`from`, `end`), or -1 if none. */
   next(from: number, end: number): number {
     const found = [
-      this.#data.classes.nextWanted(this.#isWanted, from, end),
+      this.#data.classes.nextWanted(this.#classMatches, from, end),
       this.#faults[rank(this.#faults, from)] ?? -1,
       this.#operations[rank(this.#operations, from)] ?? -1,
     ].filter((event) => event >= 0 && event < end);
@@ -78,7 +79,7 @@ export class Search {
   /** Returns the last match before record `end`, or -1 if none. */
   previous(end: number): number {
     return Math.max(
-      this.#data.classes.previousWanted(this.#isWanted, end),
+      this.#data.classes.previousWanted(this.#classMatches, end),
       this.#faults[rank(this.#faults, end) - 1] ?? -1,
       this.#operations[rank(this.#operations, end) - 1] ?? -1,
     );
@@ -90,9 +91,9 @@ export class Search {
 
   #extendClasses(): void {
     const { list } = this.#data.classes;
-    if (this.#isWanted.length === list.length || this.#classFilter === undefined) return;
+    if (this.#classMatches.length === list.length || this.#classFilter === undefined) return;
     // All records of a class have the same searchable text, so testing the first is enough.
-    this.#isWanted = Uint8Array.from(list, ({ first }) =>
+    this.#classMatches = Uint8Array.from(list, ({ first }) =>
       this.#classFilter!(this.#data.columns, first) ? 1 : 0,
     );
   }
@@ -104,21 +105,21 @@ export class Search {
     this.#faults.length = 0;
     for (const event of texts.keys()) {
       const isMatch = this.#filter?.(this.#data.columns, event) === true;
-      if (isMatch && !this.#isKnown(event)) this.#faults.push(event);
+      if (isMatch && !this.#matchesByClass(event)) this.#faults.push(event);
     }
   }
 
-  #look(operation: Operation): void {
+  #searchOperation(operation: Operation): void {
     const tokens = tokensOf(formatClientOperation(operation, "open"));
     tokens.push(this.#info.nodes[operation.node]?.name.toLowerCase() ?? "");
-    if (!this.#hasAll(tokens) || this.#isKnown(operation.invokeEvent)) return;
+    if (!this.#hasAll(tokens) || this.#matchesByClass(operation.invokeEvent)) return;
     // Operations invoked by the same event count as one match.
     if (this.#operations[this.#operations.length - 1] !== operation.invokeEvent)
       this.#operations.push(operation.invokeEvent);
   }
 
-  #isKnown(event: number): boolean {
-    return this.#isWanted[this.#data.classes.classOf(event)] === 1;
+  #matchesByClass(event: number): boolean {
+    return this.#classMatches[this.#data.classes.classOf(event)] === 1;
   }
 
   #hasAll(tokens: readonly string[]): boolean {

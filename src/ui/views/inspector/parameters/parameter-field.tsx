@@ -15,7 +15,7 @@ export interface Setting {
   readonly path: string;
   readonly value: string;
   /** The value when the scenario was opened. */
-  readonly opened: string;
+  readonly initialValue: string;
   readonly range?: readonly [low: string, high: string];
   readonly choices?: readonly string[];
   /** Description from the schema. */
@@ -29,7 +29,7 @@ export interface Setting {
  * the same time.
  */
 export function ParameterField({ setting }: { readonly setting: Setting }): ReactNode {
-  const { label, path, value, opened } = setting;
+  const { label, path, value, initialValue } = setting;
   const [errors, setErrors] = useState<readonly InputError[]>([]);
   const id = useId();
   const isReadOnly = useIsHidden("changes");
@@ -56,15 +56,15 @@ export function ParameterField({ setting }: { readonly setting: Setting }): Reac
         </button>
       )}
       {errors.length > 0 && <ValidationError id={`${id}-refused`} error={errors[0]!} />}
-      {opened !== value && (
+      {initialValue !== value && (
         <p className="parameter-change">
-          was <b>{opened === "" ? "not set" : opened}</b>
-          {opened !== "" && !isReadOnly && (
+          was <b>{initialValue === "" ? "not set" : initialValue}</b>
+          {initialValue !== "" && !isReadOnly && (
             <button
               type="button"
               className="textual"
-              aria-label={`Back to ${opened}: ${label}`}
-              onClick={() => void commit(opened)}
+              aria-label={`Back to ${initialValue}: ${label}`}
+              onClick={() => void commit(initialValue)}
             >
               Back
             </button>
@@ -149,7 +149,7 @@ function QuantityControl({ id, setting, disabled, commit }: ControlProps): React
           label={label}
           slider={slider}
           text={text}
-          onTurn={setText}
+          onSlide={setText}
           onRelease={() => commit(text)}
         />
       )}
@@ -186,11 +186,11 @@ interface SliderProps {
   readonly slider: ParameterSlider;
   readonly text: string;
   readonly disabled: boolean;
-  readonly onTurn: (text: string) => void;
+  readonly onSlide: (text: string) => void;
   readonly onRelease: () => void;
 }
 
-function Slider({ label, slider, text, disabled, onTurn, onRelease }: SliderProps): ReactNode {
+function Slider({ label, slider, text, disabled, onSlide, onRelease }: SliderProps): ReactNode {
   return (
     <input
       type="range"
@@ -200,7 +200,7 @@ function Slider({ label, slider, text, disabled, onTurn, onRelease }: SliderProp
       min={0}
       max={slider.steps}
       value={slider.toStep(text)}
-      onChange={(event) => onTurn(slider.fromStep(event.currentTarget.valueAsNumber))}
+      onChange={(event) => onSlide(slider.fromStep(event.currentTarget.valueAsNumber))}
       onPointerUp={onRelease}
       onKeyUp={onRelease}
     />

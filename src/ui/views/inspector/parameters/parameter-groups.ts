@@ -88,7 +88,7 @@ function settingAt(root: JsonSchema, path: Path, data: unknown, opened: unknown)
     label: path.at(-1)!,
     path: path.join("."),
     value,
-    opened: formatValue(valueAt(opened, path) ?? declared.default),
+    initialValue: formatValue(valueAt(opened, path) ?? declared.default),
     ...(declared.description === undefined ? {} : { description: declared.description }),
     ...(range === undefined ? {} : { range }),
     ...(choices === undefined ? {} : { choices }),

@@ -16,7 +16,7 @@ export function ParameterSettings(): ReactNode {
   const source = useRun(
     (state) => (state.info?.isLessonDetached === true ? baselineOf(state) : state.source)?.text ?? text,
   );
-  const isSealed = useIsUnsolvedExercise();
+  const isUnsolved = useIsUnsolvedExercise();
   useEffect(loadScenarioSchema, []);
   // Do not parse the scenario until the schema has loaded. Parsing would slow down the first render, and playback
   // updates would keep restarting that render before React could commit it.
@@ -29,9 +29,9 @@ export function ParameterSettings(): ReactNode {
             root,
             data,
             source === text ? data : parseScenarioText(source),
-            new Set([...(params ?? []).map(({ path }) => path), ...(isSealed ? REVEALING_SETTINGS : [])]),
+            new Set([...(params ?? []).map(({ path }) => path), ...(isUnsolved ? REVEALING_SETTINGS : [])]),
           ),
-    [root, data, text, source, params, isSealed],
+    [root, data, text, source, params, isUnsolved],
   );
   if (root === undefined) return <p className="quiet">Loading the schema…</p>;
   const omitted = countOmittedGroups(data);

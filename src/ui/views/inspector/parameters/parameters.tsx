@@ -21,13 +21,13 @@ export function Parameters(): ReactNode {
             label: label ?? name,
             path: name,
             value,
-            opened: opened?.find((other) => other.name === name)?.value ?? value,
+            initialValue: opened?.find((other) => other.name === name)?.value ?? value,
             ...(range === undefined ? {} : { range }),
             ...(choices === undefined ? {} : { choices }),
           }}
         />
       ))}
-      <AllSettings isOpenAtFirst={params.length === 0} />
+      <AllSettings isInitiallyOpen={params.length === 0} />
     </>
   );
 }
@@ -35,8 +35,8 @@ export function Parameters(): ReactNode {
 const Settings = onDemand(async () => (await import("./parameter-settings.tsx")).ParameterSettings);
 
 /** Collapsible form with the main settings. It is available even if the scenario declares no parameters. */
-function AllSettings({ isOpenAtFirst }: { readonly isOpenAtFirst: boolean }): ReactNode {
-  const [isOpen, setOpen] = useState(isOpenAtFirst);
+function AllSettings({ isInitiallyOpen }: { readonly isInitiallyOpen: boolean }): ReactNode {
+  const [isOpen, setOpen] = useState(isInitiallyOpen);
   return (
     <details className="all-settings" open={isOpen} onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>All settings</summary>

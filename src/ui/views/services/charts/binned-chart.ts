@@ -107,9 +107,9 @@ function createBinnedChart<T>(
         isReplicated,
       });
       return new Map(
-        rows.map(({ id, format, isLevel }) => {
-          const [strong, more] = format(all.length);
-          return [id, [isStale && isLevel === true ? "–" : strong, more]];
+        rows.map(({ id, format, isGauge }) => {
+          const [primary, secondary] = format(all.length);
+          return [id, [isStale && isGauge === true ? "–" : primary, secondary]];
         }),
       );
     },
@@ -118,8 +118,8 @@ function createBinnedChart<T>(
 
 /** Returns the chart rows for a stream. */
 function streamRowsOf(all: readonly StreamLoad[], peaks: Peaks): readonly LoadRow[] {
-  const valuesOf = (what: keyof StreamLoad): readonly number[] => all.map((now) => now[what]);
-  const text = (what: keyof StreamLoad, bin: number): string => formatMean(all[bin]?.[what] ?? 0);
+  const valuesOf = (field: keyof StreamLoad): readonly number[] => all.map((now) => now[field]);
+  const text = (field: keyof StreamLoad, bin: number): string => formatMean(all[bin]?.[field] ?? 0);
   return [
     {
       id: "arrived",
@@ -198,7 +198,7 @@ function cacheRowsOf(all: readonly CacheLoad[], peaks: Peaks): readonly LoadRow[
 
 /** Returns the chart rows for a queue. */
 function queueRowsOf(all: readonly QueueLoad[], peaks: Peaks): readonly LoadRow[] {
-  const valuesOf = (what: (now: QueueLoad) => number): readonly number[] => all.map(what);
+  const valuesOf = (field: (now: QueueLoad) => number): readonly number[] => all.map(field);
   const arrived = valuesOf((now) => now.arrived);
   const done = valuesOf((now) => now.acknowledged);
   const waiting = valuesOf((now) => now.waiting);

@@ -31,12 +31,12 @@ export function LatencyChart({ load, group: { name: service } }: Props): ReactNo
   const { bins } = grid;
   const known = useKnownBins(load, bins, untilUs);
   grid.extend(known.computedUs);
-  const shown = Math.min(known.seen, grid.answers.length);
+  const shown = Math.min(known.seen, grid.responses.length);
   const latencyStats = (bin: number): readonly string[] => {
     const [from, to] = binSpan(bins, bin).map((us) => Math.round(us / BIN_US));
     const all = clients.flatMap(({ name }) => load.latencies(name).between(from!, to!)).sort((a, b) => a - b);
     if (all.length === 0) return ["no responses"];
-    const formatPercentile = (part: number): string => formatTime(percentile(all, part));
+    const formatPercentile = (fraction: number): string => formatTime(percentile(all, fraction));
     return [
       `p50 ${formatPercentile(0.5)}`,
       `p99 ${formatPercentile(0.99)}`,

@@ -17,7 +17,7 @@ export const rowLowerBoundUs = (row: number): number => 10 ** (row / ROWS_PER_DE
 export class LatencyGrid {
   readonly bins: LoadBins;
   /** Response counts by time bin and latency row. */
-  readonly answers: ReadonlyMap<number, number>[] = [];
+  readonly responses: ReadonlyMap<number, number>[] = [];
   /** Number of failed operations in each bin. */
   readonly failed: number[] = [];
   readonly #load: RunLoad;
@@ -31,8 +31,8 @@ export class LatencyGrid {
 
   /** Computes the bins that end at or before `computedUs`. */
   extend(computedUs: number): void {
-    while (this.answers.length < this.bins.count) {
-      const [fromUs, toUs] = binSpan(this.bins, this.answers.length);
+    while (this.responses.length < this.bins.count) {
+      const [fromUs, toUs] = binSpan(this.bins, this.responses.length);
       if (toUs > computedUs || this.#load.rowAt(toUs) === this.#load.rowAt(fromUs)) break;
       const [from, to] = [Math.round(fromUs / BIN_US), Math.round(toUs / BIN_US)];
       const rows = new Map<number, number>();
@@ -42,7 +42,7 @@ export class LatencyGrid {
           rows.set(rowOf(us), (rows.get(rowOf(us)) ?? 0) + 1);
         failed += this.#load.clients(name, this.#load.rowAt(toUs), toUs - fromUs).failed;
       }
-      this.answers.push(rows);
+      this.responses.push(rows);
       this.failed.push(Math.round((failed * (toUs - fromUs)) / 1e6));
     }
   }
@@ -50,7 +50,7 @@ export class LatencyGrid {
   /** Returns the lowest and highest nonempty rows in the first `shown` bins. */
   span(shown: number): readonly [number, number] {
     let [low, high] = [Infinity, -Infinity];
-    for (const rows of this.answers.slice(0, shown))
+    for (const rows of this.responses.slice(0, shown))
       for (const row of rows.keys()) [low, high] = [Math.min(low, row), Math.max(high, row)];
     return low > high ? [rowOf(1_000), rowOf(1_000_000)] : [low, high];
   }

@@ -24,7 +24,7 @@ export function LatencyPlot({ grid, shown, statistics, ...plotArea }: Props): Re
   const decades = Array.from({ length: 8 }, (_, power) => 5 * power).filter(
     (row) => row >= low && row <= high + 1,
   );
-  const key = Math.min(size * 1.4, (plotArea.bottom - top) / (COLOR_THRESHOLDS.length + 6));
+  const legendPitch = Math.min(size * 1.4, (plotArea.bottom - top) / (COLOR_THRESHOLDS.length + 6));
   return (
     <g style={{ fontSize: size }}>
       <Cells {...{ grid, shown, x, top, height, yOf }} />
@@ -47,9 +47,9 @@ export function LatencyPlot({ grid, shown, statistics, ...plotArea }: Props): Re
         per cell
       </text>
       {COLOR_THRESHOLDS.map((count, step) => (
-        <g key={count} transform={`translate(${right + 10} ${top + size * 1.6 + step * key})`}>
-          <rect className={`heat-${step}`} width={size} height={key - 2} />
-          <text x={size * 1.5} y={key / 2 + size * 0.3}>
+        <g key={count} transform={`translate(${right + 10} ${top + size * 1.6 + step * legendPitch})`}>
+          <rect className={`heat-${step}`} width={size} height={legendPitch - 2} />
+          <text x={size * 1.5} y={legendPitch / 2 + size * 0.3}>
             {count}
           </text>
         </g>
@@ -90,7 +90,7 @@ const Cells = memo(
     };
     for (let bin = 0; bin < shown; bin++) {
       add(bin, top, grid.failed[bin]!);
-      for (const [row, count] of grid.answers[bin]!) add(bin, yOf(row), count);
+      for (const [row, count] of grid.responses[bin]!) add(bin, yOf(row), count);
     }
     // The index is a stable key, because each index always stands for the same color.
     // oxlint-disable-next-line react/no-array-index-key

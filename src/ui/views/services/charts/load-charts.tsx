@@ -22,14 +22,14 @@ export function LoadCharts({ onMore }: { readonly onMore: () => void }): ReactNo
         ? (now?.load.groups.find(({ nodes }) => nodes.includes(selection.node))?.name ?? "")
         : "",
   );
-  const isCounted = useRun((state) => state.info?.isCounted) === true;
+  const isMetricsOnly = useRun((state) => state.info?.isCounted) === true;
   const [isLatency, setLatency] = useState(false);
   if (now === undefined) return null;
   const services = now.load.groups.filter(isMeasured);
   const service = services.find(({ name }) => name === chosen) ?? services[0]!;
   // A metrics-only run does not record individual responses.
   const hasClients =
-    !isCounted &&
+    !isMetricsOnly &&
     now.load.groups.some(({ kind, calls }) => kind === "clients" && calls.includes(service.name));
   const Chart = isLatency && hasClients ? LatencyChart : Rows;
   return (
@@ -87,10 +87,10 @@ interface RowsProps {
 
 function Rows({ load, group }: RowsProps): ReactNode {
   const untilUs = useRun((state) => state.info?.untilUs ?? 0);
-  const isCounted = useRun((state) => state.info?.isCounted) === true;
+  const isMetricsOnly = useRun((state) => state.info?.isCounted) === true;
   const chart = useMemo(
-    () => createLoadChart(load, group, untilUs, isCounted),
-    [load, group, untilUs, isCounted],
+    () => createLoadChart(load, group, untilUs, isMetricsOnly),
+    [load, group, untilUs, isMetricsOnly],
   );
   const { bins } = chart;
   const known = useKnownBins(load, bins, untilUs);

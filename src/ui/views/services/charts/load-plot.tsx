@@ -36,8 +36,8 @@ export function LoadPlot({
   textSize: maxTextSize,
   isPhone,
 }: Props): ReactNode {
-  const each = (bottom - top) / rows.length;
-  const textSize = Math.min(maxTextSize, Math.max(MIN_TEXT_SIZE, Math.floor(each / ROW_HEIGHT_EM)));
+  const rowHeight = (bottom - top) / rows.length;
+  const textSize = Math.min(maxTextSize, Math.max(MIN_TEXT_SIZE, Math.floor(rowHeight / ROW_HEIGHT_EM)));
   return (
     <>
       <defs>
@@ -48,14 +48,14 @@ export function LoadPlot({
         </pattern>
       </defs>
       {rows.map((row, index) => {
-        const base = top + (index + 1) * each;
-        const [strong, more] = (shown === 0 ? undefined : values.get(row.id)) ?? ["", ""];
-        const two = more !== "" || isPhone;
-        const middle = base - each / 2 + textSize * 0.35;
+        const base = top + (index + 1) * rowHeight;
+        const [primary, secondary] = (shown === 0 ? undefined : values.get(row.id)) ?? ["", ""];
+        const hasTwoLines = secondary !== "" || isPhone;
+        const middle = base - rowHeight / 2 + textSize * 0.35;
         return (
           <g key={row.id} style={{ fontSize: textSize }}>
-            <Curves row={row} bins={bins} shown={shown} x={x} base={base} height={each - 8} />
-            <Labels row={row} bins={bins} shown={shown} x={x} base={base} height={each - 8} />
+            <Curves row={row} bins={bins} shown={shown} x={x} base={base} height={rowHeight - 8} />
+            <Labels row={row} bins={bins} shown={shown} x={x} base={base} height={rowHeight - 8} />
             {!isPhone && (
               <>
                 <text x={0} y={middle - textSize * 0.6} className="tb">
@@ -66,11 +66,11 @@ export function LoadPlot({
                 </text>
               </>
             )}
-            <text x={right + 10} y={middle - (two ? textSize * 0.6 : 0)} className="tb">
-              {strong}
+            <text x={right + 10} y={middle - (hasTwoLines ? textSize * 0.6 : 0)} className="tb">
+              {primary}
             </text>
             <text x={right + 10} y={middle + textSize * 0.6} className="t2">
-              {isPhone && (row.isQualified !== true || more === "") ? row.title : more}
+              {isPhone && (row.needsSecondaryText !== true || secondary === "") ? row.title : secondary}
             </text>
           </g>
         );

@@ -36,9 +36,9 @@ export interface LoadRow {
    * Whether the primary value is misleading without the secondary text from `format`, such as a peak or the fraction of
    * requests covered. If so, narrow screens show that text instead of the title.
    */
-  readonly isQualified?: boolean;
+  readonly needsSecondaryText?: boolean;
   /** Whether the primary value is a gauge reading rather than a rate. */
-  readonly isLevel?: boolean;
+  readonly isGauge?: boolean;
   /** Formats the value at a bin as primary and secondary text. */
   readonly format: (bin: number) => readonly [strong: string, more: string];
 }
@@ -56,20 +56,20 @@ export interface Peaks {
  */
 export function gaugeRow(
   title: string,
-  level: ChartedGauge,
+  gauge: ChartedGauge,
   current: readonly number[],
   { byBin, isReplicated }: Peaks,
 ): LoadRow {
-  const values = byBin.map((peaks) => peaks[level]);
-  const isAge = level === "age";
+  const values = byBin.map((peaks) => peaks[gauge]);
+  const isAge = gauge === "age";
   const format = (value = 0): string => (isAge && value > 0 ? formatTime(value) : formatInteger(value));
   return {
     id: title,
     title,
     detail: isReplicated ? "peak per replica" : "peak",
     shapes: [{ variant: isAge ? "line" : "flow", values }],
-    isQualified: true,
-    isLevel: true,
+    needsSecondaryText: true,
+    isGauge: true,
     format: (bin) => [
       isAge ? `age ${current[bin] ? format(current[bin]) : "–"}` : `${format(current[bin])} ${title}`,
       `${isReplicated ? "replica peak" : "peak"} ${format(values[bin])}`,
@@ -146,7 +146,7 @@ export function loadRowsOf(
           id: "latency",
           title: "latency",
           detail: "p50, p99",
-          isQualified: true,
+          needsSecondaryText: true,
           shapes: [
             { variant: "line", values: p50 },
             { variant: "dashed", values: p99 },
@@ -201,8 +201,8 @@ function formatBurnRate(rate: number | undefined): string {
 }
 
 /** Returns the upper bound of a row's scale: its fixed `top`, or else the largest value shown. */
-export function topOf({ shapes, top: given }: LoadRow, shown: number): number {
-  if (given !== undefined) return given;
+export function topOf({ shapes, top: fixedTop }: LoadRow, shown: number): number {
+  if (fixedTop !== undefined) return fixedTop;
   let top = 0;
   for (const { values } of shapes)
     for (let bin = 0; bin < shown; bin++) top = Math.max(top, values[bin] ?? 0);

@@ -139,11 +139,11 @@ interface FaultMark {
 function placeLabels(
   marks: readonly FaultMark[],
   right: number,
-  letter: number,
+  charWidth: number,
 ): readonly (number | undefined)[] {
   let freeFrom = 0;
   return marks.map(({ label, x0, x1 }) => {
-    const half = (label.length * letter) / 2;
+    const half = (label.length * charWidth) / 2;
     const at = Math.min((x0 + x1) / 2, right - half);
     if (at - half < freeFrom) return undefined;
     freeFrom = at + half + 8;

@@ -48,19 +48,19 @@ export function ServiceRows({ group, load, row, timeUs, box, now }: RowsProps): 
     <g>
       {waiting.map((count, index) => {
         const y = box.y0 + index * height;
-        const thick = Math.max(2, Math.min(14, height - 1.5));
+        const thickness = Math.max(2, Math.min(14, height - 1.5));
         const filled = Math.min(1, count / each) * queueWidth;
         return (
           // A row is identified by its index.
           // oxlint-disable-next-line react/no-array-index-key
-          <g key={index} transform={`translate(0 ${y + (height - thick) / 2})`}>
+          <g key={index} transform={`translate(0 ${y + (height - thickness) / 2})`}>
             {hasRowPerReplica && running[index] === 1 && load.isEjected(group.nodes[index]!, row) && (
-              <path className="ejected" d={`M${slotsX - 6.5} ${thick / 2 - 2.5}l5 5m0-5l-5 5`} />
+              <path className="ejected" d={`M${slotsX - 6.5} ${thickness / 2 - 2.5}l5 5m0-5l-5 5`} />
             )}
             {running[index] === 0 ? (
               <path
                 className="replica-down"
-                d={`M${queueX} 0l${inner} ${thick}m0 ${-thick}l${-inner} ${thick}`}
+                d={`M${queueX} 0l${inner} ${thickness}m0 ${-thickness}l${-inner} ${thickness}`}
               />
             ) : stale[index]! > 0 ? (
               <rect
@@ -68,7 +68,7 @@ export function ServiceRows({ group, load, row, timeUs, box, now }: RowsProps): 
                 x={queueX}
                 y={0.5}
                 width={inner}
-                height={Math.max(1, thick - 1)}
+                height={Math.max(1, thickness - 1)}
               />
             ) : (
               <>
@@ -77,13 +77,13 @@ export function ServiceRows({ group, load, row, timeUs, box, now }: RowsProps): 
                   x={queueX}
                   y={0.5}
                   width={queueWidth}
-                  height={Math.max(1, thick - 1)}
+                  height={Math.max(1, thickness - 1)}
                 />
-                <rect className="queue" x={queueX} width={filled} height={thick} />
+                <rect className="queue" x={queueX} width={filled} height={thickness} />
                 <Cells
                   x={slotsX}
                   width={box.x1 - slotsX}
-                  height={thick}
+                  height={thickness}
                   busy={busy[index]!}
                   slots={slots[index]!}
                 />

@@ -30,11 +30,11 @@ export function Balancers({ load, row, layout, textSize }: Props): ReactNode {
   const named = new Map(load.groups.map((group) => [group.name, group]));
   const drawn = new Set<string>();
   return load.groups.flatMap((caller) =>
-    Array.from(caller.through, ([to, by]) => {
-      const group = named.get(by);
+    Array.from(caller.through, ([to, balancer]) => {
+      const group = named.get(balancer);
       const target = layout.systems.get(to);
-      if (group === undefined || target === undefined || drawn.has(by)) return null;
-      drawn.add(by);
+      if (group === undefined || target === undefined || drawn.has(balancer)) return null;
+      drawn.add(balancer);
       const isFirst = layout.loop.clients === caller;
       const left = isFirst ? layout.loop.box.x0 : (layout.systems.get(caller.name)?.x1 ?? 0);
       const isSpacious = target.x0 - left > MIN_PATH_CHARS * CHAR_WIDTH_EM * textSize;
@@ -42,7 +42,7 @@ export function Balancers({ load, row, layout, textSize }: Props): ReactNode {
       const servers = named.get(to)!.nodes.length;
       return (
         <Bar
-          key={by}
+          key={balancer}
           {...{ group, load, row, servers, x, textSize, isSpacious }}
           y0={target.y0}
           y1={target.y1}
@@ -66,14 +66,14 @@ interface BarProps {
 }
 
 function Bar({ group, load, row, servers, x, y0, y1, textSize: size, isSpacious }: BarProps): ReactNode {
-  const alive = load.serversInUse(group.name, row);
+  const healthy = load.serversInUse(group.name, row);
   const degradedLabel =
-    row >= 0 && alive < servers ? `${formatInteger(alive)} of ${formatInteger(servers)}` : "";
+    row >= 0 && healthy < servers ? `${formatInteger(healthy)} of ${formatInteger(servers)}` : "";
   const half = isSpacious ? (Math.min(group.name.length, 14) * CHAR_WIDTH_EM * size) / 2 + 4 : 12;
   return (
     <GroupButton
       group={group}
-      status={`spreads over ${degradedLabel === "" ? formatInteger(alive) : degradedLabel}`}
+      status={`spreads over ${degradedLabel === "" ? formatInteger(healthy) : degradedLabel}`}
       box={{ x0: x - half, x1: x + half, y0: y0 - size * 1.7, y1: Math.max(y1, y0 + 8) + 4 }}
     >
       <path className="balancer" d={`M${x} ${y0 - 4}V${Math.max(y1, y0 + 8)}`} />

@@ -15,18 +15,18 @@ export function formatWholePercent(fraction: number | undefined): string {
 export function formatCacheLabels(now: CacheLoad): readonly LabelVariants[] {
   const { misses, stale, evicted, unwritten } = now;
   const ratio = hitRatio(now);
-  const [percent, missed, old, gone] = [
+  const [percent, missesText, staleText, evictedText] = [
     formatWholePercent(ratio),
     ...[misses, stale, evicted].map(formatMean),
   ];
   return [
     ratio === undefined ? ["no reads"] : [`${percent} hit ratio`, `${percent} hits`, percent],
-    misses === 0 ? [] : [`${missed} misses/s`, `${missed} misses`],
-    stale === 0 ? [] : [`${old} stale`],
+    misses === 0 ? [] : [`${missesText} misses/s`, `${missesText} misses`],
+    stale === 0 ? [] : [`${staleText} stale`],
     unwritten < 0.5
       ? []
       : [`${formatInteger(unwritten)} not written yet`, `${formatInteger(unwritten)} unwritten`],
-    evicted === 0 ? [] : [`${gone} evicted`],
+    evicted === 0 ? [] : [`${evictedText} evicted`],
   ];
 }
 
@@ -35,14 +35,14 @@ export function cacheFacts(now: CacheLoad): readonly SampledFact[] {
   const entries = now.capacity > 0 ? `${formatInteger(now.entries)} of ${formatInteger(now.capacity)}` : "–";
   const rate = (value: number): string => `${formatMean(value)}/s`;
   return [
-    { label: "entries", isLevel: true, value: entries, isLong: true },
+    { label: "entries", isGauge: true, value: entries, isLong: true },
     { label: "hits", value: rate(now.hits + now.stale) },
     { label: "misses", value: rate(now.misses) },
     { label: "stale", value: rate(now.stale) },
     { label: "evicted", value: rate(now.evicted) },
     { label: "writes", value: rate(now.writes) },
     ...(now.unwritten > 0
-      ? [{ label: "not written yet", isLevel: true, value: formatInteger(now.unwritten) }]
+      ? [{ label: "not written yet", isGauge: true, value: formatInteger(now.unwritten) }]
       : []),
   ];
 }

@@ -28,13 +28,13 @@ export function Journey({ operation }: Props): ReactNode {
  * delivery gets a line.
  */
 function UpdateHops({ operation }: Props): ReactNode {
-  const of = useMemo((): FollowQuery => {
+  const query = useMemo((): FollowQuery => {
     const { key, index: operationId, invokeEvent: event } = operation;
     return { key, operationId, event };
   }, [operation]);
   const nodes = useRun((state) => state.info?.nodes);
   const seenUs = usePlayhead((state) => state.seenUs);
-  const all = useFollowed(of)?.hops.filter(({ sentUs }) => sentUs <= seenUs) ?? [];
+  const all = useFollowed(query)?.hops.filter(({ sentUs }) => sentUs <= seenUs) ?? [];
   // Skip the client's own requests, which are shown as attempts.
   const hops = all.filter(({ from }) => from !== operation.node);
   const isEnqueued = all.some(({ to }) => nodes?.[to]?.isAsync === true);
@@ -57,9 +57,9 @@ function UpdateHops({ operation }: Props): ReactNode {
 /** Lists the requests for the operation's key, newest first. */
 function KeyRequests({ operation }: Props): ReactNode {
   const { key, completeEvent: event } = operation;
-  const of = useMemo((): FollowQuery => ({ key: operation.key, event }), [operation, event]);
+  const query = useMemo((): FollowQuery => ({ key: operation.key, event }), [operation, event]);
   const seenUs = usePlayhead((state) => state.seenUs);
-  const found = useFollowed(of);
+  const found = useFollowed(query);
   if (found === undefined) return <p className="quiet">Loading…</p>;
   const hops = found.hops.filter(({ sentUs }) => sentUs <= seenUs).toReversed();
   return (

@@ -8,7 +8,7 @@ export const NO_COUNTS = ["no current counts", "no counts"] as const;
 
 export interface SampledFact extends Fact {
   /** Whether this is a gauge reading rather than a rate or a total. */
-  readonly isLevel?: boolean;
+  readonly isGauge?: boolean;
 }
 
 /**

@@ -25,18 +25,20 @@ export function queueFullScale(
 
 export function formatQueueLabels(now: QueueLoad): readonly LabelVariants[] {
   const { waiting, out, blocked, dead, redelivered, ageUs } = now;
-  const [wait, inFlight, deadLetters, again] = [waiting, out, dead, redelivered].map(formatMean);
+  const [waitingText, inFlight, deadLetters, redeliveredText] = [waiting, out, dead, redelivered].map(
+    formatMean,
+  );
   const rejectedOrDropped = now.rejected + now.dropped;
   const age = formatTime(ageUs);
   return [
-    waiting < 0.5 ? ["empty"] : [`${wait} queued`],
+    waiting < 0.5 ? ["empty"] : [`${waitingText} queued`],
     ageUs <= 0 || waiting < 0.5 ? [] : [`oldest: ${age}`, `age ${age}`],
     out < 0.5 ? [] : [`${inFlight} with consumers`, `${inFlight} out`],
     blocked < 0.5 ? [] : [`${formatInteger(blocked)} senders blocked`, `${formatInteger(blocked)} blocked`],
     rejectedOrDropped === 0 ? [] : [`${formatMean(rejectedOrDropped)} rejected`],
     now.lost === 0 ? [] : [`${formatInteger(now.lost)} lost`],
     dead < 0.5 ? [] : [dead === 1 ? "1 dead letter" : `${deadLetters} dead letters`, `${deadLetters} dead`],
-    redelivered === 0 ? [] : [`${again} redelivered`, `${again} again`],
+    redelivered === 0 ? [] : [`${redeliveredText} redelivered`, `${redeliveredText} again`],
   ];
 }
 
@@ -47,17 +49,17 @@ export function queueFacts(now: QueueLoad): readonly SampledFact[] {
   return [
     {
       label: "waiting",
-      isLevel: true,
+      isGauge: true,
       value: `${formatInteger(now.waiting)}${capacitySuffix}`,
       isLong: true,
     },
     {
       label: "oldest message age",
-      isLevel: true,
+      isGauge: true,
       value: now.ageUs > 0 ? formatTime(now.ageUs) : "–",
       isLong: true,
     },
-    { label: "with consumers", isLevel: true, value: formatInteger(now.out), isLong: true },
+    { label: "with consumers", isGauge: true, value: formatInteger(now.out), isLong: true },
     { label: "arrivals", value: rate(now.arrived) },
     { label: "done", value: rate(now.acknowledged) },
     { label: "redelivered", value: rate(now.redelivered) },
@@ -65,6 +67,6 @@ export function queueFacts(now: QueueLoad): readonly SampledFact[] {
     { label: "dropped", value: rate(now.dropped) },
     { label: "dead letters", value: formatInteger(now.dead) },
     ...(now.lost > 0 ? [{ label: "lost", value: formatInteger(now.lost) }] : []),
-    ...(now.blocked > 0 ? [{ label: "blocked", isLevel: true, value: formatInteger(now.blocked) }] : []),
+    ...(now.blocked > 0 ? [{ label: "blocked", isGauge: true, value: formatInteger(now.blocked) }] : []),
   ];
 }

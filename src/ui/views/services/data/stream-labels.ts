@@ -5,23 +5,23 @@ import type { SampledFact } from "./load-labels.ts";
 import type { StreamLoad } from "../../../../session/index.ts";
 
 export function formatStreamLabels({ lag, ageUs, redelivered, lost }: StreamLoad): readonly LabelVariants[] {
-  const [behind, again, gone] = [lag, redelivered, lost].map(formatMean);
+  const [lagText, redeliveredText, lostText] = [lag, redelivered, lost].map(formatMean);
   const age = formatTime(ageUs);
   return [
-    lag < 0.5 ? ["no lag"] : [`${behind} behind`],
+    lag < 0.5 ? ["no lag"] : [`${lagText} behind`],
     lag < 0.5 ? [] : [`oldest: ${age}`, `age ${age}`],
-    redelivered === 0 ? [] : [`${again} redelivered`, `${again} again`],
-    lost < 0.5 ? [] : [`${gone} lost`],
+    redelivered === 0 ? [] : [`${redeliveredText} redelivered`, `${redeliveredText} again`],
+    lost < 0.5 ? [] : [`${lostText} lost`],
   ];
 }
 
 export function streamFacts(now: StreamLoad): readonly SampledFact[] {
   const rate = (value: number): string => `${formatMean(value)}/s`;
   return [
-    { label: "lag", isLevel: true, value: formatInteger(now.lag), isLong: true },
+    { label: "lag", isGauge: true, value: formatInteger(now.lag), isLong: true },
     {
       label: "oldest message age",
-      isLevel: true,
+      isGauge: true,
       value: now.lag > 0 ? formatTime(now.ageUs) : "–",
       isLong: true,
     },

@@ -89,13 +89,13 @@ function summaryOf(load: RunLoad, groups: readonly CallGroup[], row: number, tim
   return groups
     .flatMap((group) => {
       const { name, kind } = group;
-      const own = formatSystemLabels(load, group, row);
-      if (own !== undefined)
-        return `${name}: ${load.isStale(group.nodes, timeUs) ? NO_COUNTS[0] : formatForScreenReader(own)}`;
+      const labels = formatSystemLabels(load, group, row);
+      if (labels !== undefined)
+        return `${name}: ${load.isStale(group.nodes, timeUs) ? NO_COUNTS[0] : formatForScreenReader(labels)}`;
       if (kind !== "service") return [];
       const { offered, repeated, rejected, served } = load.service(name, row);
-      const [all, again] = [formatMean(offered), formatMean(repeated)];
-      return `${name}: ${all} requests per second, ${again} of them retries, ${formatMean(rejected)} rejected, ${formatMean(served)} served`;
+      const [offeredText, retriesText] = [formatMean(offered), formatMean(repeated)];
+      return `${name}: ${offeredText} requests per second, ${retriesText} of them retries, ${formatMean(rejected)} rejected, ${formatMean(served)} served`;
     })
     .join(". ");
 }

@@ -18,7 +18,7 @@ export function CallLoop({ load, row, timeUs, layout, width, height, textSize }:
   const { loop, systems, listed } = layout;
   // Pixels of flow width per request per second. The scale is rounded to coarse steps so that it rarely changes, and a
   // flow that widens normally means a rising rate.
-  const scale = layout.band / scaleTop(load.peak);
+  const scale = layout.maxFlowWidth / scaleTop(load.peak);
   const target = systems.get(loop.target)!;
   const { sent } = load.service(loop.target, row);
   return (

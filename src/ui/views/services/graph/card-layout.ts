@@ -76,8 +76,8 @@ function edgesOf(groups: readonly CallGroup[]): readonly Edge[] {
   const edges = new Map<string, Edge>();
   for (const { name, calls, through } of groups) {
     for (const to of calls) {
-      const by = through.get(to);
-      const route = by === undefined ? [name, to] : [name, by, to];
+      const balancer = through.get(to);
+      const route = balancer === undefined ? [name, to] : [name, balancer, to];
       route.slice(1).forEach((next, index) => {
         const edge = { from: route[index]!, to: next };
         edges.set(JSON.stringify(edge), edge);
@@ -91,7 +91,7 @@ interface Grid {
   readonly columns: readonly (readonly CallGroup[])[];
   readonly bands: number;
   /** Number of columns per band. */
-  readonly across: number;
+  readonly columnsPerBand: number;
   readonly textSize: number;
 }
 
@@ -103,12 +103,12 @@ function gridOf(layers: readonly (readonly CallGroup[])[], { width, height, text
       const maxPerColumn = Math.floor((height / bands - CHANNEL * size) / (MIN_HEIGHT * size));
       if (maxPerColumn < 1) break;
       const columns = layers.flatMap((layer) => chunksOf(layer, maxPerColumn));
-      const across = Math.ceil(columns.length / bands);
-      grid = { columns, bands, across, textSize: size };
-      if (width - marginOf(width) * 2 >= across * (MIN_WIDTH + CARD_GAP) * size) return grid;
+      const columnsPerBand = Math.ceil(columns.length / bands);
+      grid = { columns, bands, columnsPerBand, textSize: size };
+      if (width - marginOf(width) * 2 >= columnsPerBand * (MIN_WIDTH + CARD_GAP) * size) return grid;
     }
   }
-  return grid ?? { columns: layers, bands: 1, across: layers.length, textSize };
+  return grid ?? { columns: layers, bands: 1, columnsPerBand: layers.length, textSize };
 }
 
 const marginOf = (width: number): number => (width < 440 ? 8 : 24);
@@ -121,20 +121,23 @@ function chunksOf(layer: readonly CallGroup[], maxPerColumn: number): CallGroup[
   );
 }
 
-function cardsOf({ columns, bands, across, textSize: size }: Grid, { width, height }: GraphViewport): Card[] {
-  const side = marginOf(width);
+function cardsOf(
+  { columns, bands, columnsPerBand, textSize: size }: Grid,
+  { width, height }: GraphViewport,
+): Card[] {
+  const margin = marginOf(width);
   const gap = CARD_GAP * size;
   // Edges that wrap to the start of a band need space on its left.
-  const left = side + (bands > 1 ? gap : 0);
-  const pitch = (width - side - left + gap) / across;
+  const left = margin + (bands > 1 ? gap : 0);
+  const pitch = (width - margin - left + gap) / columnsPerBand;
   const band = height / bands;
   return columns.flatMap((column, index) => {
-    const x0 = left + (index % across) * pitch;
+    const x0 = left + (index % columnsPerBand) * pitch;
     const x1 = x0 + Math.min(MAX_WIDTH * size, pitch - gap);
     const rowHeight = (band - CHANNEL * size) / column.length;
     const cardHeight = Math.min(MAX_HEIGHT * size, rowHeight - 0.2 * size);
     return column.map((group, row): Card => {
-      const y0 = Math.floor(index / across) * band + rowHeight * (row + 0.5) - cardHeight / 2;
+      const y0 = Math.floor(index / columnsPerBand) * band + rowHeight * (row + 0.5) - cardHeight / 2;
       const lines = Math.max(1, Math.min(3, Math.floor((cardHeight / size - 2.6) / LINE)));
       const barY0 = y0 + 1.5 * size;
       const barY1 = Math.min(barY0 + MAX_BAR_HEIGHT * size, y0 + cardHeight - (lines * LINE + 0.2) * size);
@@ -151,7 +154,7 @@ function cardsOf({ columns, bands, across, textSize: size }: Grid, { width, heig
 function linesOf(
   edges: readonly Edge[],
   cards: readonly Card[],
-  { columns, bands, across, textSize: size }: Grid,
+  { columns, bands, columnsPerBand, textSize: size }: Grid,
   { height }: GraphViewport,
 ): CallLine[] {
   const cardOf = new Map(cards.map((card) => [card.group.name, card]));
@@ -167,11 +170,11 @@ function linesOf(
     ];
     const turnX = b.box.x0 - size + lane;
     const [column, next] = [columnOf.get(from)!, columnOf.get(to)!];
-    const isAdjacent = next === column + 1 && next % across > 0;
+    const isAdjacent = next === column + 1 && next % columnsPerBand > 0;
     if (isAdjacent)
       return [{ from, to, points: [start, { x: turnX, y: start.y }, { x: turnX, y: end.y }, end] }];
     const leaveX = a.box.x1 + 0.5 * size + lane;
-    const underY = (Math.floor(column / across) + 1) * (height / bands) - (CHANNEL / 2) * size + lane;
+    const underY = (Math.floor(column / columnsPerBand) + 1) * (height / bands) - (CHANNEL / 2) * size + lane;
     const route = [
       { x: leaveX, y: start.y },
       { x: leaveX, y: underY },

@@ -15,18 +15,18 @@ interface Props {
 export function ClientBars({ flows, peak, box: { x0, x1, y0, y1 } }: Props): ReactNode {
   const { first, retries, inTime } = flows;
   const scale = (x1 - x0) / scaleTop(peak);
-  const thick = Math.max(3, Math.min(12, (y1 - y0) / 3));
+  const thickness = Math.max(3, Math.min(12, (y1 - y0) / 3));
   const middle = (y0 + y1) / 2;
-  const bar = (look: string, from: number, rate: number, y: number): ReactNode =>
+  const bar = (className: string, from: number, rate: number, y: number): ReactNode =>
     rate > 0 && (
-      <path className={look} d={`M${x0 + from * scale} ${y}h${rate * scale}`} strokeWidth={thick} />
+      <path className={className} d={`M${x0 + from * scale} ${y}h${rate * scale}`} strokeWidth={thickness} />
     );
   return (
     <>
       <CallStart x0={x0 + (first + retries) * scale} x1={x1} y={middle} />
       {bar("flow", 0, first, middle)}
       {bar("flow retry", first, retries, middle)}
-      {bar("flow good", 0, inTime, middle + thick + 1)}
+      {bar("flow good", 0, inTime, middle + thickness + 1)}
     </>
   );
 }

@@ -127,7 +127,7 @@ function FlowLabels({ layout: { box }, target, flows, paths, textSize: size }: F
         </text>
       )}
       {late > 0 && (
-        <text x={paths.fallsAt.x - 8} y={paths.inside.y1 - size * 1.5} className="end halo">
+        <text x={paths.fallsAt.x - 8} y={paths.interior.y1 - size * 1.5} className="end halo">
           {formatMean(late)} responses
           <tspan className="t2" x={paths.fallsAt.x - 8} dy={line}>
             late or duplicate
@@ -145,13 +145,13 @@ function Clients({ layout, flows, paths, textSize: size }: Omit<FlowLabelsProps,
   const { name, nodes } = layout.clients;
   const { x, y } = paths.clients;
   const side = size * 2;
-  const freeWidth = paths.inside.x1 - x - side;
-  const isSpacious = paths.inside.y1 - paths.inside.y0 > side + size * 2;
+  const freeWidth = paths.interior.x1 - x - side;
+  const isSpacious = paths.interior.y1 - paths.interior.y0 > side + size * 2;
   const top = y - side / 2 - (isSpacious ? size * 0.6 : 0);
   const left = x - side / 2;
   // Left-align a long name with its square, because there is more space on the right.
   const isLong = name.length > MAX_CENTERED_CHARS;
-  const letters = Math.max(MAX_CENTERED_CHARS, (paths.inside.x1 - left) / (size * CHAR_WIDTH_EM));
+  const maxChars = Math.max(MAX_CENTERED_CHARS, (paths.interior.x1 - left) / (size * CHAR_WIDTH_EM));
   const { retries } = roundAttempts(flows);
   const hasRetryLabel = retries > 0 && freeWidth > size * CHAR_WIDTH_EM * 14;
   const status = `${formatMean(flows.first)} requests per second, ${formatGoodput(flows)}`;
@@ -178,7 +178,7 @@ function Clients({ layout, flows, paths, textSize: size }: Omit<FlowLabelsProps,
           y={top + side + size * 1.15}
           style={{ fontSize: size }}
         >
-          {shortName(name, letters)}
+          {shortName(name, maxChars)}
         </text>
       )}
       {hasRetryLabel && (

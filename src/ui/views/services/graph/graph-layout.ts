@@ -26,7 +26,7 @@ export interface CallLoopLayout {
   /** A system that does not fit in the drawing and is shown as a line of text instead. */
   readonly listed: CallGroup | undefined;
   /** Width of the widest flow, in pixels. */
-  readonly band: number;
+  readonly maxFlowWidth: number;
 }
 
 export interface GraphViewport {
@@ -57,21 +57,21 @@ export function layoutCallLoop(
   if (chain === undefined) return undefined;
   const { clients, target, store } = chain;
   const { width, textSize } = viewport;
-  const side = width < textSize * 37 ? textSize * 0.7 : MARGIN_PX;
-  const first = Math.min(250, Math.max(textSize * 9.5, width * 0.27));
-  const behind = store === undefined ? 0 : textSize * (STORE_WIDTH + STORE_GAP);
-  const isShort = width - 2 * side - first - behind < textSize * MIN_LOOP_WIDTH;
+  const margin = width < textSize * 37 ? textSize * 0.7 : MARGIN_PX;
+  const systemWidth = Math.min(250, Math.max(textSize * 9.5, width * 0.27));
+  const storeWidth = store === undefined ? 0 : textSize * (STORE_WIDTH + STORE_GAP);
+  const isShort = width - 2 * margin - systemWidth - storeWidth < textSize * MIN_LOOP_WIDTH;
   const listed = isShort ? store : undefined;
   const height = viewport.height - (listed === undefined ? 0 : textSize * 2.4);
   const [above, below] = [textSize * 2.9, textSize * 1.7];
-  const band = Math.min(54, Math.max(6, (height - above - below) * 0.3));
-  const x1 = width - side - (listed === undefined ? behind : 0);
-  const box = { x0: x1 - first, x1, y0: above, y1: above + band };
+  const maxFlowWidth = Math.min(54, Math.max(6, (height - above - below) * 0.3));
+  const x1 = width - margin - (listed === undefined ? storeWidth : 0);
+  const box = { x0: x1 - systemWidth, x1, y0: above, y1: above + maxFlowWidth };
   const systems = new Map([[target.name, box]]);
   if (store !== undefined && listed === undefined)
-    systems.set(store.name, storeBox(box, viewport, width - side));
-  const loop = { x0: side, x1: box.x0, y0: above, y1: height - below };
-  return { loop: { clients, target: target.name, box: loop }, systems, listed, band };
+    systems.set(store.name, storeBox(box, viewport, width - margin));
+  const loop = { x0: margin, x1: box.x0, y0: above, y1: height - below };
+  return { loop: { clients, target: target.name, box: loop }, systems, listed, maxFlowWidth };
 }
 
 interface Chain {

@@ -26,10 +26,10 @@ interface Props extends LoadNow {
 /** Draws one group in the call graph: its name, a bar for its load, and as many labels as fit. */
 export function GroupCard({ card, textSize: size, ...now }: Props): ReactNode {
   const { group, box, bar, lines } = card;
-  const letters = Math.floor((box.x1 - box.x0) / (size * CHAR_WIDTH_EM));
+  const maxChars = Math.floor((box.x1 - box.x0) / (size * CHAR_WIDTH_EM));
   const { drawing, labels } = useContent(card, now);
   const hasNodes = group.kind !== "clients" && group.kind !== "load-balancer";
-  const hasOpen = hasNodes && letters >= Math.min(group.name.length, 7) + OPEN_BUTTON_CHARS;
+  const hasOpen = hasNodes && maxChars >= Math.min(group.name.length, 7) + OPEN_BUTTON_CHARS;
   const style = { fontSize: size };
   const uniqueKey = createUniqueKeys();
   return (
@@ -41,9 +41,9 @@ export function GroupCard({ card, textSize: size, ...now }: Props): ReactNode {
       >
         {drawing}
         <text className="tb group-name" x={box.x0} y={box.y0 + size * 1.1} style={style}>
-          {shortName(group.name, letters - (hasOpen ? OPEN_BUTTON_CHARS : 0))}
+          {shortName(group.name, maxChars - (hasOpen ? OPEN_BUTTON_CHARS : 0))}
         </text>
-        {packLabels(labels, letters, lines).map((line, index) => (
+        {packLabels(labels, maxChars, lines).map((line, index) => (
           <text
             key={uniqueKey(line[0] ?? "")}
             x={box.x0}
@@ -92,36 +92,42 @@ function useContent({ group, bar }: Card, { load, row, timeUs }: LoadNow): Conte
     const marks = group.nodes.map((node) => (load.statusOf(node, timeUs) === "down" ? "out" : "up"));
     return { drawing: <NodeRow marks={marks} box={bar} isCalling />, labels: [...status, NO_COUNTS] };
   }
-  const own = formatSystemLabels(load, group, row);
-  if (own !== undefined) {
+  const systemLabels = formatSystemLabels(load, group, row);
+  if (systemLabels !== undefined) {
     if (isDown)
       return {
         drawing: <NodeRow marks={group.nodes.map(() => "out")} box={bar} isCalling />,
         labels: status,
       };
-    return { drawing: <SystemDrawing {...{ load, group, row }} box={bar} />, labels: [...status, ...own] };
+    return {
+      drawing: <SystemDrawing {...{ load, group, row }} box={bar} />,
+      labels: [...status, ...systemLabels],
+    };
   }
   if (group.kind === "load-balancer") {
     const marks = serversOf(load.groups, group.name).map((node) =>
       load.isEjected(node, row) ? "out" : "up",
     );
-    const alive = formatInteger(load.serversInUse(group.name, row));
+    const healthy = formatInteger(load.serversInUse(group.name, row));
     const all = formatInteger(marks.length);
     return {
       drawing: <NodeRow marks={marks} box={bar} isCalling />,
       labels: isDown
         ? status
-        : [...status, [`spreads over ${alive} of ${all}`, `to ${alive} of ${all}`, `${alive} of ${all}`]],
+        : [
+            ...status,
+            [`spreads over ${healthy} of ${all}`, `to ${healthy} of ${all}`, `${healthy} of ${all}`],
+          ],
     };
   }
   if (data === undefined) return { drawing: null, labels: [] };
-  const { phases, status: says } = systemAt(data, group.nodes, names ?? [], timeUs);
+  const { phases, status: storeStatus } = systemAt(data, group.nodes, names ?? [], timeUs);
   const marks = phases.map((phase) =>
     phase?.status === "down" ? "out" : isActiveLeader(phase) ? "leader" : "up",
   );
   return {
     drawing: <NodeRow marks={marks} box={bar} isCalling={group.calls.length > 0} />,
-    labels: says === "" ? [] : [[says, says.replace(" leads", "")]],
+    labels: storeStatus === "" ? [] : [[storeStatus, storeStatus.replace(" leads", "")]],
   };
 }
 
@@ -135,11 +141,11 @@ function serversOf(groups: readonly CallGroup[], balancer: string): readonly num
 
 function formatClientLabels(flows: ReturnType<typeof exchangeOf>): readonly LabelVariants[] {
   const { first, retries, inTime, errors } = flows;
-  const [newRequests, ok, repeated, failed] = [first, inTime, retries, errors].map(formatMean);
+  const [newRequests, ok, retriesText, failed] = [first, inTime, retries, errors].map(formatMean);
   return [
     [`${newRequests} new per second`, `${newRequests} new`],
     [formatGoodput(flows), formatGoodput(flows, false), `${ok} ok`],
-    retries === 0 ? [] : [`${repeated} retries`, `${repeated} retries`],
+    retries === 0 ? [] : [`${retriesText} retries`, `${retriesText} retries`],
     errors === 0 ? [] : [`${failed} unsuccessful`, `${failed} errors`],
   ];
 }

@@ -40,7 +40,7 @@ export interface LoopPaths {
   /** Position of the clients, where responses arrive and retries leave. */
   readonly clients: Point;
   /** Free space inside the loop, to the right of the clients. */
-  readonly inside: Box;
+  readonly interior: Box;
   /** A point just right of where rejected requests turn back. */
   readonly turnsAt: Point;
   /** A point on the left edge of the response flow as it descends from the system. */
@@ -69,11 +69,11 @@ export function loopPaths(
   // Bottom flows, from outermost to innermost.
   const inTimeY = y1 - inTime / 2;
   const lateY = y1 - inTime - late / 2;
-  const refusedY = y1 - inTime - late - rejected / 2;
+  const rejectedY = y1 - inTime - late - rejected / 2;
   const errorsY = y1 - inTime - errors / 2;
-  const backY = Math.min(refusedY - rejected / 2, errorsY - errors / 2 - retries) + retries / 2;
-  const againY = y0 + first + retries / 2;
-  const round = Math.max(4, (backY - againY) / 2);
+  const retryBottomY = Math.min(rejectedY - rejected / 2, errorsY - errors / 2 - retries) + retries / 2;
+  const retryTopY = y0 + first + retries / 2;
+  const round = Math.max(4, (retryBottomY - retryTopY) / 2);
   const clientsX = x0 + 6 + round + retries / 2;
 
   const endX = forwarded?.x ?? x1;
@@ -85,7 +85,7 @@ export function loopPaths(
   });
 
   const turnY = y0 + atGate - rejected / 2;
-  const turn = Math.max(4, (refusedY - turnY) / 2);
+  const turn = Math.max(4, (rejectedY - turnY) / 2);
   const turnX = Math.max(clientsX + 8, x1 - 7 - turn - rejected / 2);
 
   const inTimeX = exitX - inTime / 2;
@@ -102,11 +102,14 @@ export function loopPaths(
       section(endX, x1, forwarded?.first ?? 0),
     ],
     retries: [
-      { path: `M${clientsX} ${backY}A${round} ${round} 0 0 1 ${clientsX} ${againY}H${endX}`, width: retries },
+      {
+        path: `M${clientsX} ${retryBottomY}A${round} ${round} 0 0 1 ${clientsX} ${retryTopY}H${endX}`,
+        width: retries,
+      },
       section(endX, x1, forwarded?.retries ?? 0, y0 + (forwarded?.first ?? 0)),
     ],
     rejected: {
-      path: `M${turnX} ${turnY}A${turn} ${turn} 0 0 1 ${turnX} ${refusedY}H${clientsX}`,
+      path: `M${turnX} ${turnY}A${turn} ${turn} 0 0 1 ${turnX} ${rejectedY}H${clientsX}`,
       width: rejected,
     },
     late: { path: `${fall(lateY, lateX)}H${clientsX}`, width: late },
@@ -116,14 +119,14 @@ export function loopPaths(
       ...(rejected > 0 ? crossesOn({ x: turnX, y: turnY }, turn, clientsX) : []),
       ...(errors > 0 ? crossesBetween(clientsX - CROSS_SPACING / 2, x0, errorsY) : []),
     ],
-    clients: { x: clientsX, y: (againY + retries / 2 + backY - retries / 2) / 2 },
-    inside: {
+    clients: { x: clientsX, y: (retryTopY + retries / 2 + retryBottomY - retries / 2) / 2 },
+    interior: {
       x0: clientsX,
       x1: turnX + (rejected > 0 ? turn * 0.6 : 0),
       y0: y0 + first + retries,
-      y1: refusedY - rejected / 2,
+      y1: rejectedY - rejected / 2,
     },
-    turnsAt: { x: turnX + turn + rejected / 2, y: (turnY + refusedY) / 2 },
+    turnsAt: { x: turnX + turn + rejected / 2, y: (turnY + rejectedY) / 2 },
     fallsAt: { x: lateX - late / 2, y: (exitY + lateY) / 2 },
   };
 }

@@ -29,13 +29,13 @@ export function ServiceMark({ group, load, row, timeUs, box, scale, textSize: si
   const capacity = isStale ? undefined : now.capacity;
   const queueLabel = isStale ? NO_COUNTS[0] : `${formatInteger(waiting)} queued`;
   const busyLabel = isStale ? "" : `${formatInteger(busy)} of ${pluralize(slots, "slot")} busy`;
-  const letters = (box.x1 - box.x0) / (size * CHAR_WIDTH_EM);
+  const maxChars = (box.x1 - box.x0) / (size * CHAR_WIDTH_EM);
   const capacityLabel = capacity === undefined ? "" : `capacity ≈ ${formatMean(capacity)}/s`;
   const stopped = describeStopped(load, group.nodes, timeUs).join(", ");
-  const isShort = letters < 26;
-  const name = shortName(group.name, isShort ? letters * 0.5 : 16);
+  const isShort = maxChars < 26;
+  const name = shortName(group.name, isShort ? maxChars * 0.5 : 16);
   const status = [stopped, withoutTotals(stopped)].find(
-    ({ length }) => name.length + length + OPEN_BUTTON_CHARS <= letters,
+    ({ length }) => name.length + length + OPEN_BUTTON_CHARS <= maxChars,
   );
   const slotsX = box.x0 + 8 + (box.x1 - box.x0 - 8) * QUEUE_WIDTH_FRACTION + 8;
   return (
@@ -55,7 +55,7 @@ export function ServiceMark({ group, load, row, timeUs, box, scale, textSize: si
                 {status}
               </tspan>
             ) : (
-              letters > 22 && <tspan dx={size * 0.5}>{capacityLabel}</tspan>
+              maxChars > 22 && <tspan dx={size * 0.5}>{capacityLabel}</tspan>
             )}
           </text>
           <text x={box.x0 + 8} y={box.y0 - size * 0.65} className="halo">
@@ -70,7 +70,7 @@ export function ServiceMark({ group, load, row, timeUs, box, scale, textSize: si
               ? waiting > 0 || isStale
                 ? ""
                 : `${formatInteger(busy)} of ${formatInteger(slots)}`
-              : letters > 32 || isStale
+              : maxChars > 32 || isStale
                 ? busyLabel
                 : `${formatInteger(busy)} of ${formatInteger(slots)} busy`}
           </text>

@@ -30,7 +30,7 @@ export function StoreMark({ group, box, textSize: size, isInLine }: Props): Reac
   const { phases, leader, status: state } = systemAt(data, group.nodes, nodes ?? [], timeUs);
   const [x, y] = [isInLine ? box.x0 + size : (box.x0 + box.x1) / 2, (box.y0 + box.y1) / 2];
   const radius = isInLine ? size * 0.7 : Math.min((box.y1 - box.y0) / 2, (box.x1 - box.x0) / 2 - 8);
-  const look = leader !== undefined ? "tl" : "tf";
+  const statusClass = leader !== undefined ? "tl" : "tf";
   const line = size * 1.3;
   return (
     <>
@@ -61,7 +61,7 @@ export function StoreMark({ group, box, textSize: size, isInLine }: Props): Reac
           style={{ fontSize: size }}
         >
           <tspan className="tb group-name">{shortName(group.name, 14)}</tspan>
-          <tspan className={look} {...(isInLine ? { dx: size * 0.6 } : { x, dy: line })}>
+          <tspan className={statusClass} {...(isInLine ? { dx: size * 0.6 } : { x, dy: line })}>
             {state}
           </tspan>
         </text>

@@ -29,7 +29,8 @@ export const removeClusterNode = (name: string): Promise<void> =>
 export const saveNodePosition = (name: string, at: RelativePosition): Promise<void> =>
   applyTextEdit((text, file) => setNodePosition(text, file, name, at), `${name} moved`);
 
-export const placeAll = (): Promise<void> => applyTextEdit(resetNodePositions, "Node positions reset");
+export const resetAllPositions = (): Promise<void> =>
+  applyTextEdit(resetNodePositions, "Node positions reset");
 
 function serviceNames(): ReadonlySet<string> {
   const nodes = runNow().info?.nodes ?? [];
@@ -42,18 +43,22 @@ function serviceNames(): ReadonlySet<string> {
 
 async function applyTextEdit(
   editText: (text: string, file: string) => Result<string, readonly InputError[]>,
-  done: string,
-  routeError?: (names: string) => string,
+  successMessage: string,
+  formatReferenceError?: (names: string) => string,
 ): Promise<void> {
   const { info } = runNow();
   if (info === undefined) return;
   const edited = editText(info.text, info.file);
   const errors = edited.ok ? await edit({ do: "text", text: edited.value }, false) : edited.error;
-  const names = edited.ok && routeError !== undefined ? describeReferences(edited.value, errors) : "";
-  const error = names === "" || routeError === undefined ? (errors[0]?.problem ?? "") : routeError(names);
+  const names =
+    edited.ok && formatReferenceError !== undefined ? describeReferences(edited.value, errors) : "";
+  const error =
+    names === "" || formatReferenceError === undefined
+      ? (errors[0]?.problem ?? "")
+      : formatReferenceError(names);
   const errorLines = edited.ok ? linesOf(edited.value, errors) : [];
   useTopologyEdit.setState({ moved: undefined, error, errorLines });
-  if (error === "") announce(done);
+  if (error === "") announce(successMessage);
 }
 
 function linesOf(text: string, errors: readonly InputError[]): readonly string[] {

@@ -151,6 +151,6 @@ function outwardScore(side: LabelSide, away: Point): number {
   return (side === "above" ? -1 : 1) * away.y;
 }
 
-function mean(values: readonly number[], otherwise: number): number {
-  return values.length === 0 ? otherwise : values.reduce((sum, value) => sum + value, 0) / values.length;
+function mean(values: readonly number[], fallback: number): number {
+  return values.length === 0 ? fallback : values.reduce((sum, value) => sum + value, 0) / values.length;
 }

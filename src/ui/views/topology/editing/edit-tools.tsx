@@ -4,14 +4,14 @@ import { UndoRedo } from "../../inject/fault-tools.tsx";
 import { groupsOf } from "../../../run/data/groups.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { select, useSelection } from "../../../run/state/selection-store.ts";
-import { addClusterNode, placeAll, removeClusterNode } from "./edit-cluster.ts";
+import { addClusterNode, resetAllPositions, removeClusterNode } from "./edit-cluster.ts";
 import { dismissEditError, setEditing, useTopologyEdit } from "./edit-store.ts";
 
 /** Toolbar for adding and removing nodes. It replaces the fault tools in edit mode. */
 export function EditTools(): ReactNode {
   const info = useRun((state) => state.info);
   const selected = useSelection(({ selection }) => (selection.kind === "node" ? selection.node : -1));
-  const refused = useTopologyEdit((state) => state.error);
+  const error = useTopologyEdit((state) => state.error);
   if (info === undefined) return null;
   const { nodes, positions } = info;
   const isGrouped = groupsOf(nodes).length > 0;
@@ -46,14 +46,14 @@ export function EditTools(): ReactNode {
         {name === undefined ? "Remove: select a node" : `Remove ${name}`}
       </button>
       {Object.keys(positions).length > 0 && (
-        <button type="button" className="small" onClick={() => void placeAll()}>
+        <button type="button" className="small" onClick={() => void resetAllPositions()}>
           Reset positions
         </button>
       )}
       <button type="button" className="small outline" onClick={() => setEditing(false)}>
         Done
       </button>
-      {refused !== "" && <EditError text={refused} />}
+      {error !== "" && <EditError text={error} />}
     </div>
   );
 }

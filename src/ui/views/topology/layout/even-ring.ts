@@ -16,8 +16,8 @@ export function evenRing({ nodes, x0, x1 }: Column, height: number, radius: numb
   const rx = Math.max(0, maxRx - MARGIN_PX, Math.min(maxRx - 1, radius + 1));
   if (nodes.length === 1) return [center];
   if (nodes.length === 2) {
-    const apart = Math.min(rx, radius * 2);
-    return [-apart, apart].map((aside) => ({ x: center.x + aside, y: center.y }));
+    const halfDistance = Math.min(rx, radius * 2);
+    return [-halfDistance, halfDistance].map((offset) => ({ x: center.x + offset, y: center.y }));
   }
   const ry = Math.max(0, height / 2 - radius - 2);
   const width = Math.min(rx, ry * MAX_ASPECT_RATIO);

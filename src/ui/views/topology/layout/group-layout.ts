@@ -27,7 +27,7 @@ export interface GroupInput extends Sides {
   /** Label font size, in pixels. */
   readonly textSize: number;
   /** Length of the longest name shown inside a node. */
-  readonly nameLetters: number;
+  readonly maxNameLength: number;
 }
 
 export interface GroupLayout extends TopologyLayout {
@@ -89,14 +89,14 @@ export function layoutGroups(input: GroupInput): GroupLayout {
     footLines: 0,
     hasLabels: label > 0,
     isShort: isPhone || label < LABEL_WIDTHS[0]!,
-    nameSize: nameSizeOf(radius, input.nameLetters),
+    nameSize: nameSizeOf(radius, input.maxNameLength),
     labelLetters: (label || LABEL_WIDTHS[0]! * 2) / CHAR_WIDTH_EM,
   };
 }
 
 /** Returns the font size for a name inside a node, or undefined if it does not fit. */
-export function nameSizeOf(radius: number, letters: number): number | undefined {
-  return radius < MIN_NAMED_RADIUS ? undefined : nameSizeIn(radius * 1.75, letters, radius * 0.7);
+export function nameSizeOf(radius: number, nameLength: number): number | undefined {
+  return radius < MIN_NAMED_RADIUS ? undefined : nameSizeIn(radius * 1.75, nameLength, radius * 0.7);
 }
 
 /** Returns the best layout that fits, preferring labels and then larger nodes. */
@@ -111,7 +111,7 @@ function findBestLayout(zones: readonly Zone[], input: GroupInput): Placed {
   for (const candidate of candidates) {
     // Labels in this layout have no space for node names, so skip a candidate whose nodes are too small to contain
     // their names.
-    if (candidate.label > 0 && nameSizeOf(candidate.radius, input.nameLetters) === undefined) continue;
+    if (candidate.label > 0 && nameSizeOf(candidate.radius, input.maxNameLength) === undefined) continue;
     const placed = placeZones(zones, candidate, input, false);
     if (placed !== undefined) return placed;
   }
@@ -123,14 +123,14 @@ function candidatesByRadius(
   to: number,
   candidate: Omit<LayoutCandidate, "radius">,
 ): LayoutCandidate[] {
-  return Array.from({ length: from - to + 1 }, (_, less) => ({ ...candidate, radius: from - less }));
+  return Array.from({ length: from - to + 1 }, (_, index) => ({ ...candidate, radius: from - index }));
 }
 
 function placeZones(
   zones: readonly Zone[],
   candidate: LayoutCandidate,
   input: GroupInput,
-  must: boolean,
+  force: boolean,
 ): Placed | undefined {
   const placed: Placed = {
     ...candidate,
@@ -143,7 +143,7 @@ function placeZones(
     const max = zone.cells.length;
     for (let rows = 1; rows <= Math.min(max, candidate.rows); rows++) {
       // If nothing fits, force the grid that is closest to square.
-      const found = placeRows(zone, rows, candidate, input, must && rows >= Math.sqrt(max));
+      const found = placeRows(zone, rows, candidate, input, force && rows >= Math.sqrt(max));
       if (found === undefined) continue;
       found.forEach((cell) => add(cell, placed));
       return true;
@@ -175,7 +175,7 @@ function placeRows(
   rows: number,
   candidate: LayoutCandidate,
   input: GroupInput,
-  must: boolean,
+  force: boolean,
 ): PlacedCell[] | undefined {
   const { cells, x0, x1, y0, y1 } = zone;
   const inRow = Math.ceil(cells.length / rows);
@@ -190,7 +190,7 @@ function placeRows(
         clientSideOf(candidate, input),
         candidate.label > 0,
         input.textSize,
-        must,
+        force,
       ),
     );
     const fixed = strips.reduce((sum, strip) => sum + (strip?.width ?? Infinity), 0);
@@ -204,7 +204,7 @@ function placeRows(
       const spare = total === 0 ? free / row.length : (free * weights[index]!) / total;
       const box = { x0: x, x1: x + strip.width + spare, y0: y0 + (first / inRow) * height, height };
       const isRight = index === row.length - 1 && zone.isLast && !(zone.isFirst && index === 0);
-      const found = placeCell(cell, strip, { ...box, isRight }, candidate, input, must);
+      const found = placeCell(cell, strip, { ...box, isRight }, candidate, input, force);
       if (found === undefined) return undefined;
       placed.push(found);
       x = box.x1;
@@ -228,7 +228,7 @@ function placeCell(
   { x0, x1, y0, height, isRight }: Box,
   candidate: LayoutCandidate,
   input: GroupInput,
-  must: boolean,
+  force: boolean,
 ): PlacedCell | undefined {
   const points = placeClients(strip, isRight ? x1 - strip.width : x0, y0, height);
   const parts = clients.map((part) => ({ ...part, width: strip.width }));
@@ -238,19 +238,19 @@ function placeCell(
     x0: isRight ? x0 : x0 + strip.width,
     x1: isRight ? x1 - strip.width : x1,
   };
-  const over = input.textSize * TITLE;
+  const titleHeight = input.textSize * TITLE;
   const found = placeNodes(
     column,
-    height - over - (candidate.label > 0 ? BOTTOM_MARGIN_PX : 0),
+    height - titleHeight - (candidate.label > 0 ? BOTTOM_MARGIN_PX : 0),
     candidate,
     input,
-    must,
+    force,
   );
   if (found === undefined) return undefined;
   const labelSides = new Map<number, LabelSide>();
   system.nodes.forEach((node, index) => {
     const { x, y } = found.points[index]!;
-    points.set(node, { x, y: y + y0 + over });
+    points.set(node, { x, y: y + y0 + titleHeight });
     labelSides.set(node, found.labelSides[index]!);
   });
   return { parts: [{ ...system, width: column.x1 - column.x0 }, ...parts], points, labelSides };
@@ -263,7 +263,7 @@ function placeNodes(
   height: number,
   { radius, label }: LayoutCandidate,
   { textSize, isPhone }: GroupInput,
-  must: boolean,
+  force: boolean,
 ): Placement | undefined {
   if (label > 0) {
     const constraints: RingConstraints = {
@@ -283,6 +283,6 @@ function placeNodes(
   }
   const points = evenRing(column, height, radius);
   const isNarrow = Math.min(height, column.x1 - column.x0) < radius * 2;
-  if (!must && (isNarrow || isCrowded(points, radius + 2))) return undefined;
+  if (!force && (isNarrow || isCrowded(points, radius + 2))) return undefined;
   return { points, labelSides: points.map(() => "above") };
 }

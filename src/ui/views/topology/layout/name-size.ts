@@ -9,7 +9,7 @@ const MIN_PX = 11;
  * Returns the font size, in pixels, at which names fit in `width`, capped at `maxSize`. Returns undefined if the
  * longest name would be illegible, in which case all names are drawn outside their nodes.
  */
-export function nameSizeIn(width: number, letters: number, most: number): number | undefined {
-  const size = Math.min(Math.max(MIN_SHORT_PX, most), width / (Math.max(1, letters) * CHAR_WIDTH_EM));
-  return size >= (letters <= SHORT ? MIN_SHORT_PX : MIN_PX) ? size : undefined;
+export function nameSizeIn(width: number, nameLength: number, maxSize: number): number | undefined {
+  const size = Math.min(Math.max(MIN_SHORT_PX, maxSize), width / (Math.max(1, nameLength) * CHAR_WIDTH_EM));
+  return size >= (nameLength <= SHORT ? MIN_SHORT_PX : MIN_PX) ? size : undefined;
 }

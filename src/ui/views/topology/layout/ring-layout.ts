@@ -37,10 +37,10 @@ export function layoutWithSideLabels(
   const points = ringOf(column, constraints, labelWidth * 0.95, 12);
   if (isCrowded(points, constraints.radius)) return undefined;
   const center = (column.x0 + column.x1) / 2;
-  const needs = constraints.radius + 12 + labelWidth;
+  const requiredSpace = constraints.radius + 12 + labelWidth;
   const sides = points.map(({ x }): LabelSide | undefined => {
-    const fitsLeft = x - edges.x0 >= needs;
-    const fitsRight = edges.x1 - x >= needs;
+    const fitsLeft = x - edges.x0 >= requiredSpace;
+    const fitsRight = edges.x1 - x >= requiredSpace;
     if (x < center - 1) return fitsLeft ? "left" : undefined;
     if (x > center + 1) return fitsRight ? "right" : undefined;
     const prefersRight = edges.x1 - column.x1 >= column.x0 - edges.x0;
@@ -57,23 +57,23 @@ export function layoutWithStackedLabels(
   edges: Edges,
   constraints: RingConstraints,
   labelWidth: number,
-  must: boolean,
+  force: boolean,
 ): Placement | undefined {
   const ring = ringOf(column, constraints, 10, constraints.labelHeight);
-  const aside = must ? awayFromWall(ring, column, edges, labelWidth) : 0;
-  const points = ring.map(({ x, y }) => ({ x: x + aside, y }));
+  const shift = force ? awayFromWall(ring, column, edges, labelWidth) : 0;
+  const points = ring.map(({ x, y }) => ({ x: x + shift, y }));
   const labelSides = points.map(({ y }): LabelSide => (y > constraints.height / 2 + 1 ? "below" : "above"));
   const overlaps = points.some((a, index) => {
     const isOut = a.x - labelWidth / 2 < edges.x0 || a.x + labelWidth / 2 > edges.x1;
-    const meets = points.some(
+    const collides = points.some(
       (b, other) =>
         other > index &&
         Math.abs(a.y - b.y) < constraints.labelHeight &&
         Math.abs(a.x - b.x) < labelWidth + 8,
     );
-    return isOut || meets;
+    return isOut || collides;
   });
-  return overlaps && !must ? undefined : { points, labelSides };
+  return overlaps && !force ? undefined : { points, labelSides };
 }
 
 /**

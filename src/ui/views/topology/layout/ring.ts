@@ -4,14 +4,14 @@ import type { Column, Point } from "./topology-layout.ts";
 export function ringOf(
   { nodes, x0, x1 }: Column,
   { height, radius }: { readonly height: number; readonly radius: number },
-  aside: number,
-  over: number,
+  marginX: number,
+  marginY: number,
 ): Point[] {
   const center = { x: (x0 + x1) / 2, y: height / 2 };
   if (nodes.length === 1) return [center];
-  const ry = Math.max(radius, height / 2 - over - radius);
+  const ry = Math.max(radius, height / 2 - marginY - radius);
   const isLargeCluster = nodes.length > LARGE_CLUSTER_SIZE;
-  const rx = Math.max(0, Math.min((x1 - x0) / 2 - radius - aside, isLargeCluster ? Infinity : ry * 1.9));
+  const rx = Math.max(0, Math.min((x1 - x0) / 2 - radius - marginX, isLargeCluster ? Infinity : ry * 1.9));
   const angles = isLargeCluster ? evenAngles(nodes.length, rx, ry) : undefined;
   return nodes.map((_, index) => {
     const angle = angles?.[index] ?? -Math.PI / 2 + (2 * Math.PI * index) / nodes.length;

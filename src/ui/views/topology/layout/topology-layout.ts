@@ -78,7 +78,7 @@ export interface TopologyInput {
   /** Label font size, in pixels. The whole layout scales with it. */
   readonly textSize: number;
   /** Length of the longest replica name. */
-  readonly nameLetters: number;
+  readonly maxNameLength: number;
 }
 
 /** Height of a caption line below a partitioned drawing, as a multiple of the font size. */
@@ -111,13 +111,13 @@ export function layoutTopology(input: TopologyInput): TopologyLayout {
   const all = bridge === undefined ? columns : [...columns, bridge];
   const radius = nodeRadius(all, height, isPhone ? 20 : textSize * 2);
   const hasLabels = radius >= 14;
-  const nameSize = nameSizeIn(radius * 1.75, input.nameLetters, radius * 0.7);
+  const nameSize = nameSizeIn(radius * 1.75, input.maxNameLength, radius * 0.7);
   const labelHeight = textSize * (nameSize === undefined ? 1.6 + NAME_LINE : 1.6) + 19;
   const slack = clients.length === 0 ? 0 : margin * 0.08;
   const constraints: RingConstraints = { height, radius, textSize, isPhone, slack, labelHeight };
-  const place = (labelWidth: number, must: boolean): Placement | undefined =>
-    placeColumns(columns, bridge, constraints, labelWidth * textSize, must);
-  const widest = nameSize === undefined ? input.nameLetters * CHAR_WIDTH_EM : 0;
+  const place = (labelWidth: number, force: boolean): Placement | undefined =>
+    placeColumns(columns, bridge, constraints, labelWidth * textSize, force);
+  const widest = nameSize === undefined ? input.maxNameLength * CHAR_WIDTH_EM : 0;
   const widths = [
     ...NAME_WIDTHS.filter((one) => one < widest + 1.5),
     ...(isPhone || nameSize === undefined ? [] : [LONG_LABEL]),
@@ -150,7 +150,7 @@ function placeColumns(
   bridge: Column | undefined,
   constraints: RingConstraints,
   labelWidth: number,
-  must: boolean,
+  force: boolean,
 ): Placement | undefined {
   const placement: Placement = { points: [], labelSides: [] };
   const last = columns.length - 1;
@@ -161,12 +161,12 @@ function placeColumns(
     };
     const found =
       layoutWithSideLabels(column, edges, constraints, labelWidth) ??
-      layoutWithStackedLabels(column, edges, constraints, labelWidth, must);
+      layoutWithStackedLabels(column, edges, constraints, labelWidth, force);
     if (found === undefined) return undefined;
     put(column, found, placement);
   }
   if (bridge === undefined) return placement;
-  const found = layoutBridges(bridge, constraints, labelWidth, must);
+  const found = layoutBridges(bridge, constraints, labelWidth, force);
   if (found !== undefined) put(bridge, found, placement);
   return found && placement;
 }
@@ -194,7 +194,7 @@ function layoutBridges(
   column: Column,
   constraints: RingConstraints,
   labelWidth: number,
-  must: boolean,
+  force: boolean,
 ): Placement | undefined {
   const { height, radius, labelHeight } = constraints;
   const { nodes, x0, x1 } = column;
@@ -202,15 +202,15 @@ function layoutBridges(
     const ring = { ...constraints, height: height * (1 - WALL_FRACTION) };
     const found =
       layoutWithSideLabels(column, column, ring, labelWidth) ??
-      layoutWithStackedLabels(column, column, ring, labelWidth, must);
+      layoutWithStackedLabels(column, column, ring, labelWidth, force);
     const lower = ({ x, y }: Point): Point => ({ x, y: y + height * WALL_FRACTION });
     return found && { ...found, points: found.points.map(lower) };
   }
-  const apart = (x1 - x0) / nodes.length;
-  if (apart < labelWidth && !must) return undefined;
+  const spacing = (x1 - x0) / nodes.length;
+  if (spacing < labelWidth && !force) return undefined;
   const y = height - radius - labelHeight;
   return {
-    points: nodes.map((_, index) => ({ x: x0 + apart * (index + 0.5), y })),
+    points: nodes.map((_, index) => ({ x: x0 + spacing * (index + 0.5), y })),
     labelSides: nodes.map(() => "below"),
   };
 }
