@@ -1,5 +1,5 @@
 import { nearestName } from "./text/nearest-name.ts";
-import { shorten } from "./text/shorten.ts";
+import { shorten } from "./text/format-text.ts";
 
 /**
  * An error in user input, reported before anything has been run or written. `line` and `column` are one-based. They are

@@ -1,5 +1,5 @@
 import { err, ok, type Result } from "./result.ts";
-import { shorten } from "./text/shorten.ts";
+import { shorten } from "./text/format-text.ts";
 
 /** An error from parsing a quantity with a unit. It has no source location. */
 export interface QuantityError {

@@ -9,3 +9,22 @@ export function withoutKeys(
 ): Record<string, unknown> {
   return Object.fromEntries(Object.entries(record).filter(([key]) => !keys.includes(key)));
 }
+
+/** Replaces `Object.fromEntries`, which is many times slower for a few entries. No key may be `__proto__`. */
+export function recordOf<T>(entries: Iterable<readonly [name: string, value: T]>): Record<string, T> {
+  const record: Record<string, T> = {};
+  for (const [name, value] of entries) record[name] = value;
+  return record;
+}
+
+/** Returns whether two values are deeply equal. They must be plain data without cycles or functions. */
+export function isDeepEqual(a: unknown, b: unknown): boolean {
+  if (Object.is(a, b)) return true;
+  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
+  if (Array.isArray(a) !== Array.isArray(b)) return false;
+  const left = a as Readonly<Record<string, unknown>>;
+  const right = b as Readonly<Record<string, unknown>>;
+  const keys = Object.keys(left);
+  if (keys.length !== Object.keys(right).length) return false;
+  return keys.every((key) => Object.hasOwn(right, key) && isDeepEqual(left[key], right[key]));
+}

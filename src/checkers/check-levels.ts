@@ -1,11 +1,17 @@
-import { TRANSACTION, type Operation, type Value } from "../history/index.ts";
-import type { Family } from "./consistency-levels.ts";
+import {
+  toOperations,
+  TRANSACTION,
+  type HistoryEntry,
+  type Operation,
+  type Value,
+} from "../history/index.ts";
+import { levelsOf, type Family } from "./consistency-levels.ts";
 import { modelForKey } from "./initial-value.ts";
-import { levelsOf } from "./levels.ts";
 import type { LevelOptions, LevelResult, LevelsReport } from "./level-result.ts";
 import type { AnyModel } from "./model.ts";
 import { checkObjectLevels } from "./objects/check-objects.ts";
 import { checkTransactions, styleOf } from "./transactions/index.ts";
+import { findModel } from "./models/index.ts";
 
 /**
  * Returns the family of consistency levels that applies to a history. The family is `transactions` in two cases:
@@ -49,4 +55,77 @@ export function worstLevelVerdict({ results }: LevelsReport): LevelResult["verdi
   const verdicts = Object.values(results).map(({ verdict }) => verdict);
   if (verdicts.includes("invalid")) return "invalid";
   return verdicts.includes("unknown") ? "unknown" : "valid";
+}
+
+const FIRST_RETRY_STEPS = 400_000_000;
+const STEP_MULTIPLIER = 8;
+
+/**
+ * Runs `checkLevels` under a time limit instead of a step limit. After a first pass over all levels, it retries those
+ * that ran out of steps with increasing budgets until `shouldStop` returns true.
+ */
+export function checkLevelsWithTimeLimit(
+  operations: readonly Operation[],
+  model: AnyModel,
+  names: readonly string[] | "all",
+  options: LevelOptions & { readonly shouldStop: () => boolean },
+): LevelsReport {
+  let report = checkLevels(operations, model, names, options);
+  for (let maxSteps = FIRST_RETRY_STEPS; maxSteps < Number.MAX_SAFE_INTEGER; maxSteps *= STEP_MULTIPLIER) {
+    const undecided = Object.entries(report.results).flatMap(([name, { budget }]) =>
+      budget?.kind === "steps" ? [name] : [],
+    );
+    if (undecided.length === 0 || options.shouldStop()) break;
+    const retried = checkLevels(operations, model, undecided, { ...options, maxSteps });
+    report = mergeReports(report, retried);
+  }
+  return report;
+}
+
+function mergeReports(first: LevelsReport, retried: LevelsReport): LevelsReport {
+  const results = { ...first.results, ...retried.results };
+  if (first.anomalies === undefined || retried.anomalies === undefined) return { ...first, results };
+  const anomalies = [...new Set([...first.anomalies, ...retried.anomalies])].sort();
+  return { ...first, results, anomalies };
+}
+
+/**
+ * Checks one history over several calls, so that the caller can display each verdict as it arrives. Run it on a
+ * dedicated thread: a check blocks until it reaches a verdict or exhausts its step budget.
+ */
+export interface LevelChecker {
+  /** Resets the checker to an empty history. `callers` maps process IDs to client names. */
+  begin(model: string, callers: Readonly<Record<number, string>>): void;
+  /** Appends entries to the history. Long histories arrive in chunks. */
+  add(entries: readonly HistoryEntry[]): void;
+  /** Checks the named levels of the history's family. A level that exceeds the default step budget is `unknown`. */
+  check(names: readonly string[]): LevelsReport;
+}
+
+/** Creates a checker that counts steps, so its verdicts do not depend on the speed of the machine. */
+export function createLevelChecker(): LevelChecker {
+  let model = "";
+  let callers: Readonly<Record<number, string>> = {};
+  let entries: HistoryEntry[] = [];
+  let operations: readonly Operation[] | undefined;
+  return {
+    begin(name, names) {
+      model = name;
+      callers = names;
+      entries = [];
+      operations = undefined;
+    },
+    add(more) {
+      for (const entry of more) entries.push(entry);
+      operations = undefined;
+    },
+    check(names) {
+      const found = findModel(model);
+      if (!found.ok) throw new Error(found.error.problem);
+      operations ??= toOperations(entries);
+      return checkLevels(operations, found.value, names, {
+        callerOf: ({ process }) => callers[process] ?? `process ${process}`,
+      });
+    },
+  };
 }

@@ -1,5 +1,5 @@
 import type { Operation, Value } from "../history/index.ts";
-import type { TransactionStyle } from "./transactions/validate-transaction.ts";
+import type { TransactionStyle } from "./transactions/steps.ts";
 
 /**
  * A sequential specification: the results that a single copy of an object returns when it executes one operation at a

@@ -1,8 +1,9 @@
 import { nearestName, type InputError } from "../base/index.ts";
-import { TRANSACTION, type LocatedEntry, type Operation } from "../history/index.ts";
+import { isObservedMismatch, TRANSACTION, type LocatedEntry, type Operation } from "../history/index.ts";
 import type { AnyModel, ModelMismatch } from "./model.ts";
 import { models } from "./models/index.ts";
-import { findTransactionMismatch } from "./transactions/validate-transaction.ts";
+import { findTransactionMismatch } from "./transactions/steps.ts";
+import type { LevelResult } from "./level-result.ts";
 
 const MAX_ERRORS = 20;
 
@@ -65,4 +66,21 @@ function describeMismatch(
 
 function shorten(text: string): string {
   return text.length <= 60 ? text : `${text.slice(0, 57)}…`;
+}
+
+/**
+ * Returns an `unknown` result if the history contains nothing to check, or undefined if at least one operation observed
+ * a result.
+ */
+export function checkEmptyHistory(operations: readonly Operation[]): LevelResult | undefined {
+  if (operations.some((operation) => operation.type === "ok" || isObservedMismatch(operation)))
+    return undefined;
+  const [failed, unknown] = ["fail", "info"].map(
+    (type) => operations.filter((one) => one.type === type).length,
+  );
+  const found =
+    operations.length === 0
+      ? "the history has no operations"
+      : `no operation succeeded (${failed} failed, the outcome of ${unknown} is unknown)`;
+  return { verdict: "unknown", why: `There is nothing to check: ${found}.` };
 }

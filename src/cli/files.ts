@@ -1,12 +1,14 @@
-import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { closeSync, constants, existsSync, openSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { dirname, isAbsolute, relative, resolve, sep } from "node:path";
 import { buffer } from "node:stream/consumers";
+import { Socket } from "node:net";
+import type { Readable } from "node:stream";
+import { isatty, ReadStream } from "node:tty";
 import { err, nearestName, ok, type InputError, type Result } from "../base/index.ts";
 import { migrateScenarioName } from "../scenario/migrate/v1-scenarios.ts";
 import { StoppedAtStartup, withCancellation } from "./cancellation.ts";
 import { listScenarios, scenarioFolder } from "./gallery.ts";
 import { fileProblem } from "./io-error.ts";
-import { openPipe } from "./input/pipes.ts";
 
 /** Maximum size of an input file, in bytes. Larger files are rejected without being read. */
 const MAX_FILE_BYTES = 256 * 1024 * 1024;
@@ -97,4 +99,22 @@ export function createLessonReader(file: string): (path: string) => string | und
 
 function escapesDirectory(path: string): boolean {
   return path === ".." || path.startsWith(`..${sep}`) || isAbsolute(path);
+}
+
+// Reads pipes and terminals on the event loop. A blocking read cannot be interrupted, and even keeps the process from exiting.
+
+/** Opens a pipe or terminal without waiting for a writer. Returns undefined for any other file, or if it cannot be opened. */
+export function openPipe(file: string): Readable | undefined {
+  try {
+    const stats = statSync(file);
+    if (!stats.isFIFO() && !stats.isCharacterDevice()) return undefined;
+    const fd = openSync(file, constants.O_RDONLY | constants.O_NONBLOCK);
+    if (stats.isFIFO()) return new Socket({ fd, readable: true, writable: false });
+    if (isatty(fd)) return new ReadStream(fd);
+    closeSync(fd);
+    return undefined;
+  } catch {
+    // The caller reads it as a regular file, which reports the error.
+    return undefined;
+  }
 }

@@ -1,7 +1,6 @@
 import { assert, formatInputError, ok, type InputError, type Result } from "../base/index.ts";
 import { ENGINE, findKeyEvent, type RunPosition } from "../scenario/index.ts";
-import type { Factor } from "./sampling/factor.ts";
-import { resolveFactors } from "./sampling/resolve-factors.ts";
+import { resolveFactors, type Factor } from "./sampling/factor.ts";
 import { fuzzTargetOf, type FuzzTarget } from "./fuzz/fuzz-target.ts";
 import {
   findHistory,
@@ -10,8 +9,7 @@ import {
   type HistoryQuery,
 } from "./find-history/find-history.ts";
 import { planLoadSearch, type LoadSearchPlan } from "./load-search.ts";
-import { MATRIX_FAULTS, MATRIX_STORES } from "./matrix-plan.ts";
-import { runCell, type MatrixCell } from "./matrix.ts";
+import { MATRIX_FAULTS, MATRIX_STORES, runCell, type MatrixCell } from "./matrix.ts";
 import {
   findMitigations,
   runMitigation,
@@ -24,12 +22,12 @@ import type { BatchResult } from "./runner/run-experiment.ts";
 import {
   prepareSweep,
   readSweepFormInfo,
-  type PreparedSweep,
+  withMetrics,
   type InvalidSweep,
+  type PreparedSweep,
   type SweepFormInfo,
 } from "./sweep/prepare-sweep.ts";
 import { parseCombination, type SweepJob, type SweepSource, type Variations } from "./sweep/sweep.ts";
-import { withMetrics } from "./sweep/with-metrics.ts";
 
 /**
  * The experiments that the web app runs in a dedicated worker. All results are plain data.

@@ -1,40 +1,35 @@
-export * from "./threshold/threshold-command.ts";
-export * from "./threshold/threshold-interval.ts";
 export * from "./threshold/threshold-plan.ts";
+export * from "./threshold/threshold-interval.ts";
 export * from "./threshold/threshold-search.ts";
 export * from "./threshold/threshold-table.ts";
 export * from "./threshold/capacity-search.ts";
 export * from "./threshold/condition.ts";
-export * from "./threshold/curve-interval.ts";
+export * from "./threshold/logistic-curve.ts";
 export * from "./threshold/range.ts";
-export * from "./threshold/plan-threshold.ts";
-export * from "./threshold/reversal.ts";
-export { safeProbability } from "./threshold/safe-value.ts";
 export * from "./threshold/trials.ts";
+export { safeProbability } from "./threshold/safe-value.ts";
 export * from "./sweep/cell.ts";
 export * from "./sweep/cell-sweep.ts";
 export * from "./optimize/optimize.ts";
-export * from "./optimize/cost.ts";
 export * from "./optimize/plan-optimization.ts";
 export * from "./sampling/factor.ts";
-export * from "./sampling/parse-values.ts";
 export * from "./sampling/sample.ts";
-export * from "./sampling/screening.ts";
-export * from "./sampling/resolve-factors.ts";
-export * from "./sampling/sobol-sequence.ts";
-export * from "./sampling/variance-indices.ts";
+export * from "./sampling/sensitivity-indices.ts";
 export * from "./experiment.ts";
 export * from "./runner/jobs.ts";
 export * from "./runner/run-experiment.ts";
 export * from "./find-history/find-history.ts";
 export type { FuzzFinding } from "./fuzz/campaign.ts";
-export { formatScenarioYaml } from "./fuzz/format-scenario.ts";
+export {
+  formatScenarioYaml,
+  RESERVED_BY_FUZZ,
+  fuzzTargetOf,
+  type RawScenario,
+  type FuzzTarget,
+} from "./fuzz/fuzz-target.ts";
 export * from "./fuzz/fuzz.ts";
 export * from "./fuzz/shrink-failure.ts";
-export { knownFailure } from "./fuzz/known-failure.ts";
-export { reduce, type Failure } from "./fuzz/reduce.ts";
 export { TrialRunner } from "./fuzz/run-trial.ts";
-export { RESERVED_BY_FUZZ, fuzzTargetOf, type RawScenario, type FuzzTarget } from "./fuzz/fuzz-target.ts";
 export * from "./experiment-worker.ts";
 export { RECOVERED_CONDITION, planLoadSearch, type LoadSearchPlan } from "./load-search.ts";
 export { formatFailedRequests } from "./failed-requests.ts";
@@ -45,12 +40,9 @@ export {
   formatContradiction,
   formatScope,
 } from "./long-runs.ts";
-export * from "./matrix-plan.ts";
 export * from "./matrix.ts";
-export * from "./sweep/paired-differences.ts";
 export * from "./sweep/provenance.ts";
 export * from "./sweep/plan-sweep.ts";
-export * from "./sweep/quantile-sample.ts";
 export * from "./rare-event/flux.ts";
 export * from "./rare-event/rare-job.ts";
 export * from "./rare-event/rare-search.ts";
@@ -61,28 +53,14 @@ export * from "./sweep/run-warnings.ts";
 export { ShardRuns, type Shard } from "./sweep/shard.ts";
 export * from "./sensitivity/sensitivity.ts";
 export * from "./sensitivity/format-sensitivity.ts";
-export * from "./statistics/batch-means.ts";
-export { effectiveSamples } from "./statistics/effective-samples.ts";
-export * from "./statistics/estimate.ts";
-export * from "./statistics/mean.ts";
-export * from "./statistics/quantile.ts";
-export * from "./statistics/sample-mean.ts";
-export * from "./statistics/proportion.ts";
 export * from "./statistics/steady-mean.ts";
-export * from "./statistics/warm-up.ts";
+export * from "./statistics/estimate.ts";
+export * from "./statistics/confidence-intervals.ts";
+export * from "./statistics/sample-mean.ts";
 export * from "./steady-state/steady-state.ts";
-export {
-  csvHeader,
-  csvRows,
-  quantitiesOf,
-  sweepColumns,
-  unitsOf,
-  type SweepColumns,
-} from "./sweep/sweep-columns.ts";
-export * from "./sweep/prepare-sweep.ts";
 export * from "./sweep/sweep-table.ts";
+export * from "./sweep/prepare-sweep.ts";
 export * from "./sweep/sweep.ts";
-export * from "./sweep/with-metrics.ts";
 export * from "./model-check/model-checker.ts";
 export { countInterleavings } from "./model-check/interleavings.ts";
 export { labelOfCheck } from "../scenario/index.ts";

@@ -4,7 +4,7 @@
  * slight overload, a buffer that fills slowly or a warm-up.
  */
 import { pluralize, formatDuration, parseDuration } from "../base/index.ts";
-import { proportionInterval } from "./statistics/proportion.ts";
+import { proportionInterval } from "./statistics/confidence-intervals.ts";
 import type { LongRun, SweepRow } from "./sweep/sweep.ts";
 
 /** The outcome of the long runs at one setting. */

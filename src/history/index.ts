@@ -2,7 +2,7 @@ export { callerName } from "./caller.ts";
 export { writeEdn } from "./formats/edn.ts";
 export * from "./entry.ts";
 export { FORMAT_TITLES } from "./formats/detect-format.ts";
-export type { FaultEntry } from "./normalize/fault-entry.ts";
+export type { FaultEntry } from "./normalize/raw-entry.ts";
 export { findJsonLocation, parseJsonText } from "./formats/json-text.ts";
 export { writeJsonLines } from "./formats/json-lines.ts";
 export * from "./operation.ts";
@@ -15,8 +15,7 @@ export {
   isEntryFormat,
   keysAlreadyPresentError,
 } from "./read-history.ts";
-export { sortedElements } from "./formats/number-text.ts";
+export { sortedElements } from "./formats/json-syntax.ts";
 export * from "./transaction.ts";
 export * from "./value.ts";
-export { visitSteps } from "./visit-steps.ts";
 export type { TextChunks } from "./formats/text-chunks.ts";

@@ -1,8 +1,8 @@
 import { BugError } from "../base/index.ts";
 import type { HistoryEntry } from "./entry.ts";
-import { hasColumns } from "./normalize/transaction-entry.ts";
-import { TransactionOperation } from "./transaction-operation.ts";
+import { hasColumns, visitEntry } from "./normalize/transaction-entry.ts";
 import type { Value } from "./value.ts";
+import { visitValue, type StepVisitor } from "./transaction.ts";
 
 /**
  * A client call: an invocation paired with its completion. A call without a completion has type `info`. Every `info`
@@ -127,4 +127,72 @@ function join(
  */
 export function isObservedMismatch(operation: Operation): boolean {
   return operation.type === "fail" && operation.f === "cas" && operation.error === undefined;
+}
+
+type OperationHeader = Pick<Operation, "index" | "invokeEntry" | "completeEntry" | "type">;
+
+/** An operation that reads its input and output lazily from its entries. See `TransactionEntry`. */
+class TransactionOperation implements Operation {
+  static readonly #input: PropertyDescriptor & ThisType<TransactionOperation> = {
+    get(): Value {
+      return this.#invoke.value;
+    },
+    enumerable: true,
+    configurable: true,
+  };
+  static readonly #output: PropertyDescriptor & ThisType<TransactionOperation> = {
+    get(): Value {
+      return this.type === "ok" ? this.#complete!.value : null;
+    },
+    enumerable: true,
+    configurable: true,
+  };
+
+  readonly index: number;
+  readonly process: number;
+  readonly f: string;
+  readonly type: Operation["type"];
+  readonly invokeEntry: number;
+  readonly completeEntry: number;
+  declare readonly input: Value;
+  declare readonly output: Value;
+  declare readonly processName?: string;
+  declare readonly key?: string;
+  declare readonly error?: string;
+  declare readonly invokeUs?: number;
+  declare readonly completeUs?: number;
+  readonly #invoke: HistoryEntry;
+  readonly #complete: HistoryEntry | undefined;
+
+  constructor(header: OperationHeader, invoke: HistoryEntry, complete: HistoryEntry | undefined) {
+    this.index = header.index;
+    this.process = invoke.process;
+    this.f = invoke.f;
+    this.type = header.type;
+    this.invokeEntry = header.invokeEntry;
+    this.completeEntry = header.completeEntry;
+    // Two calls are twice as fast as one `defineProperties` call.
+    Object.defineProperty(this, "input", TransactionOperation.#input);
+    Object.defineProperty(this, "output", TransactionOperation.#output);
+    this.#invoke = invoke;
+    this.#complete = complete;
+    if (invoke.processName !== undefined) this.processName = invoke.processName;
+    if (invoke.key !== undefined) this.key = invoke.key;
+    if (complete?.error !== undefined) this.error = complete.error;
+    if (invoke.timeUs !== undefined) this.invokeUs = invoke.timeUs;
+    if (complete?.timeUs !== undefined) this.completeUs = complete.timeUs;
+  }
+
+  visitSteps(visit: StepVisitor): void {
+    visitEntry(this.type === "ok" ? this.#complete! : this.#invoke, visit);
+  }
+}
+
+/**
+ * Visits the steps of a transaction, including read results if it is `ok`. Copies nothing, so prefer it for scanning
+ * long histories.
+ */
+export function visitSteps(operation: Operation, visit: StepVisitor): void {
+  if (operation instanceof TransactionOperation) operation.visitSteps(visit);
+  else visitValue(operation.type === "ok" ? operation.output : operation.input, visit);
 }

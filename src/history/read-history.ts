@@ -1,18 +1,29 @@
 import { decodeUtf8, err, ok, type InputError, type Result } from "../base/index.ts";
 import { numberProcesses, type SkippedProcess } from "./caller.ts";
-import { checkPairing } from "./normalize/check-pairing.ts";
-import { hasCompletionsOnly, withInvocations, withOneProcess } from "./normalize/completions-only.ts";
+import {
+  checkPairing,
+  checkProcessTimestamps,
+  orderByTime,
+  type TimeOrder,
+} from "./normalize/entry-order.ts";
+import {
+  hasCompletionsOnly,
+  qualifyTransactionKeys,
+  withInvocations,
+  withNamedTransactions,
+  withOneProcess,
+} from "./normalize/normalize-transactions.ts";
 import {
   detectFormat,
   FORMAT_TITLES,
+  isWrappedList,
+  unwrapList,
   type EntryFormat,
   type HistoryFormat,
 } from "./formats/detect-format.ts";
 import type { LocatedEntry } from "./entry.ts";
-import type { FaultEntry } from "./normalize/fault-entry.ts";
+import type { FaultEntry } from "./normalize/raw-entry.ts";
 import { hasIndependentKeys, splitIndependentKeys } from "./normalize/independent-keys.ts";
-import { qualifyTransactionKeys } from "./normalize/keyed-transactions.ts";
-import { withNamedTransactions } from "./normalize/named-transactions.ts";
 import {
   detectPorcupineFormat,
   parsePorcupine,
@@ -35,10 +46,8 @@ import {
   alignChunksToLines,
   type TextChunks,
 } from "./formats/text-chunks.ts";
-import { checkProcessTimestamps, orderByTime, type TimeOrder } from "./normalize/time-order.ts";
 import { withoutTime } from "./normalize/transaction-entry.ts";
 import type { Value } from "./value.ts";
-import { isWrappedList, unwrapList } from "./normalize/wrapped-list.ts";
 
 export interface ReadHistoryOptions {
   /** The file format. Default: detected from the content, or from the extension if the content is ambiguous. */

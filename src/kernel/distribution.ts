@@ -10,8 +10,7 @@ import {
   type QuantityError,
   type Result,
 } from "../base/index.ts";
-import type { RandomStream } from "./random-streams.ts";
-import { drawExponential, drawNormal } from "./ziggurat.ts";
+import { drawExponential, drawNormal, type RandomStream } from "./random-streams.ts";
 
 /**
  * A distribution of durations, in microseconds before rounding.

@@ -20,8 +20,16 @@ export {
   type Coverage,
 } from "./coverage.ts";
 export { sumCounts, type OperationCounts } from "./operation-counts.ts";
-export { KEEP_SENDING, LATER_FAULT, OWN_OBJECTIVE } from "./recovery/advice.ts";
-export { isAliased } from "./recovery/aliasing.ts";
+export {
+  KEEP_SENDING,
+  LATER_FAULT,
+  OWN_OBJECTIVE,
+  formatRecovery,
+  TOO_MANY_FAULTS,
+  WITHOUT_REPETITIONS,
+  type Recovery,
+} from "./recovery/recovery.ts";
+export { isAliased, observedAtUs, withSamplingBound } from "./recovery/sampling.ts";
 export {
   analyzeRecovery,
   countRequests,
@@ -51,7 +59,6 @@ export {
   isSynchronous,
 } from "./recovery/backlogs.ts";
 export { FAILURE_NOISE, hasFailures, withBusyPeriod } from "./recovery/busy-periods.ts";
-export { observedAtUs, withSamplingBound } from "./recovery/coarse-samples.ts";
 export { allRequestsOf, formatOwner } from "./recovery/evidence.ts";
 export type {
   ClientGroupEvidence,
@@ -69,7 +76,6 @@ export {
   type TimedRecovery,
 } from "./recovery/incidents.ts";
 export { findLongTails, hasSlowOutliers, isBaselineCensored } from "./recovery/long-tail.ts";
-export { formatRecovery, TOO_MANY_FAULTS, WITHOUT_REPETITIONS, type Recovery } from "./recovery/recovery.ts";
 export {
   mergeSeries,
   REQUEST_BIN_US,

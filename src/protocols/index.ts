@@ -1,2 +1,2 @@
 export * from "./registry.ts";
-export { createSessionStore, executeOnce } from "./state-machines/sessions.ts";
+export { createSessionStore, executeOnce } from "./state-machine.ts";

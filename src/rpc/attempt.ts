@@ -1,7 +1,6 @@
-import type { ClientRequest, ClientResponse, Value } from "../runtime/index.ts";
+import type { ClientRequest, ClientResponse, Operation, Value } from "../runtime/index.ts";
 import type { Call, CallResult } from "./call.ts";
-import type { RpcClient, Route } from "./rpc-client.ts";
-import { createRequest } from "./request.ts";
+import type { Route, RpcClient } from "./rpc-client.ts";
 
 /** Sends the next attempt of a call to its current node and starts the timeout. Returns the call's session. */
 export function sendPlainAttempt(
@@ -115,4 +114,24 @@ export function endCall(
 
 export function sessionOf({ options }: RpcClient, slot: number, { callers }: Route): number {
   return options.index + slot * callers;
+}
+
+/** A request under construction. */
+export type NewRequest = { -readonly [field in keyof ClientRequest]: ClientRequest[field] };
+
+/**
+ * Creates a request with the common fields. Callers set rarer fields afterward.
+ *
+ * All requests are created here with explicit fields. An object spread is slow and produces a different hidden class,
+ * which slows down every request handler.
+ */
+export function createRequest(
+  session: number,
+  id: number,
+  attempt: number | undefined,
+  { f, key, value, operationId }: Operation,
+): NewRequest {
+  return attempt === undefined
+    ? { kind: "Request", session, id, f, key, value, operationId }
+    : { kind: "Request", session, id, attempt, f, key, value, operationId };
 }

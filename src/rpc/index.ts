@@ -1,4 +1,4 @@
-export { isSuccess } from "./attempt.ts";
+export { isSuccess, createRequest } from "./attempt.ts";
 export { RETRY_CONTEXT, type CallResult, type CallOptions, type RequestContext } from "./call.ts";
 export * from "./rpc-client.ts";
 export {
@@ -20,14 +20,15 @@ export {
   onDownstreamTimer,
   type DownstreamResult,
   type Downstream,
+  initialCallId,
+  isSessionOf,
+  MAX_DOWNSTREAM_SYSTEMS,
+  sessionSlot,
+  sessionAt,
 } from "./downstream.ts";
-export { initialCallId, isSessionOf, MAX_DOWNSTREAM_SYSTEMS, sessionSlot, sessionAt } from "./sessions.ts";
-export { recordArrival, saturationOf } from "./saturation.ts";
-export { createRequest } from "./request.ts";
+export { recordArrival, saturationOf, describeLayers } from "./policy/layers.ts";
 export * from "./latency-breakdown.ts";
-export type { Target } from "./target.ts";
-export * from "./discovery.ts";
-export { describeLayers } from "./policy/describe-layers.ts";
+export * from "./target.ts";
 export { changePolicy } from "./policy/guarded-caller.ts";
 export { callPolicy } from "./policy/schema.ts";
 export { untriggeredLayers } from "./policy/untriggered-layers.ts";
@@ -40,7 +41,7 @@ export {
   type RateLimitState,
 } from "./policy/limit.ts";
 export { rateLimitSchema, type RateLimit } from "./policy/limit-fields.ts";
-export { callRandom } from "./policy/call-random.ts";
+export { callRandom } from "./policy/plan-retry.ts";
 export { retryBackoffUs } from "./policy/retry.ts";
 export { PRESETS as policyPresets } from "./policy/presets.ts";
 export { findPreset, override, type Versioned } from "./preset.ts";

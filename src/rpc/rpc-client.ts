@@ -27,7 +27,7 @@ import {
   onGuardedResponse,
   onGuardedTimer,
 } from "./policy/guarded-caller.ts";
-import { layerCooldowns, layerCountdowns } from "./policy/layer-cooldowns.ts";
+import { layerCooldowns, layerCountdowns } from "./cooldowns.ts";
 
 export interface RpcClientOptions {
   /** The index among the system's callers, in [0, callers). */

@@ -14,7 +14,7 @@ import { ConnectionTable, type ConnectionsCheckpoint } from "./network/connectio
 import { sendConnected } from "./network/connections.ts";
 import type { DiskSpec } from "./node/disk.ts";
 import { dispatchNextEvent } from "./dispatch.ts";
-import { markCopy } from "./network/duplicates.ts";
+import { markCopy } from "./network/message-outcome.ts";
 import { EventKind } from "./event-kind.ts";
 import type { PlannedFault } from "./faults/fault.ts";
 import { FAULT_SEQUENCES, planFaults, replanFaults, scheduleFault } from "./faults/fault-schedule.ts";
@@ -26,8 +26,14 @@ import { hasConnections, Network, type NetworkCheckpoint, type NetworkSpec } fro
 import { loadNode, Node, saveNode, type NodeSpec, type NodeState } from "./node/node.ts";
 import type { NodeContext } from "./program/node-context.ts";
 import type { Message, NodeId } from "./program/program.ts";
-import { Recorder, type Note, type RecorderCheckpoint, type RecordedEntry } from "./recording/recorder.ts";
-import type { Observer, Recording } from "./recording/recording.ts";
+import {
+  Recorder,
+  type Note,
+  type Observer,
+  type RecordedEntry,
+  type RecorderCheckpoint,
+  type Recording,
+} from "./recording/recorder.ts";
 import { countOffered, Samples, type Sampling, type SavedSamples } from "./recording/samples.ts";
 import { LivelockDetector, type LivelockCheckpoint } from "./livelock-detector.ts";
 import { TagTable } from "./tag-table.ts";

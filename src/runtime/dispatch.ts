@@ -2,7 +2,7 @@ import type { Cluster } from "./cluster.ts";
 import { connectionIdOf } from "./network/connection-table.ts";
 import { acknowledge, deliverDisconnect, receivePacket } from "./network/connections.ts";
 import { eventCpuUs } from "./node/cpu-queue.ts";
-import { completeSync, format } from "./node/disk.ts";
+import { completeSync, flushInterval, format } from "./node/disk.ts";
 import { ARRIVED, EventKind, kindOf, PROCESSED } from "./event-kind.ts";
 import { applyFault } from "./faults/fault-effects.ts";
 import type { FaultPayload } from "./faults/fault-schedule.ts";
@@ -19,7 +19,6 @@ import {
   wasHeld,
   withoutRecounting,
 } from "./recording/samples.ts";
-import { flushInterval } from "./node/syncs.ts";
 import { register, unregister } from "./node/timers.ts";
 import { markUsed } from "./faults/unused-faults.ts";
 

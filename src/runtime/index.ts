@@ -14,14 +14,12 @@ export * from "./cluster.ts";
 export { willBeDropped } from "./network/connection-table.ts";
 export { connectionAssumptions } from "./network/connections.ts";
 export * from "./node/disk.ts";
-export { failureOutcome } from "./network/duplicates.ts";
+export { failureOutcome, pendingMessages, type PendingMessage } from "./network/message-outcome.ts";
 export * from "./event-kind.ts";
-export { pendingMessages, type PendingMessage } from "./network/message-outcome.ts";
 export * from "./faults/fault.ts";
 export * from "./program/fields.ts";
 export type { FaultPayload } from "./faults/fault-schedule.ts";
 export { Groups, replicasByGroup } from "./groups.ts";
-export * from "./program/keyed-union.ts";
 export { eachLink, hasLink, linksAcross, linksBetween, type LinkSet } from "./network/link-set.ts";
 export { unmetCondition } from "./monitors.ts";
 export type { LinkSpec, NetworkSpec } from "./network/network.ts";
@@ -30,8 +28,14 @@ export * from "./program/program.ts";
 export * from "./program/program-entry.ts";
 export * from "./program/capabilities.ts";
 export type * from "./program/program-view.ts";
-export type { FaultNote, Note, RecordedEntry, UpdateStep } from "./recording/recorder.ts";
-export type { Observer, Recording } from "./recording/recording.ts";
+export type {
+  FaultNote,
+  Note,
+  RecordedEntry,
+  UpdateStep,
+  Observer,
+  Recording,
+} from "./recording/recorder.ts";
 export {
   hasServices,
   isLoad,
@@ -47,6 +51,5 @@ export { stateBytes } from "./recording/state-size.ts";
 export * from "./node/sync-queue.ts";
 export { isUnitFactor } from "./faults/outages.ts";
 export { explainSkippedFault } from "./faults/unused-faults.ts";
-export { readWorkClock } from "./node/work-clock.ts";
 export type { TrackedGauge } from "./recording/gauges.ts";
 export { HEARTBEAT, type HeartbeatReply } from "./program/heartbeat.ts";

@@ -1,25 +1,22 @@
 export { findExceededLimit, LIMIT_CHECK_INTERVAL, LIVELOCK_LIMIT } from "./run/limits.ts";
-export { appendFault } from "./edit/append-fault.ts";
-export type { CheckResult } from "./evaluate/checks.ts";
+export { appendFault, moveFault, setFaultDisabled, removeFault, replaceFault } from "./edit/edit-faults.ts";
+export { type CheckResult, historyModelOf, isSelfCheck } from "./evaluate/checks.ts";
 export { convergingCopies, copiesOf, copiesWith, type Copy } from "./evaluate/copies.ts";
 export { describeChecks } from "./schema/describe-checks.ts";
 export { hasOtherSettings } from "./claims/validate-claims.ts";
 export type { ClaimResult } from "./claims/claim.ts";
 export { columnsOf, type Column } from "./run/columns.ts";
-export { compile } from "./compile/compile.ts";
+export { compile, hasInstantFsync } from "./compile/compile.ts";
 export { countingOnly } from "./compile/recording.ts";
 export { divergeUs } from "./run/diverge.ts";
-export { moveFault, setFaultDisabled, removeFault, replaceFault } from "./edit/edit-faults.ts";
 export { ENGINE } from "./engine.ts";
 export { parseStateCondition, type StateCondition } from "./validate/state-condition.ts";
 export { toOperation } from "./compile/fault-plan.ts";
 export { formatFlowYaml } from "./edit/flow-text.ts";
-export { hasInstantFsync } from "./compile/manual-scheduling.ts";
 export { dataOf, editData } from "./edit/edit-data.ts";
 export { addNode, resetNodePositions, setNodePosition, removeNode } from "./edit/edit-cluster.ts";
 export { scenarioJsonSchema, serializeScenarioSchema } from "./schema/editor-schema.ts";
 export { forwardedUpdates } from "./evaluate/forwarded-updates.ts";
-export { historyModelOf } from "./evaluate/history-model.ts";
 export { scenarioReference } from "./schema/reference.ts";
 export { findKeyEvent, type RunPosition } from "./evaluate/key-events.ts";
 export { countOperations, isDone, evaluateRun, type EvaluateOptions } from "./evaluate/evaluate-run.ts";
@@ -64,7 +61,7 @@ export { migrateGaugeName } from "./migrate/v1-names.ts";
 export { scenarioFromData } from "./parse/parse-data.ts";
 export { migrateSource, parseScenario, type ParseOptions } from "./parse/parse-scenario.ts";
 export { parsePath, withValueAt } from "./parse/source-location.ts";
-export { plannedFaults, type TimelineFault } from "./compile/planned-faults.ts";
+export { plannedFaults, type TimelineFault } from "./compile/plan.ts";
 export {
   createRun,
   createRunWithFaults,
@@ -76,8 +73,9 @@ export {
   type Run,
   type RunOptions,
   type RunResult,
+  InternalError,
 } from "./run/run.ts";
-export { splitClauses, validateClauses } from "./expressions/clauses.ts";
+export { splitClauses, validateClauses } from "./expressions/tokens.ts";
 export { evaluate, type Environment } from "./expressions/evaluate.ts";
 export { literalNumber, referencesIn, type Expression, type Operation } from "./expressions/expression.ts";
 export { parseError, parseExpression } from "./expressions/parse-expression.ts";
@@ -94,10 +92,9 @@ export {
   type ClientLoadPlan,
 } from "../metrics/index.ts";
 export { successesOverTime, type SuccessesOverTime } from "./metrics/requests.ts";
-export { InternalError } from "./run/internal-error.ts";
 export { type Param, type Scenario, type Verdict } from "./scenario.ts";
 export { knownPaths, schemasAt, type JsonSchema } from "./schema/schema-walk.ts";
-export { standaloneText } from "./edit/standalone-text.ts";
+export { standaloneText } from "./edit/yaml-edit.ts";
 export { programServesClients } from "./validate/program.ts";
 export {
   findIgnoredParts,
@@ -112,13 +109,17 @@ export { calledReplicas, hasNoStore } from "./topology/stores.ts";
 export { callsBetween, clientGroupsOf, systemsOf } from "./topology/systems.ts";
 export { storeCapabilities } from "./topology/store-capabilities.ts";
 export { checkDeterminism, type DeterminismReport } from "./run/check-determinism.ts";
-export { describeShortRun, findClosedLoopBeat, findSlowCycle, type CycleOptions } from "./topology/cycles.ts";
+export {
+  describeShortRun,
+  findClosedLoopBeat,
+  findSlowCycle,
+  type CycleOptions,
+  findFeedback,
+} from "./topology/cycles.ts";
 export { namesInUse, systemsInUse } from "./topology/call-graph.ts";
 export { nodesIn } from "./metrics/recovery/outages.ts";
-export { findFeedback } from "./topology/feedback.ts";
-export { metricWarningsOf } from "./warnings/metric-warnings.ts";
+export { metricWarningsOf, warningsOf, type WarningOptions } from "./warnings/warnings.ts";
 export { untriggeredSettings, type UntriggeredSetting } from "./warnings/untriggered-settings.ts";
-export { warningsOf, type WarningOptions } from "./warnings/warnings.ts";
 export { decodeScenarioFile } from "./parse/yaml-text.ts";
 export {
   labelOfCheck,
@@ -127,7 +128,6 @@ export {
   type Conclusion,
   type Summary,
 } from "./evaluate/summary.ts";
-export { isSelfCheck } from "./evaluate/checks.ts";
 export {
   extendRegistry,
   isCustomProgram,

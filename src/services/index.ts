@@ -1,6 +1,11 @@
-export { POLICY_NAMES, type PolicyName } from "./cache/policies.ts";
-export { countHits } from "./cache/replay.ts";
-export { createReplacement, invalidateKey, accessKey } from "./cache/replacement.ts";
+export {
+  POLICY_NAMES,
+  type PolicyName,
+  countHits,
+  createReplacement,
+  invalidateKey,
+  accessKey,
+} from "./cache/replacement.ts";
 export * from "./registry.ts";
 export type { ServiceState } from "./service/state.ts";
 export { assignors } from "./stream/assignors.ts";

@@ -7,7 +7,7 @@ import {
   type RateLimit,
 } from "../rpc/index.ts";
 import type { ClientRequest, NodeId } from "../runtime/index.ts";
-import { tenantOf } from "./tenant.ts";
+import { tenantOf } from "./requests.ts";
 
 /** Rate limit state by tenant. A global limit uses the empty string as its key. */
 export type RateLimiter = Map<string, RateLimitState>;

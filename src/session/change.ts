@@ -17,8 +17,8 @@ import {
   type Scenario,
 } from "../scenario/index.ts";
 import type { Change } from "./api.ts";
-import { hasOwnQuestion, isReplacement } from "./replaced-scenario.ts";
-import { seedError } from "./seed-error.ts";
+import { hasOwnQuestion, isReplacement } from "./branch.ts";
+import { seedError } from "./saved.ts";
 
 /** The inputs that determine a run: a scenario and a seed. */
 export interface Recipe {

@@ -19,9 +19,8 @@ import {
   type TimelineFault,
 } from "../scenario/index.ts";
 import type { BranchInfo, FaultInfo, NodeInfo, RunInfo, TagInfo } from "./api.ts";
-import type { Branch } from "./branch.ts";
+import { hasOwnQuestion, isLessonDetached, type Branch } from "./branch.ts";
 import { editedFileName } from "./run-name.ts";
-import { hasOwnQuestion, isLessonDetached } from "./replaced-scenario.ts";
 
 /** Session-level information about a run that its branch and cluster do not provide. */
 export interface RunInfoContext {

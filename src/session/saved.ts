@@ -1,8 +1,7 @@
-import { err, ok, type InputError, type Result } from "../base/index.ts";
+import { err, ok, validateSeed, type InputError, type Result } from "../base/index.ts";
 import { ENGINE, type Scenario } from "../scenario/index.ts";
 import type { SavedRun, ScenarioSource } from "./api.ts";
 import { Branches, type RetentionLimits } from "./branches.ts";
-import { seedError } from "./seed-error.ts";
 
 /** An open run: the source of `main`, and the branch tree. */
 export interface OpenedRun {
@@ -43,4 +42,10 @@ export function saveTree({ source, branches }: OpenedRun, shown = branches.activ
     shown: indexById.get(shown.id)!,
     ...(shown.fingerprint === undefined ? {} : { fingerprint: shown.fingerprint }),
   };
+}
+
+/** Validates a seed that was supplied outside of a scenario file. */
+export function seedError(seed: string): InputError | undefined {
+  const problem = validateSeed(seed);
+  return problem === undefined ? undefined : { file: "the seed", line: 0, column: 0, problem };
 }

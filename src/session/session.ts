@@ -26,13 +26,12 @@ import {
   type SessionApi,
   type StoryLine,
 } from "./api.ts";
-import type { Branch } from "./branch.ts";
+import { questionWrittenFor, type Branch } from "./branch.ts";
 import type { ChangeFunctions, RetentionLimits } from "./branches.ts";
 import type { CommonPrefix } from "./divergence.ts";
 import type { ExportInput } from "./exports/export-input.ts";
 import type * as FaultSpans from "./fault-spans.ts";
 import { frameOf } from "./frame.ts";
-import { questionWrittenFor } from "./replaced-scenario.ts";
 import { fileNameOf, runInfo } from "./run-info.ts";
 import type { Timeline } from "./timeline.ts";
 import { openRun, saveTree, type OpenedRun } from "./saved.ts";

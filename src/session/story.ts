@@ -4,7 +4,7 @@ import { TRANSACTION, formatTransactionSteps } from "../history/index.ts";
 import { NO_CAUSE, type Trace } from "../kernel/index.ts";
 import { convergingCopies, copiesOf, copiesWith, type Copy } from "../scenario/index.ts";
 import type { CheckView, StoryLine } from "./api.ts";
-import { lastingFaults } from "./exports/fault-spans.ts";
+import { lastingFaults } from "./exports/trace-event.ts";
 import { faultSpansOf } from "./fault-spans.ts";
 import { formatShortValue } from "./short-text.ts";
 

@@ -1,5 +1,5 @@
 import { Suspense, type ReactElement, type ReactNode } from "react";
-import { isEmbedded } from "./shared/navigation/is-embedded.ts";
+import { isEmbedded, useVisit, type Visit } from "./shared/navigation/url.ts";
 import { onDemand } from "./shared/components/on-demand.tsx";
 import { Announcer } from "./shared/components/announcer.tsx";
 import { useDeniedCopy } from "./shared/browser/copy-text.ts";
@@ -7,7 +7,6 @@ import { Hatches } from "./shared/components/hatches.tsx";
 import { findScenario, firstScenario } from "./shared/catalog/scenarios.ts";
 import { RunPage } from "./pages/run/run-page.tsx";
 import { Notices } from "./shared/notice/notices.tsx";
-import { useVisit, type Visit } from "./shared/navigation/url.ts";
 import { useRouteError } from "./shared/navigation/route-error-store.ts";
 import { parseRoute, type Route } from "./shared/navigation/route.ts";
 

@@ -14,14 +14,16 @@ import {
 } from "../runtime/index.ts";
 import { createClient } from "./client.ts";
 import { name } from "./workload-fields.ts";
-import type { BuiltClient, WorkloadContext, WorkloadProblem } from "./workload-kind.ts";
 import {
   MAX_ROUNDED_RATE,
   type Arrivals,
-  type OperationGenerator,
+  type BuiltClient,
   type ClientOptions,
   type LoadShape,
+  type OperationGenerator,
   type Step,
+  type WorkloadContext,
+  type WorkloadProblem,
 } from "./workload.ts";
 
 const TARGET_STRATEGIES: readonly Target[] = ["leader-hint", "random", "sticky"];

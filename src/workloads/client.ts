@@ -56,13 +56,14 @@ import {
 } from "../runtime/index.ts";
 import { hasDefiniteResult, type HistoryEntry, type Value } from "../history/index.ts";
 import { clientMeasures, measureClient } from "./client-measures.ts";
-import { conflictBackoffUs, type Update } from "./update.ts";
 import {
+  conflictBackoffUs,
   MAX_ROUNDED_RATE,
   type Arrivals,
   type ClientMemory,
   type ClientOptions,
   type DrawnOperation,
+  type Update,
   type Workload,
 } from "./workload.ts";
 

@@ -11,8 +11,7 @@ import {
 } from "./client-fields.ts";
 import { createKeyChooser, type KeyDistribution } from "./key-distribution.ts";
 import { keyArgument, name, keyDistributionSchema } from "./workload-fields.ts";
-import type { WorkloadKind } from "./workload-kind.ts";
-import { freshNumber, type OperationGenerator, type ClientMemory } from "./workload.ts";
+import { freshNumber, type ClientMemory, type OperationGenerator, type WorkloadKind } from "./workload.ts";
 
 const value: z.ZodType<Value> = z.union([z.string(), z.number(), z.boolean(), z.null()]);
 

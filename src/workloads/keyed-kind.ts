@@ -12,8 +12,7 @@ import {
 } from "./client-fields.ts";
 import { createKeyChooser, type KeyDistribution } from "./key-distribution.ts";
 import { name, keyDistributionSchema } from "./workload-fields.ts";
-import type { WorkloadKind } from "./workload-kind.ts";
-import type { OperationGenerator, ClientMemory } from "./workload.ts";
+import type { ClientMemory, OperationGenerator, WorkloadKind } from "./workload.ts";
 
 /** The definition of a workload kind whose operations each access one key. */
 interface KeyedKind<M extends string, Fields extends z.ZodRawShape> {

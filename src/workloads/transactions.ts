@@ -11,8 +11,14 @@ import {
 } from "./client-fields.ts";
 import { createKeyChooser } from "./key-distribution.ts";
 import { name, keyDistributionSchema } from "./workload-fields.ts";
-import type { WorkloadContext, WorkloadKind, WorkloadProblem } from "./workload-kind.ts";
-import { freshNumber, type OperationGenerator, type ClientMemory } from "./workload.ts";
+import {
+  freshNumber,
+  type ClientMemory,
+  type OperationGenerator,
+  type WorkloadContext,
+  type WorkloadKind,
+  type WorkloadProblem,
+} from "./workload.ts";
 
 /** The write micro-operation of each style. */
 const WRITES = { "list-append": "append", "rw-register": "w" } as const;

@@ -41,3 +41,11 @@ function parseKeyDistribution(text: string): Result<KeyDistribution, QuantityErr
       : `the exponent ${match[1]} must be from 0 to ${MAX_ALPHA}`;
   return { ok: false, error: { problem, accepted: ["uniform", "zipf(0.99)"] } };
 }
+
+/**
+ * Schema for the arguments of the `add` operation. The set and counter workloads share it, because an operation in the
+ * scenario's `faults` list is identified only by its name.
+ */
+export const addArguments = z
+  .tuple([name, z.union([z.number(), z.string()])])
+  .describe("Key, and the element to add to a set or the amount to add to a counter.");

@@ -1,6 +1,7 @@
+import type * as z from "zod";
 import type { RateCurve } from "../base/index.ts";
-import type { RpcClientOptions } from "../rpc/index.ts";
-import type { Distribution, Operation } from "../runtime/index.ts";
+import { callRandom, retryBackoffUs, type LatencyBreakdown, type RpcClientOptions } from "../rpc/index.ts";
+import type { Distribution, NodeId, Operation, Program } from "../runtime/index.ts";
 import type { Value } from "../history/index.ts";
 
 /** A client workload, in the engine's units. */
@@ -118,4 +119,111 @@ export interface LoadShape {
   readonly rate?: RateCurve;
   /** The operation weights, or undefined if the workload has a fixed sequence. */
   readonly mix: Readonly<Record<string, number>> | undefined;
+}
+
+/**
+ * A read-modify-write under optimistic concurrency control (Kung & Robinson 1981). The client reads a key and replaces
+ * its value with a compare-and-set. After a conflict, it backs off and starts over. Each request is a separate
+ * operation in the history.
+ */
+export interface Update {
+  /** An id that is unique across clients. */
+  readonly id: number;
+  /** The start time on the monotonic clock, in microseconds. */
+  readonly startUs: number;
+  /** The latency breakdown of the operations completed so far. */
+  readonly latency: LatencyBreakdown;
+  readonly key: string;
+  /**
+   * Random numbers that select the target node and the backoff jitter. They are drawn for the first read and reused for
+   * all of the update's requests.
+   */
+  readonly node: number;
+  readonly jitter: number;
+  /** The number of failed compare-and-sets. */
+  conflicts: number;
+  /** The last backoff, in microseconds. */
+  lastBackoffUs: number;
+}
+
+/**
+ * Returns the backoff after a conflict in microseconds, or -1 to abandon the update. Uses the client's retry settings.
+ * `conflicts` must be at least 1.
+ */
+export function conflictBackoffUs(
+  { policy, retry, backoffUs, ordinal }: ClientOptions,
+  { conflicts, lastBackoffUs, jitter }: Update,
+  id: number,
+): number {
+  const spread = callRandom(jitter, ordinal, id, 1);
+  if (policy === undefined)
+    return retry ? backoffUs * (1 << Math.min(conflicts - 1, 4)) * (0.5 + spread) : -1;
+  if (policy.retry === undefined || conflicts >= policy.retry.maxAttempts) return -1;
+  return retryBackoffUs(
+    policy.retry,
+    conflicts,
+    false,
+    lastBackoffUs,
+    spread,
+    callRandom(jitter, ordinal, id, 2),
+  );
+}
+
+/** A workload kind: its scenario schema and a factory for its clients. */
+export interface WorkloadKind<O = unknown> {
+  /** The value of `workload.kind`. */
+  readonly name: string;
+  /** A one-sentence description for the reference. */
+  readonly description: string;
+  /** A strict object schema. Its `kind` is a literal, which is optional only for the first kind in the registry. */
+  readonly schema: z.ZodType<O>;
+  /**
+   * Schemas of the operations that the scenario's `faults` list can issue at a client. Each operation is an object
+   * whose key is the operation's name, such as `{ read: x }`.
+   */
+  readonly operations: Readonly<Record<string, z.ZodObject>>;
+  /** Converts a value that matches one of `operations` to an operation. */
+  toOperation(form: object): Operation;
+  clientNames(options: O): readonly string[];
+  /** Validates combinations of parsed options. Paths are relative to `workload`. */
+  problems(options: O, surroundings: WorkloadContext): readonly WorkloadProblem[];
+  /** Builds the clients in order. Called only with valid options. */
+  build(options: O, surroundings: WorkloadContext): readonly BuiltClient[];
+}
+
+export interface WorkloadContext {
+  /** The number of clients in earlier groups that call the same system. Default: 0. */
+  readonly earlierCallers?: number;
+  /** The replicas that the clients call, in order. */
+  readonly nodeIds: ReadonlyMap<string, NodeId>;
+  /** The discovery nodes. Omitted if clients find the replica themselves. */
+  readonly discovery?: readonly NodeId[];
+  /** Whether the replicas are interchangeable and have no leader. Default: false. */
+  readonly areAlike?: boolean;
+  /** Whether the replicas accept `Cancel` messages. Default: false. */
+  readonly canCancel?: boolean;
+  /**
+   * The clients that belong to other workloads. `before` is the number that precede this workload's clients, and
+   * `count` is the total. Both are needed to keep sessions and written values unique across all clients.
+   */
+  readonly others?: { readonly before: number; readonly count: number };
+  /** The end of the run, in microseconds. */
+  readonly untilUs: number;
+}
+
+export interface WorkloadProblem {
+  readonly path: readonly (string | number)[];
+  /** Whether the error is reported at the key rather than at its value. */
+  readonly atKey?: boolean;
+  readonly problem: string;
+  readonly found?: string;
+  readonly accepted?: readonly string[];
+  /** The valid names, from which the closest is suggested for a misspelling. */
+  readonly names?: readonly string[];
+}
+
+export interface BuiltClient {
+  readonly name: string;
+  readonly program: Program;
+  readonly options: unknown;
 }

@@ -2,8 +2,7 @@ import * as z from "zod";
 import { keyedUnion } from "../runtime/index.ts";
 import { buildClients, clientFields, clientNamesOf, clientProblems } from "./client-fields.ts";
 import { registerForms, registerSteps, toOperation } from "./key-value.ts";
-import type { WorkloadKind } from "./workload-kind.ts";
-import type { OperationGenerator } from "./workload.ts";
+import type { OperationGenerator, WorkloadKind } from "./workload.ts";
 
 const schema = z.strictObject({
   kind: z.literal("write-then-read").describe("Workload kind."),

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { RowsReader, RowsWriter } from "../../src/cli/results/rows-file.ts";
 import { ShardFiles } from "../../src/cli/results/shard-files.ts";
-import { takeRows } from "../../src/cli/results/known-rows.ts";
+import { takeRows } from "../../src/cli/results/write-table.ts";
 import { AtomicFile } from "../../src/cli/output/atomic-file.ts";
 import { small } from "./scenarios.ts";
 import { createCliSandbox, type CommandResult } from "./command.ts";

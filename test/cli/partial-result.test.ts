@@ -1,7 +1,7 @@
 import { readFileSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { markPartial, checkPartialOverwrite } from "../../src/cli/output/partial-result.ts";
+import { markPartial, checkPartialOverwrite } from "../../src/cli/output/atomic-file.ts";
 import { createCliSandbox } from "./command.ts";
 import { small } from "./scenarios.ts";
 

@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from "vitest";
-import { RowSink } from "../../src/cli/results/row-sink.ts";
+import { RowSink } from "../../src/cli/results/write-table.ts";
 import type { ResultRecord, SweepRow } from "../../src/experiments/index.ts";
 
 afterEach(() => {

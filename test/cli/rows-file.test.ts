@@ -1,9 +1,8 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { takeRows } from "../../src/cli/results/known-rows.ts";
-import { RowsReader, RowsWriter } from "../../src/cli/results/rows-file.ts";
-import type { RowsHeader } from "../../src/cli/results/rows-header.ts";
+import { takeRows } from "../../src/cli/results/write-table.ts";
+import { RowsReader, RowsWriter, type RowsHeader } from "../../src/cli/results/rows-file.ts";
 import type { SweepRow } from "../../src/experiments/index.ts";
 import { createCliSandbox } from "./command.ts";
 

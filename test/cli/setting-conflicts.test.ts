@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { prepareSweep, parseCombination } from "../../src/experiments/index.ts";
-import { replayCommand } from "../../src/scenario/run/internal-error.ts";
+import { replayCommand } from "../../src/scenario/run/run.ts";
 import { createCliSandbox } from "./command.ts";
 
 const { run, write } = createCliSandbox();

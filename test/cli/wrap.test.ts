@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { wrap } from "../../src/cli/output/wrap.ts";
+import { wrap } from "../../src/cli/commands/check/check.ts";
 
 it("wraps long lines at spaces and preserves their indentation", () => {
   const text = `short\n  causal: ${"word ".repeat(12).trim()}`;

@@ -6,7 +6,7 @@ import {
   differencesBySeed,
   recordBySeed,
   type ValuesBySeed,
-} from "../../src/experiments/sweep/paired-differences.ts";
+} from "../../src/experiments/sweep/cell-sweep.ts";
 
 const SOURCE = `lightcone: 2
 title: T

@@ -8,7 +8,7 @@ import {
   type MatrixCell,
 } from "../../src/experiments/index.ts";
 import { parseScenario } from "../../src/scenario/index.ts";
-import { cellScenarioText } from "../../src/experiments/matrix-plan.ts";
+import { cellScenarioText } from "../../src/experiments/matrix.ts";
 
 function cell(store: string, fault: string): MatrixCell {
   const find = <T extends { id: string }>(list: readonly T[], id: string): T =>

@@ -1,6 +1,6 @@
 /** A run can stop before its nodes start: after Ctrl+C, the CLI may evaluate a run with no events. */
 import { expect, it } from "vitest";
-import { DELIVERY_CHECKS } from "../../src/scenario/evaluate/delivery-checks.ts";
+import { DELIVERY_CHECKS } from "../../src/scenario/evaluate/checks.ts";
 import { createRun, metrics } from "../../src/scenario/index.ts";
 import { scaledRuns } from "../thorough.ts";
 import { parse } from "./components.ts";

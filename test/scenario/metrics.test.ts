@@ -4,7 +4,7 @@ import { valuesOf } from "../../src/base/index.ts";
 import { Cluster, EventKind, isDrop } from "../../src/runtime/index.ts";
 import { toOperations, toCanonicalJson, type Operation, type Value } from "../../src/history/index.ts";
 import { compile, findMetric, metrics, type Scenario } from "../../src/scenario/index.ts";
-import { staleReads } from "../../src/scenario/metrics/stores/stale-reads.ts";
+import { staleReads } from "../../src/scenario/metrics/stores/staleness-metrics.ts";
 import { open } from "./open.ts";
 import { scaledRuns } from "../thorough.ts";
 

@@ -6,7 +6,7 @@ import { formatInputError } from "../../src/base/index.ts";
 import { Cluster } from "../../src/runtime/index.ts";
 import { Trace } from "../../src/kernel/index.ts";
 import { compile, createRun, ENGINE, parseScenario, programs, warningsOf, type CheckResult, type Scenario } from "../../src/scenario/index.ts";
-import { compareScenarios, describeTopic } from "../../src/ui/views/scenario-list/topics.ts";
+import { compareScenarios, describeTopic } from "../../src/ui/views/scenario-list/entries.ts";
 import { isThorough, sample } from "../thorough.ts";
 
 /** Every file under scenarios/ serves as a gallery entry, documentation, fixture and regression test. */

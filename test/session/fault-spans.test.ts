@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { createSession, type FaultSpan } from "../../src/session/index.ts";
-import { lastingFaults } from "../../src/session/exports/fault-spans.ts";
+import { lastingFaults } from "../../src/session/exports/trace-event.ts";
 import { createExportInput } from "./exports/export-input.ts";
 
 const scenario = (faults: string): string => `lightcone: 2

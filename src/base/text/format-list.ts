@@ -1,4 +1,4 @@
-import { pluralize } from "./pluralize.ts";
+import { pluralize } from "./format-text.ts";
 
 /** The number of entries that `formatList` shows. */
 export const MAX_LISTED = 5;

@@ -10,8 +10,7 @@ import {
   STATE,
 } from "./configurations.ts";
 import { Lookahead } from "./lookahead.ts";
-import { PendingOperations } from "./pending.ts";
-import type { SearchProblem } from "./search-problem.ts";
+import { PendingOperations, type SearchProblem } from "./search-problem.ts";
 
 /**
  * Searches for a linearization of one partition: an order that the model accepts and that places every operation

@@ -1,6 +1,5 @@
 import type { Operation } from "../../history/index.ts";
-import { ElementNumbers } from "../sets/element-numbers.ts";
-import { NumberSet } from "../sets/number-set.ts";
+import { ElementNumbers, NumberSet } from "../sets/element-numbers.ts";
 import { elementsOf } from "../sets/set-history.ts";
 
 /**

@@ -4,13 +4,11 @@ import { bank, overdraftBank } from "./bank.ts";
 import { counter } from "./counter.ts";
 import { kv } from "./kv.ts";
 import { listAppend } from "./list-append.ts";
-import { multiRegister } from "./multi-register.ts";
+import { multiRegister, rwRegister } from "./multi-register.ts";
 import { mutex } from "./mutex.ts";
-import { queue } from "./queue.ts";
+import { queue, unorderedQueue } from "./queue.ts";
 import { casRegister, keyValue, register } from "./register.ts";
-import { rwRegister } from "./rw-register.ts";
 import { set } from "./set.ts";
-import { unorderedQueue } from "./unordered-queue.ts";
 
 /** The registry of models, by name. To add a model, create a file in this folder and list it here. */
 export const models: Readonly<Record<string, AnyModel>> = {

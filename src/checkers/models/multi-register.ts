@@ -1,13 +1,13 @@
 import {
-  toKeyString,
   microOperationsOf,
-  TRANSACTION,
   toCanonicalJson,
+  toKeyString,
+  TRANSACTION,
   type Operation,
   type Value,
 } from "../../history/index.ts";
 import { abbreviateJson } from "../describe.ts";
-import type { ModelMismatch, Model } from "../model.ts";
+import type { Model, ModelMismatch } from "../model.ts";
 
 const READS = ["read", "get"];
 const WRITES = ["write", "put"];
@@ -110,3 +110,22 @@ function findMismatch({ f, type, input, output }: Operation): ModelMismatch | un
     ? undefined
     : { part: "input", problem: "a write takes a map of registers to values", accepted };
 }
+
+/**
+ * Registers that are accessed only by multi-register transactions. The sequential specification allows no single
+ * operations; the transactions are checked in `../transactions/`.
+ */
+export const rwRegister: Model<Value> = {
+  name: "rw-register",
+  description: "transactions that read and write several registers",
+  noun: "the register",
+  operations: [],
+  validate: () => undefined,
+  transactions: "rw-register",
+  init: null,
+  startingWith: (value) => ({ ...rwRegister, init: value }),
+  step: () => undefined,
+  key: () => "",
+  describe: () => "nil",
+  isObserver: () => false,
+};

@@ -1,7 +1,6 @@
-import { toCanonicalJson, type Operation } from "../../history/index.ts";
+import { toCanonicalJson, type Operation, type Value } from "../../history/index.ts";
 import { abbreviateJson } from "../describe.ts";
-import type { ModelMismatch, Model } from "../model.ts";
-import { expandDrains } from "./drains.ts";
+import type { Model, ModelMismatch } from "../model.ts";
 import { decideQueue } from "./queue-order.ts";
 
 /**
@@ -16,7 +15,7 @@ export const queue: Model<readonly string[]> = {
   validate: findQueueMismatch,
   init: [],
   step: (state, operation) =>
-    operation.f === "enqueue" ? [...state, toCanonicalJson(operation.input)] : dequeue(state, operation),
+    operation.f === "enqueue" ? [...state, toCanonicalJson(operation.input)] : applyDequeue(state, operation),
   key: (state) => state.join(","),
   describe: (state) => abbreviateJson(`[${state.join(",")}]`),
   isObserver: isEmptyDequeue,
@@ -27,16 +26,16 @@ export const queue: Model<readonly string[]> = {
   narrow: withOrderPruning,
 };
 
-export function elementOf({ f, input, output }: Operation): string {
+function elementOf({ f, input, output }: Operation): string {
   return toCanonicalJson(f === "enqueue" ? input : output);
 }
 
 /** Returns whether the operation is a dequeue that found the queue empty. */
-export function isEmptyDequeue({ f, type, output }: Operation): boolean {
+function isEmptyDequeue({ f, type, output }: Operation): boolean {
   return f === "dequeue" && type === "ok" && output === null;
 }
 
-export function findQueueMismatch(operation: Operation): ModelMismatch | undefined {
+function findQueueMismatch(operation: Operation): ModelMismatch | undefined {
   const { f, type, output } = operation;
   if (f === "drain" && type === "ok" && output !== null && !Array.isArray(output))
     return {
@@ -56,7 +55,7 @@ export function findQueueMismatch(operation: Operation): ModelMismatch | undefin
  * Applies a dequeue. An indeterminate dequeue removes the oldest element. On an empty queue it is equivalent to never
  * taking effect.
  */
-function dequeue(state: readonly string[], operation: Operation): readonly string[] | undefined {
+function applyDequeue(state: readonly string[], operation: Operation): readonly string[] | undefined {
   if (isEmptyDequeue(operation)) return state.length === 0 ? state : undefined;
   if (state.length === 0) return undefined;
   return operation.type === "info" || state[0] === toCanonicalJson(operation.output)
@@ -70,7 +69,7 @@ function dequeue(state: readonly string[], operation: Operation): readonly strin
  * never empty again, so removing the enqueue changes no result. If an indeterminate dequeue takes the element, remove
  * both operations.
  */
-export function findUseful(operations: readonly Operation[]): (info: Operation) => boolean {
+function findUseful(operations: readonly Operation[]): (info: Operation) => boolean {
   const seen = new Set(
     operations
       .filter(({ f, type }) => f === "dequeue" && type === "ok")
@@ -172,4 +171,81 @@ function findDequeueWindows(operations: readonly Operation[]): Map<string, Deque
     if (take.enqueues > take.dequeues) take.earliest = Math.min(take.earliest, earliestUnknown);
   }
   return dequeueWindows;
+}
+
+/**
+ * A marker in the state that records an indeterminate dequeue. One of the elements before the marker was taken, but it
+ * is unknown which.
+ */
+const TAKEN = "";
+
+/**
+ * A queue that dequeues each element once, in any order: Knossos's `unordered-queue`, plus the `drain` of Jepsen's
+ * total queue. The state is the canonical text of each element, sorted between `TAKEN` markers. It resets to empty when
+ * every element has been taken.
+ */
+export const unorderedQueue: Model<readonly string[]> = {
+  name: "unordered-queue",
+  description: "enqueue elements, dequeue them in any order, each at most once; drain the rest",
+  noun: "the queue",
+  operations: ["enqueue", "dequeue", "drain"],
+  validate: findQueueMismatch,
+  init: [],
+  step(state, operation) {
+    if (operation.f === "enqueue") return enqueue(state, toCanonicalJson(operation.input));
+    if (isEmptyDequeue(operation)) return state.length === 0 ? state : undefined;
+    const next =
+      operation.type === "info" ? [...state, TAKEN] : removeElement(state, toCanonicalJson(operation.output));
+    return next === undefined ? undefined : normalize(next);
+  },
+  key: (state) => state.join(","),
+  describe: (state) => abbreviateJson(`{${state.filter((element) => element !== TAKEN).join(",")}}`),
+  isObserver: isEmptyDequeue,
+  findUseful,
+  expand: expandDrains,
+  elementOf,
+  decide: (operations) => decideQueue(operations, false),
+};
+
+function enqueue(state: readonly string[], element: string): readonly string[] {
+  let at = state.length;
+  while (at > 0 && state[at - 1]! !== TAKEN && state[at - 1]! > element) at--;
+  return state.toSpliced(at, 0, element);
+}
+
+/** Removes the last copy of `element`, because an earlier copy may be the one that an indeterminate dequeue took. */
+function removeElement(state: readonly string[], element: string): readonly string[] | undefined {
+  const at = state.lastIndexOf(element);
+  return at < 0 ? undefined : state.toSpliced(at, 1);
+}
+
+/** Normalizes a state. Returns undefined if more elements were dequeued than were available. */
+function normalize(state: readonly string[]): readonly string[] | undefined {
+  let remaining = 0;
+  for (const element of state) {
+    remaining += element === TAKEN ? -1 : 1;
+    if (remaining < 0) return undefined;
+  }
+  return remaining === 0 ? [] : state;
+}
+
+/**
+ * Expands each `drain`, which dequeues until the queue is empty, into one dequeue per element, all spanning the drain's
+ * interval. A final dequeue finds the queue empty and may take effect at any time until the end of the history. A lost
+ * element is thus a violation, because the queue never becomes empty. An indeterminate drain may have taken every
+ * element that no other operation took.
+ */
+export function expandDrains(operations: readonly Operation[]): readonly Operation[] {
+  if (!operations.some(({ f }) => f === "drain")) return operations;
+  const end =
+    operations.reduce((latest, one) => Math.max(latest, one.invokeEntry, one.completeEntry), -1) + 1;
+  const enqueued = operations.filter(({ f }) => f === "enqueue").length;
+  return operations.flatMap((operation) => {
+    if (operation.f !== "drain") return [operation];
+    if (operation.type === "fail") return [];
+    const dequeue = { ...operation, f: "dequeue", input: null };
+    if (operation.type === "info") return Array.from({ length: enqueued }, () => ({ ...dequeue }));
+    const taken = ((operation.output ?? []) as readonly Value[]).map((output) => ({ ...dequeue, output }));
+    return [...taken, { ...dequeue, output: null, completeEntry: end }];
+  });
 }

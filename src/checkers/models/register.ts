@@ -1,8 +1,7 @@
 import { toCanonicalJson, type Operation, type Value } from "../../history/index.ts";
 import type { ModelMismatch, Model } from "../model.ts";
 import { abbreviateJson } from "../describe.ts";
-import { findMisplacedValue } from "./misplaced-value.ts";
-import { decideUniqueWrites } from "./unique-writes.ts";
+import { decideUniqueWrites, findMisplacedValue } from "./unique-writes.ts";
 
 const READS = ["read", "get"];
 const WRITES = ["write", "put"];

@@ -7,7 +7,7 @@ import type { AnyModel } from "../model.ts";
 import { isCounterConsistent } from "../sets/counters.ts";
 import { CausalitySearch, type CausalLevel } from "./causal/causality-search.ts";
 import { setFinders } from "../sets/check-sets.ts";
-import { findUnexplainedProcess } from "./pram-search.ts";
+import { findUnexplainedProcess } from "./pram.ts";
 
 /**
  * Maximum history lengths for the PRAM search and the causality search. Longer histories are checked only at the

@@ -5,33 +5,29 @@ import { formatOperationCount, describeOperation } from "../describe.ts";
 import { describeExceeded, type LevelOptions, type LevelResult } from "../level-result.ts";
 import { isLinearizable } from "../linearizability/linearizable.ts";
 import type { AnyModel } from "../model.ts";
-import { applyAssignment, tryAssignments } from "./assignments.ts";
-import { findConvergenceViolation } from "./causal/causal-convergence.ts";
-import { isCausal } from "./causal/causality-search.ts";
-import { findMemoryViolation } from "./causal/causal-memory.ts";
-import { findCausalViolation } from "./causal/causal.ts";
-import { checkLinearizableLevel } from "./linearizable-level.ts";
-import { findMonotonicReadsViolation } from "./sessions/monotonic-reads.ts";
-import { findMonotonicWritesViolation } from "./sessions/monotonic-writes.ts";
-import { toModelMachine } from "./model-machine.ts";
-import type { ObservedHistory } from "./observed-history.ts";
-import { checkByContent, checkCausalBySearch, checkPramBySearch } from "./check-by-search.ts";
-import { findPramViolation } from "./pram.ts";
-import { findReadYourWritesViolation } from "./sessions/read-your-writes.ts";
 import {
+  applyAssignment,
   describeSiblings,
   findReadCandidates,
   hasSiblings,
+  tryAssignments,
   type ReadCandidates,
   type UnknownReadsFrom,
 } from "./read-candidates.ts";
+import { findConvergenceViolation, findMemoryViolation } from "./causal/causal-variants.ts";
+import { isCausal } from "./causal/causality-search.ts";
+import { findCausalViolation } from "./causal/causal.ts";
+import { checkLinearizableLevel } from "./linearizable-level.ts";
+import { findMonotonicReadsViolation, findReadYourWritesViolation } from "./sessions/read-guarantees.ts";
+import { findMonotonicWritesViolation, findWritesFollowReadsViolation } from "./sessions/write-guarantees.ts";
+import { SequentialSearch, toModelMachine } from "./sequential-search.ts";
+import type { ObservedHistory } from "./observed-history.ts";
+import { checkByContent, checkCausalBySearch, checkPramBySearch } from "./check-by-search.ts";
+import { findPramViolation } from "./pram.ts";
 import { findTotalOrderViolation, findSequentialViolation, SEARCH_STEPS } from "./sequential.ts";
-import { SequentialSearch } from "./sequential-search.ts";
-import { orderRelations, shrinkOperations } from "./shrink-operations.ts";
-import { shrink, toWitness } from "./shrink.ts";
+import { orderRelations, shrink, shrinkOperations, toWitness } from "./shrink.ts";
 import { SetChecker } from "../sets/check-sets.ts";
 import type { FindViolation, Violation } from "./violation.ts";
-import { findWritesFollowReadsViolation } from "./sessions/writes-follow-reads.ts";
 
 /**
  * The checkers for the levels that are decided from the reads-from relation. To add a level, create a file and list it

@@ -4,11 +4,10 @@ import { formatOperationCount } from "../describe.ts";
 import { describeExceeded, type LevelOptions, type LevelResult, type LevelWitness } from "../level-result.ts";
 import { checkLinearizable, type LinearizableResult } from "../linearizability/linearizable.ts";
 import type { AnyModel } from "../model.ts";
-import { PartitionCheck } from "../linearizability/partition-check.ts";
-import { historyPrefix, toPartition } from "../linearizability/partition.ts";
+import { historyPrefix, PartitionCheck, toPartition } from "../linearizability/partition.ts";
 import type { Witness } from "../linearizability/witness.ts";
-import { shrinkLinearizable } from "../sets/shrink-linearizable.ts";
-import { removeWithDependents, orderRelations, shrinkOperations } from "./shrink-operations.ts";
+import { shrinkLinearizable } from "../sets/shrink-sets.ts";
+import { removeWithDependents, orderRelations, shrinkOperations } from "./shrink.ts";
 
 /** Checks linearizability (Herlihy & Wing 1990) and returns the result in the format common to all levels. */
 export function checkLinearizableLevel(

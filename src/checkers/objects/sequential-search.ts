@@ -1,4 +1,7 @@
 import type { Budget } from "../budget.ts";
+import { isObservedMismatch, type Operation } from "../../history/index.ts";
+import type { AnyModel } from "../model.ts";
+import { createTransitions, partitionByKey } from "../linearizability/partition.ts";
 
 /** The state machine over which `SequentialSearch` orders operations. Operations are identified by number. */
 export interface Machine {
@@ -166,4 +169,49 @@ export class SequentialSearch {
     const state = this.#machine.needs?.(operation);
     if (state !== undefined) this.#needed.set(state, (this.#needed.get(state) ?? 0) + by);
   }
+}
+
+/**
+ * Converts a history to the input of the sequential consistency search, using only the model. This is for objects whose
+ * results do not reveal the reads-from relation. The search may skip indeterminate operations.
+ */
+export function toModelMachine(operations: readonly Operation[], model: AnyModel): Machine {
+  const partitions = partitionByKey(operations, model);
+  const listed: Operation[] = [];
+  const key: number[] = [];
+  const partitionIndex: number[] = [];
+  const transitions = partitions.map((partition, number) => {
+    const all = [...partition.completed, ...partition.open];
+    all.forEach((operation, index) => {
+      listed.push(operation);
+      key.push(number);
+      partitionIndex.push(index);
+    });
+    return createTransitions(all, model);
+  });
+  return {
+    byProcess: groupByProcess(listed),
+    key,
+    keys: partitions.length,
+    initialOf: (number) => transitions[number]!.initial,
+    step: (state, operation) => transitions[key[operation]!]!.step(state, partitionIndex[operation]!),
+    isObserver: (operation) => model.isObserver(listed[operation]!) || isObservedMismatch(listed[operation]!),
+    isOptional: (operation) => listed[operation]!.type === "info",
+    rankOf(operation) {
+      const { completeEntry } = listed[operation]!;
+      return completeEntry < 0 ? Infinity : completeEntry;
+    },
+  };
+}
+
+function groupByProcess(operations: readonly Operation[]): number[][] {
+  const groups = new Map<number, number[]>();
+  const inOrder = Array.from(operations.keys()).sort((a, b) => operations[a]!.index - operations[b]!.index);
+  for (const number of inOrder) {
+    const { process } = operations[number]!;
+    const group = groups.get(process);
+    if (group === undefined) groups.set(process, [number]);
+    else group.push(number);
+  }
+  return Array.from(groups.values());
 }

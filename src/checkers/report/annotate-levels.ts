@@ -7,8 +7,7 @@ import {
 } from "../index.ts";
 import type { LocatedEntry, Operation, Value } from "../../history/index.ts";
 import type { ExpectedReadResult, ReportedLevel, ReportedWitness, WitnessOperation } from "./check-report.ts";
-import { objectsOf, sharedObjects } from "./objects-of.ts";
-import { locateOperation } from "./locate-operation.ts";
+import { locateOperation, objectsOf, sharedObjects } from "./locate-operation.ts";
 import { findExpectedValues, restrictToKeyWrites, type ExpectedValueCandidate } from "./expected-values.ts";
 
 interface CheckedHistory {

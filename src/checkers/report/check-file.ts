@@ -22,7 +22,7 @@ import {
   type TextChunks,
 } from "../../history/index.ts";
 import { runLevelChecks, type CheckOutcome, type Clock } from "./run-checks.ts";
-import { toFaults } from "./faults.ts";
+import { reportStaleness, summarizeRecording, toFaults } from "./history-summaries.ts";
 import type { CheckReport, ReportedOccurrence } from "./check-report.ts";
 import { annotateLevels } from "./annotate-levels.ts";
 import { locateOperation } from "./locate-operation.ts";
@@ -33,10 +33,8 @@ import {
   validateCheckOptions,
   type HistoryCheckOptions,
 } from "./check-options.ts";
-import { summarizeRecording } from "./parse-summary.ts";
 import { reportConvergence, reportElements } from "./elements.ts";
 import { countObjectViolations, type FoundOccurrence } from "./occurrences.ts";
-import { reportStaleness } from "./staleness.ts";
 
 /**
  * Parses a recorded history in any format, checks it against the requested levels, and reports the cause and location

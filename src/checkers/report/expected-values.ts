@@ -17,7 +17,7 @@ import {
   type Operation,
   type Value,
 } from "../../history/index.ts";
-import { sharedObjects } from "./objects-of.ts";
+import { sharedObjects } from "./locate-operation.ts";
 import { findVersions, type Version } from "./versions.ts";
 
 /** A result that a read could have returned without being part of a violation. */

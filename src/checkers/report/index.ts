@@ -1,11 +1,7 @@
 export { formatAnomalyPattern } from "./anomaly-labels.ts";
 export { checkHistory, type CheckOptions, type RecordedEntry } from "./check.ts";
-export { compareCheckReports, type Comparison } from "./compare.ts";
-export type { ConvergenceReport, ReportedElement, ElementsSummary } from "./elements.ts";
-export type { Fault } from "./faults.ts";
-export { checkHistoryFile } from "./check-file.ts";
 export * from "./check-report.ts";
+export type { ConvergenceReport, ReportedElement, ElementsSummary } from "./elements.ts";
+export type { Fault, ParseSummary, StalenessReport } from "./history-summaries.ts";
+export { checkHistoryFile } from "./check-file.ts";
 export { validateCheckOptions, type HistoryCheckOptions } from "./check-options.ts";
-export type { ParseSummary } from "./parse-summary.ts";
-export type { StalenessReport } from "./staleness.ts";
-export { writeReport } from "./write-report.ts";

@@ -1,7 +1,7 @@
 import type { Budget } from "../budget.ts";
 import type { Violation } from "../objects/violation.ts";
 import type { SetHistory } from "./set-history.ts";
-import { Tally, type ChooseAdd } from "./tally.ts";
+import { Tally, type ChooseAdd } from "./choices.ts";
 
 /**
  * Checks causal consistency for sets: a read must contain exactly the adds in its causal past. If a read contains an

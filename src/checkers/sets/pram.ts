@@ -1,7 +1,7 @@
 import type { Budget } from "../budget.ts";
 import type { Violation } from "../objects/violation.ts";
 import type { SetHistory } from "./set-history.ts";
-import { Tally, type ChooseAdd } from "./tally.ts";
+import { Tally, type ChooseAdd } from "./choices.ts";
 
 /**
  * Checks PRAM (Lipton & Sandberg 1988) for sets: each process needs an order of all adds and its own reads that

@@ -1,7 +1,7 @@
 import type { Budget } from "../budget.ts";
 import type { Violation } from "../objects/violation.ts";
 import { addOf, duplicatesOf, type SetHistory } from "./set-history.ts";
-import { findMissingAdd, Tally } from "./tally.ts";
+import { findMissingAdd, Tally } from "./choices.ts";
 
 /**
  * Checks read your writes: a read must contain all earlier adds by its own process.

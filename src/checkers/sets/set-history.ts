@@ -1,7 +1,6 @@
 import type { Operation, Value } from "../../history/index.ts";
-import { Layout } from "../objects/layout.ts";
-import { ElementNumbers } from "./element-numbers.ts";
-import { NumberSet } from "./number-set.ts";
+import { Layout } from "../objects/observed-history.ts";
+import { ElementNumbers, NumberSet } from "./element-numbers.ts";
 
 /**
  * A history of grow-only sets, with elements interned as numbers. It contains the successful reads and the adds that

@@ -8,11 +8,9 @@ import {
   type CycleForm,
 } from "./cycles.ts";
 import { buildGraph, wholeLayout, type DependencyGraph } from "./dependencies.ts";
-import { KIND } from "./edge-list.ts";
-import { findComponents } from "./graph.ts";
-import type { Inference } from "./inference.ts";
+import { findComponents, KIND } from "./graph.ts";
+import { Occurrence, type Inference } from "./inference.ts";
 import type { CheckState } from "./levels.ts";
-import { Occurrence } from "./occurrence.ts";
 
 const { ww, wr, rw, gate } = KIND;
 

@@ -3,7 +3,7 @@ import { Budget } from "../budget.ts";
 import type { Initial } from "../initial-value.ts";
 import type { LevelOptions, LevelResult } from "../level-result.ts";
 import { findLostUpdate } from "./anomalies.ts";
-import { KIND } from "./edge-list.ts";
+import { KIND } from "./graph.ts";
 import { explainCycle } from "./explain.ts";
 import { inferLists } from "./lists/infer-lists.ts";
 import { inferRegisters } from "./infer-registers.ts";
@@ -18,10 +18,10 @@ import {
   type CheckState,
   type OrderLevel,
 } from "./levels.ts";
-import type { TransactionStyle } from "./validate-transaction.ts";
+import type { TransactionStyle } from "./steps.ts";
 import { withItem } from "../../base/index.ts";
 import type { Inference, Version } from "./inference.ts";
-import { externalReads } from "./external-reads.ts";
+import { externalReads } from "./visibility.ts";
 
 /** The parameters of a check, apart from the history. */
 export interface CheckContext {

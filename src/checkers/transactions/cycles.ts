@@ -1,6 +1,5 @@
-import { KIND } from "./edge-list.ts";
+import { KIND, type Components, type Graph } from "./graph.ts";
 import type { DependencyGraph } from "./dependencies.ts";
-import type { Components, Graph } from "./graph.ts";
 import type { Inference } from "./inference.ts";
 
 /** A dependency edge between two transactions. `kind` is one bit of `KIND`. */

@@ -1,8 +1,7 @@
 import type { Operation } from "../../history/index.ts";
-import { EdgeList, KIND } from "./edge-list.ts";
-import { Graph } from "./graph.ts";
+import { EdgeList, Graph, KIND } from "./graph.ts";
 import type { Inference, VersionLinks } from "./inference.ts";
-import { sortByEnd } from "./sort-by-end.ts";
+import { sortByEnd } from "./real-time-order.ts";
 
 /** A mapping from each transaction to the graph nodes for its start (snapshot) and end (commit). */
 export interface NodeLayout {

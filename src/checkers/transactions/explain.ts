@@ -2,7 +2,7 @@ import { callerName, type Operation } from "../../history/index.ts";
 import { describeValue } from "../describe.ts";
 import type { LevelWitness } from "../level-result.ts";
 import type { Dependency } from "./cycles.ts";
-import { KIND } from "./edge-list.ts";
+import { KIND } from "./graph.ts";
 import type { Inference, Version } from "./inference.ts";
 
 /** A dependency with a custom explanation, for edges that do not follow from the versions alone. */

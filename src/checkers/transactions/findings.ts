@@ -1,7 +1,6 @@
 import { describeValue } from "../describe.ts";
 import type { Operation, Value } from "../../history/index.ts";
-import type { Finding } from "./inference.ts";
-import { Occurrence } from "./occurrence.ts";
+import { Occurrence, type Finding } from "./inference.ts";
 
 /**
  * Collects the anomalies found while inferring dependencies, such as aborted reads. Stores the first instance of each

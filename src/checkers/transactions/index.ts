@@ -5,9 +5,9 @@ import type { LevelOptions, LevelResult, LevelsReport } from "../level-result.ts
 import { listAnomalies } from "./anomalies.ts";
 import { AssignmentSearch } from "./assignment-search.ts";
 import { createCheckState, checkIsolationLevel } from "./check-level.ts";
-import type { TransactionStyle } from "./validate-transaction.ts";
+import type { TransactionStyle } from "./steps.ts";
 
-export { styleOf, type TransactionStyle } from "./validate-transaction.ts";
+export { styleOf, type TransactionStyle } from "./steps.ts";
 
 /**
  * The order in which levels are checked:

@@ -1,6 +1,5 @@
 import type { Operation, Value } from "../../history/index.ts";
-import type { TransactionStyle } from "./validate-transaction.ts";
-import type { Occurrence } from "./occurrence.ts";
+import type { TransactionStyle } from "./steps.ts";
 
 /** The writer of a key's initial version. */
 export const INITIAL = -1;
@@ -71,4 +70,27 @@ export interface Inference {
    * its write and the other fields are a guess; see `assignment-search.ts`.
    */
   readonly hasRepeatedWrites: boolean;
+}
+
+/** The number of times that an anomaly was found, and the range of transactions in which it occurs. */
+export class Occurrence {
+  /** The anomaly's name. */
+  readonly name: string;
+  /** The number of reads, or of disjoint cycles, that show the anomaly. */
+  count = 1;
+  /** The first and last transactions that show the anomaly, in invocation order. */
+  first: Operation;
+  last: Operation;
+
+  constructor(name: string, operation: Operation) {
+    this.name = name;
+    this.first = operation;
+    this.last = operation;
+  }
+
+  add(operation: Operation): void {
+    this.count++;
+    if (operation.index < this.first.index) this.first = operation;
+    if (operation.index > this.last.index) this.last = operation;
+  }
 }

@@ -9,13 +9,11 @@ import {
   type DependencyGraph,
   type TimeOrder,
 } from "./dependencies.ts";
-import { KIND } from "./edge-list.ts";
+import { findComponents, KIND } from "./graph.ts";
 import { explainCases, explainCycle, type ExplainedDependency } from "./explain.ts";
-import { findComponents } from "./graph.ts";
 import type { Finding, Inference } from "./inference.ts";
 import { hasRealTimeOrder } from "./real-time-order.ts";
-import { findCore } from "./order/core.ts";
-import { findEitherOrder } from "./order/either-order.ts";
+import { findCore, findEitherOrder } from "./order/core.ts";
 import { findOrder } from "./order/find-order.ts";
 import type { OrderForm } from "./order/problem.ts";
 import { saturate } from "./saturate.ts";

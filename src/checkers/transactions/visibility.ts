@@ -1,11 +1,11 @@
-import { EdgeList, KIND } from "./edge-list.ts";
+import { EdgeList, findComponents, Graph, KIND } from "./graph.ts";
 import type { ExplainedDependency } from "./explain.ts";
 import { findCycle } from "./cycles.ts";
-import { findComponents, Graph } from "./graph.ts";
 import { visitTimeOrder, wholeLayout } from "./dependencies.ts";
-import { externalReads } from "./external-reads.ts";
-import { createSessionClocks } from "./session-clocks.ts";
 import { INITIAL, type Inference, type Version } from "./inference.ts";
+import { countLeading } from "../../base/index.ts";
+import { microOperationsOf, toKeyString, type Value } from "../../history/index.ts";
+import { identity } from "./steps.ts";
 
 /** A cycle that proves a violation, `valid`, or `running` if the step limit was exceeded. */
 export type VisibilityResult = readonly ExplainedDependency[] | "valid" | "running";
@@ -217,4 +217,176 @@ class VisibilityWalk {
     for (let one = seen; one !== reader;) chain.push((one = this.#via[one]!));
     return chain;
   }
+}
+
+/**
+ * The maximum total number of vector clock entries. For larger histories, visibility is computed by a graph walk per
+ * transaction instead.
+ */
+const MAX_CLOCK_CELLS = 1 << 24;
+
+/**
+ * Vector clocks that record how many transactions of each session are visible to each transaction, through reads and
+ * session order. Only the last visible writer of a key in each session matters, because the earlier ones precede it.
+ */
+export interface SessionClocks {
+  /** Returns the last visible writer in each session for each key that a transaction reads. */
+  readonly latestSeen: (reader: number) => readonly number[];
+  readonly steps: number;
+}
+
+/**
+ * Computes the clocks, or returns undefined if there are too many sessions. Reads-from and session order must be
+ * acyclic.
+ */
+function createSessionClocks(inference: Inference): SessionClocks | undefined {
+  const { sessionOf, positionOf, sessions, before } = findSessions(inference);
+  const count = inference.transactions.length;
+  if (count * sessions > MAX_CLOCK_CELLS) return undefined;
+  const clocks = new Int32Array(count * sessions);
+  for (const [one, earlier] of inCausalOrder(inference, before)) {
+    for (const seen of earlier) {
+      for (let session = 0; session < sessions; session++) {
+        const cell = one * sessions + session;
+        clocks[cell] = Math.max(clocks[cell]!, clocks[seen * sessions + session]!);
+      }
+      const cell = one * sessions + sessionOf[seen]!;
+      clocks[cell] = Math.max(clocks[cell]!, positionOf[seen]! + 1);
+    }
+  }
+  const writers = findWriters(inference, sessionOf);
+  const latestSeen = (reader: number): readonly number[] => {
+    const found = new Set<number>();
+    for (const { key } of inference.reads[reader]!) {
+      for (const [session, members] of writers[key]!) {
+        const last = lastBelow(members, positionOf, clocks[reader * sessions + session]!);
+        if (last !== undefined) found.add(last);
+      }
+    }
+    return [...found];
+  };
+  return { latestSeen, steps: clocks.length };
+}
+
+/**
+ * Groups transactions into sessions. A session consists of a process's completed transactions, in order. Each
+ * indeterminate transaction is a session of its own.
+ */
+function findSessions({ transactions }: Inference): {
+  readonly sessionOf: Int32Array;
+  readonly positionOf: Int32Array;
+  readonly before: Int32Array;
+  readonly sessions: number;
+} {
+  const before = new Int32Array(transactions.length).fill(-1);
+  visitTimeOrder(transactions, "sessions", (earlier, later) => {
+    before[later] = earlier;
+  });
+  const sessionOf = new Int32Array(transactions.length);
+  const positionOf = new Int32Array(transactions.length);
+  let sessions = 0;
+  for (const [index, { type }] of transactions.entries()) {
+    const earlier = type === "ok" ? before[index]! : -1;
+    sessionOf[index] = earlier < 0 ? sessions++ : sessionOf[earlier]!;
+    positionOf[index] = earlier < 0 ? 0 : positionOf[earlier]! + 1;
+  }
+  return { sessionOf, positionOf, before, sessions };
+}
+
+/**
+ * Yields the transactions in causal order, each with its direct predecessors: the transactions that it read from and
+ * the previous one in its session.
+ */
+function* inCausalOrder(
+  { reads }: Inference,
+  before: Int32Array,
+): Generator<readonly [one: number, earlier: readonly number[]]> {
+  const earlier = reads.map((versions, one) =>
+    [...versions.map(({ writer }) => writer), before[one]!].filter((other) => other >= 0 && other !== one),
+  );
+  const later = reads.map((): number[] => []);
+  for (const [one, members] of earlier.entries()) for (const other of members) later[other]!.push(one);
+  const waiting = Int32Array.from(earlier, (some) => some.length);
+  const ready = [...waiting.keys()].filter((one) => waiting[one] === 0);
+  for (const one of ready) {
+    yield [one, earlier[one]!];
+    for (const next of later[one]!) if (--waiting[next]! === 0) ready.push(next);
+  }
+}
+
+/** Returns the writers of each key, grouped by session and in session order. */
+function findWriters(
+  { keys, writes }: Inference,
+  sessionOf: Int32Array,
+): readonly ReadonlyMap<number, readonly number[]>[] {
+  const writers = keys.map(() => new Map<number, number[]>());
+  for (const [writer, versions] of writes.entries()) {
+    for (const { key } of versions) {
+      const known = writers[key]!.get(sessionOf[writer]!);
+      if (known === undefined) writers[key]!.set(sessionOf[writer]!, [writer]);
+      else known.push(writer);
+    }
+  }
+  return writers;
+}
+
+/** Returns the last transaction whose session position is below `limit`. Positions must be ascending. */
+function lastBelow(members: readonly number[], positionOf: Int32Array, limit: number): number | undefined {
+  return members[countLeading(members.length, (index) => positionOf[members[index]!]! < limit) - 1];
+}
+
+/**
+ * A read of another transaction's write, or of a version that the reading transaction had itself already overwritten.
+ */
+export interface OrderedExternalRead {
+  readonly read: Version;
+  /** Whether the transaction had already written the key. */
+  readonly isAfterWrite: boolean;
+  /**
+   * Whether the read failed to return the transaction's own latest write to the key. For a list, that write must be the
+   * last element.
+   */
+  readonly missesOwn: boolean;
+}
+
+/** The values that a transaction has written to a key so far, and the latest of them. */
+interface OwnWrites {
+  readonly all: Set<unknown>;
+  readonly last: unknown;
+}
+
+/** Yields a transaction's external reads in step order, including repeated reads. */
+export function* externalReads(inference: Inference, reader: number): Generator<OrderedExternalRead> {
+  const { keys, reads, style, transactions, writes } = inference;
+  const { type, output } = transactions[reader]!;
+  if (type !== "ok") return;
+  const own = new Map<string, OwnWrites>();
+  for (const [f, name, value] of microOperationsOf(output) ?? []) {
+    const key = toKeyString(name);
+    const ownWrites = own.get(key);
+    if (f !== "r") {
+      own.set(key, { all: (ownWrites?.all ?? new Set()).add(identity(value)), last: identity(value) });
+      continue;
+    }
+    const seen = style === "rw-register" ? value : lastOfOthers(value, ownWrites);
+    if (style === "rw-register" && ownWrites?.last === identity(seen)) continue;
+    const missesOwn =
+      ownWrites !== undefined && (style === "rw-register" || !endsWith(value, ownWrites.last));
+    const isSeen = (one: Version): boolean => keys[one.key] === key && identity(one.value) === identity(seen);
+    const read =
+      reads[reader]!.find(isSeen) ??
+      (missesOwn ? writes[reader]!.find((one) => keys[one.key] === key) : undefined);
+    if (read !== undefined) yield { read, isAfterWrite: ownWrites !== undefined, missesOwn };
+  }
+}
+
+function endsWith(list: Value, own: unknown): boolean {
+  const last = (list as readonly Value[] | null)?.at(-1);
+  return last !== undefined && identity(last) === own;
+}
+
+/** Returns the last element of a list that the reader did not append itself, or null if there is none. */
+function lastOfOthers(list: Value, ownWrites: OwnWrites | undefined): Value {
+  const elements = (list ?? []) as readonly Value[];
+  return elements.findLast((one) => ownWrites?.all.has(identity(one)) !== true) ?? null;
 }

@@ -4,13 +4,12 @@ import { createRun } from "../../scenario/index.ts";
 import { EXPORT_FORMATS, exportFactsOf, exportParts, jepsenOmission } from "../../session/index.ts";
 import { withCancellation, type Cancellation } from "../cancellation.ts";
 import { EXIT, type ExitCode } from "../exit-code.ts";
-import { PREFIX_EVENTS } from "../output/interrupted-run.ts";
+import { PREFIX_EVENTS, writeExport } from "../output/write-export.ts";
 import { addRunFlags, openRun, type RunFlags } from "../input/open-run.ts";
 import { printInputErrors, printLine } from "../output/print.ts";
 import { complete, formatStopCause } from "./run/run.ts";
 import { warnOnFingerprintMismatch } from "../input/saved-fingerprint.ts";
 import { AtomicFile } from "../output/atomic-file.ts";
-import { writeExport } from "../output/write-export.ts";
 
 interface ExportOptions extends RunFlags {
   readonly format: string;

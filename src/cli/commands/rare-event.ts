@@ -13,14 +13,13 @@ import {
 } from "../../experiments/index.ts";
 import { startUp, STOP_REASON_TEXT, GRACE_MS, type StopReason } from "../cancellation.ts";
 import { EXIT, type ExitCode } from "../exit-code.ts";
-import { parseTimeLimit } from "../options/experiment-options.ts";
+import { addExecutorOptions, parseTimeLimit, type ExecutorFlags } from "../options/experiment-options.ts";
 import { confidenceOption, parsePrecision, integerParser } from "../options/precision-options.ts";
 import { printInputErrors, printJson, printLine, formatThousands } from "../output/print.ts";
 import { executeExperiment } from "../execution/run-experiment.ts";
 import { settingsOption, type Settings } from "../options/settings.ts";
-import { readSource } from "../input/sweep-source.ts";
+import { readSource } from "../input/open-scenario.ts";
 import { AtomicFile } from "../output/atomic-file.ts";
-import { addExecutorOptions, type ExecutorFlags } from "../options/executor-options.ts";
 import { jsonOption, scenarioArgument, timeLimitOption } from "../options/common.ts";
 import { withEngineComment, type Invoked } from "../results/result-record.ts";
 import { formatField } from "../output/format-table.ts";

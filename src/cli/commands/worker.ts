@@ -5,9 +5,15 @@ import { GRACE_MS, withCancellation, type Cancellation } from "../cancellation.t
 import { EXIT, type ExitCode } from "../exit-code.ts";
 import { workersOption } from "../options/precision-options.ts";
 import { printInputErrors, printLine } from "../output/print.ts";
-import { connect, RECONNECT_OPTIONS, redactUrl, logConnectionChanges } from "../redis/connect.ts";
-import { presenceName, VersionMismatchMonitor } from "../redis/presence.ts";
-import { redisOption } from "../options/executor-options.ts";
+import {
+  connect,
+  logConnectionChanges,
+  presenceName,
+  RECONNECT_OPTIONS,
+  redactUrl,
+  VersionMismatchMonitor,
+} from "../redis/connect.ts";
+import { redisOption } from "../options/experiment-options.ts";
 
 /**
  * Interval between checks for experiments that this worker cannot serve because they use another engine version, in

@@ -13,7 +13,7 @@ import {
 } from "../../experiments/index.ts";
 import { Cancellation, isOutOfMemory, type StopReason } from "../cancellation.ts";
 import { EXIT, exitCodeOf, worstExitCode, type ExitCode } from "../exit-code.ts";
-import type { ExecutorFlags } from "../options/executor-options.ts";
+import type { ExecutorFlags } from "../options/experiment-options.ts";
 import { formatWarnings } from "../output/abridge.ts";
 import { printLine } from "../output/print.ts";
 import { Progress } from "../output/progress.ts";

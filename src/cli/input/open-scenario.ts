@@ -1,5 +1,5 @@
 import { decodeUtf8, err, ok, type InputError, type Result } from "../../base/index.ts";
-import type { SweepSource } from "../../experiments/index.ts";
+import { RESERVED_SEED, type SweepSource } from "../../experiments/index.ts";
 import {
   decodeScenarioFile,
   findIgnoredParts,
@@ -73,7 +73,7 @@ export function openScenario(
  * Returns the conflicts among the settings. If there are none, prints a warning for each ignored key: a key inside a
  * map-valued `--set` that the command overrides.
  */
-export function checkSettings(source: SweepSource, later: LaterSettings): InputError[] {
+function checkSettings(source: SweepSource, later: LaterSettings): InputError[] {
   const conflicts = findSettingConflicts(source, later);
   if (conflicts.length === 0)
     for (const line of formatWarnings(findIgnoredParts(source, later))) printLine(line, true);
@@ -118,4 +118,25 @@ function openSavedRun(saved: SavedRun, settings: Settings): Result<OpenedScenari
     ([name]) => (scenario.params.find((param) => param.name === name)?.path ?? name) === "seed",
   );
   return ok({ scenario: setsSeed ? set.value : { ...set.value, seed: scenario.seed }, ...origin });
+}
+
+/**
+ * Reads a scenario by path or built-in name, with its settings, for an experiment that runs it many times.
+ *
+ * @param later - The paths that the command varies or sets itself. A setting that conflicts with these, or sets the
+ *   seed, is an input error.
+ */
+export function readSource(
+  name: string,
+  set: Settings,
+  later: LaterSettings = {},
+): Result<SweepSource, readonly InputError[]> {
+  const read = readScenarioText(name);
+  if (!read.ok) return read;
+  const source = { file: read.value.file, text: read.value.text, set };
+  const conflicts = checkSettings(source, {
+    ...later,
+    reserved: { ...RESERVED_SEED, ...later.reserved },
+  });
+  return conflicts.length > 0 ? err(conflicts) : ok(source);
 }

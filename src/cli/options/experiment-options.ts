@@ -1,5 +1,5 @@
-import { InvalidArgumentError, Option } from "commander";
-import { err, ok, type InputError, type Result } from "../../base/index.ts";
+import { InvalidArgumentError, Option, type Command } from "commander";
+import { err, InvalidInputError, ok, type InputError, type Result } from "../../base/index.ts";
 import {
   FACTOR_FORMS,
   parseFactorValues,
@@ -8,6 +8,8 @@ import {
   type SweepSource,
 } from "../../experiments/index.ts";
 import { parseDurationFlag } from "./limits.ts";
+import { workersOption } from "./precision-options.ts";
+import { unusedFlags } from "./common.ts";
 
 /** Returns the `--vary` option for commands that sample values from a range. */
 export function factorsOption(): Option {
@@ -43,4 +45,36 @@ export function parseTimeLimit(timeLimit: string | undefined): Result<number | u
   if (timeLimit === undefined) return ok(undefined);
   const us = parseDurationFlag("--time-limit", timeLimit);
   return us.ok ? ok(us.value / 1000) : us;
+}
+
+// The flags that select where the jobs of an experiment run.
+
+export interface ExecutorFlags {
+  /** Number of local worker threads. Ignored if `redis` is set. */
+  readonly workers: number;
+  readonly redis?: string;
+}
+
+/** Adds `--workers` and `--redis`, which exclude each other. */
+export function addExecutorOptions(command: Command): void {
+  command
+    .addOption(workersOption())
+    .addOption(redisOption("Send the runs to `lightcone worker` processes through this Redis server"))
+    .hook("preAction", () => {
+      const unused = unusedFlags(command, {
+        workers:
+          command.opts<ExecutorFlags>().redis !== undefined &&
+          "with --redis, each `lightcone worker` sets its own number of threads",
+      });
+      if (unused.length > 0) throw new InvalidInputError(unused);
+    });
+}
+
+export function redisOption(description: string): Option {
+  return new Option("--redis <url>", description).argParser(parseRedisUrl);
+}
+
+function parseRedisUrl(text: string): string {
+  if (URL.canParse(text) && /^rediss?:\/\/[^/]/.test(text)) return text;
+  throw new InvalidArgumentError("expected a URL such as redis://127.0.0.1 or redis://host:6379");
 }

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import type { Command } from "commander";
 import { dataOf, decodeScenarioFile } from "../../scenario/index.ts";
 import { readInput, scenarioPath } from "../files.ts";
-import { historyPathsIn } from "../input/history-files.ts";
+import { historyPathsIn } from "../input/history-input.ts";
 
 /** The options that name an output file, in any command. */
 const OUTPUT_OPTIONS = ["out", "report", "svg", "trace"];

@@ -3,7 +3,7 @@ import manifest from "../../../package.json" with { type: "json" };
 import { err, ok, type InputError, type Result } from "../../base/index.ts";
 import { STOP_REASON_TEXT, StoppedAtStartup, type Cancellation, type StopReason } from "../cancellation.ts";
 import { printLine } from "../output/print.ts";
-import { REDIS_TIMEOUT_MS, REDIS_WARNING_DELAY_MS } from "./watchdog.ts";
+import { ENGINE } from "../../scenario/index.ts";
 
 /** Maximum delay between reconnection attempts, in milliseconds. */
 const MAX_RECONNECT_DELAY_MS = 1_000;
@@ -125,4 +125,102 @@ export function logConnectionChanges(redis: Redis, url: string): void {
   };
   redis.on("close", () => onChange(true));
   redis.on("ready", () => onChange(false));
+}
+
+/**
+ * Time without a response from Redis before a warning is printed, in milliseconds. After `REDIS_TIMEOUT_MS`, the experiment
+ * stops.
+ */
+const REDIS_WARNING_DELAY_MS = 3_000;
+const REDIS_TIMEOUT_MS = 60_000;
+const POLL_INTERVAL_MS = 500;
+
+/** Detects when Redis stops responding, whether its connection is closed or still open. */
+export class RedisWatchdog {
+  /** Resolves when Redis has not recovered within the timeout. */
+  readonly disconnected: Promise<undefined>;
+  readonly #displayUrl: string;
+  readonly #timer: NodeJS.Timeout;
+  #lastResponseMs = performance.now();
+  #hasWarned = false;
+
+  constructor(displayUrl: string) {
+    this.#displayUrl = displayUrl;
+    let onTimeout: () => void = () => undefined;
+    this.disconnected = new Promise((resolve) => {
+      onTimeout = () => resolve(undefined);
+    });
+    this.#timer = setInterval(() => this.#poll(onTimeout), POLL_INTERVAL_MS);
+  }
+
+  get hasWarned(): boolean {
+    return this.#hasWarned;
+  }
+
+  /** Records a response from Redis. */
+  recordResponse(): void {
+    this.#lastResponseMs = performance.now();
+    if (this.#hasWarned)
+      printLine(`Redis at ${this.#displayUrl} is responding again; resuming the experiment`, true);
+    this.#hasWarned = false;
+  }
+
+  dispose(): void {
+    clearInterval(this.#timer);
+  }
+
+  #poll(onTimeout: () => void): void {
+    const silentMs = performance.now() - this.#lastResponseMs;
+    if (silentMs > REDIS_TIMEOUT_MS) onTimeout();
+    if (silentMs <= REDIS_WARNING_DELAY_MS || this.#hasWarned) return;
+    this.#hasWarned = true;
+    const timeout = `${REDIS_TIMEOUT_MS / 1_000} s`;
+    printLine(
+      `Redis at ${this.#displayUrl} is not responding. Completed runs are preserved. The experiment resumes when Redis recovers, or stops after ${timeout}.`,
+      true,
+    );
+  }
+}
+
+/**
+ * The kind of process that owns a Redis connection. `sweep` is used for every kind of experiment. Other engine versions
+ * look for these names to report a version mismatch.
+ */
+type Role = "sweep" | "worker";
+
+/**
+ * Returns the Redis connection name by which an experiment or a worker announces itself. Unlike a key stored in Redis, the name
+ * disappears when the client disconnects. `count` is the number of worker threads.
+ */
+export function presenceName(role: Role, count = 1): string {
+  return `${ENGINE}:${role}:${count}`;
+}
+
+/** Counts the connected experiments or worker threads, by engine version. */
+export async function countPresent(redis: Redis, role: Role): Promise<ReadonlyMap<string, number>> {
+  const clients = (await redis.client("LIST")) as string;
+  const counts = new Map<string, number>();
+  for (const [, engine, found, count] of clients.matchAll(/ name=(lightcone\/[^ :]+):(\w+):(\d+) /g))
+    if (found === role) counts.set(engine!, (counts.get(engine!) ?? 0) + Number(count));
+  return counts;
+}
+
+/** Detects experiments from other engine versions. A worker does not serve them, because its results could differ. */
+export class VersionMismatchMonitor {
+  readonly #redis: Redis;
+  readonly #reported = new Set([ENGINE]);
+
+  constructor(redis: Redis) {
+    this.#redis = redis;
+  }
+
+  /** Prints one message for each other engine version that is connected. */
+  async poll(): Promise<void> {
+    const experiments = await countPresent(this.#redis, "sweep");
+    for (const engine of experiments.keys()) {
+      if (!this.#reported.has(engine))
+        printLine(`rejected an experiment from ${engine}; this worker runs ${ENGINE}`, true);
+      this.#reported.add(engine);
+    }
+  }
 }

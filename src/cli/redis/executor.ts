@@ -9,9 +9,7 @@ import { ENGINE } from "../../scenario/index.ts";
 import { GRACE_MS, type Cancellation, type StopReason } from "../cancellation.ts";
 import type { ManagedExecutor } from "../execution/threads.ts";
 import { IoError } from "../io-error.ts";
-import { awaitStartup, connect, redactUrl } from "./connect.ts";
-import { countPresent, presenceName } from "./presence.ts";
-import { RedisWatchdog } from "./watchdog.ts";
+import { awaitStartup, connect, countPresent, presenceName, redactUrl, RedisWatchdog } from "./connect.ts";
 import { printLine } from "../output/print.ts";
 
 /** Tracks the workers available to an experiment. Warns if there are none, or if some have a different engine version. */

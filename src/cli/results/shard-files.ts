@@ -1,11 +1,10 @@
 import { pluralize, err, ok, type InputError, type Result } from "../../base/index.ts";
 import { formatRun, ShardRuns } from "../../experiments/index.ts";
 import { ENGINE } from "../../scenario/index.ts";
-import type { KnownRows } from "./known-rows.ts";
+import type { KnownRows } from "./write-table.ts";
 import { IoError } from "../io-error.ts";
 import { formatThousands } from "../output/print.ts";
-import { DamagedRowsError, RowsReader } from "./rows-file.ts";
-import { differencesOf, type RowsHeader } from "./rows-header.ts";
+import { DamagedRowsError, differencesOf, RowsReader, type RowsHeader } from "./rows-file.ts";
 
 /** Maximum number of missing shards to list in an error. */
 const MAX_LISTED_SHARDS = 10;

@@ -1,8 +1,7 @@
 import { ok, type InputError, type Result } from "../../base/index.ts";
 import { checkHistoryFile, type CheckReport, type HistoryCheckOptions } from "../../checkers/report/index.ts";
 import { isStopped } from "../cancellation.ts";
-import { readHistoryFiles } from "../input/history-files.ts";
-import { joinChunks } from "../input/history-input.ts";
+import { joinChunks, readHistoryFiles } from "../input/history-input.ts";
 
 interface CheckJob {
   readonly file: string;

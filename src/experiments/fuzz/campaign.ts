@@ -3,12 +3,18 @@ import { kindsFor } from "./draw-faults.ts";
 import { branchTrial, drawCampaign, drawTrial, type Campaign } from "./draw-trial.ts";
 import { FuzzRandom } from "./random.ts";
 import { confirmStuck, stuckFinding } from "./stuck.ts";
-import { ReactiveNemesis } from "./reactive-nemesis.ts";
-import { expectViolation, PROGRESS } from "./properties.ts";
-import { BranchPoints, type BranchPoint } from "./branch-points.ts";
-import { trialViolations, TrialRunner, type PropertyViolation, type Trial } from "./run-trial.ts";
-import type { RawScenario, FuzzTarget } from "./fuzz-target.ts";
-import { mergeCoverage, EMPTY_COVERAGE, trialCoverage, type FuzzCoverage } from "./coverage.ts";
+import { abstractState, ReactiveNemesis } from "./reactive-nemesis.ts";
+import {
+  expectViolation,
+  PROGRESS,
+  TrialRunner,
+  trialViolations,
+  type Checkpoint,
+  type PropertyViolation,
+  type Trial,
+} from "./run-trial.ts";
+import type { FuzzTarget, RawScenario } from "./fuzz-target.ts";
+import { isLeadingRole, valuesOf } from "../../base/index.ts";
 
 /**
  * A fuzzing campaign: a batch of randomly generated runs (trials) with the same fault kinds and traffic. The job is
@@ -150,4 +156,103 @@ export function runReactiveTrial(
     observeInterval: REACTIVE_OBSERVE_INTERVAL,
   });
   return { data: { ...data, faults: nemesis.faults }, run };
+}
+
+/** A checkpoint in a fuzz run (a trial), from which another trial can continue with different faults. */
+interface BranchPoint {
+  readonly data: RawScenario;
+  readonly atUs: number;
+  readonly checkpoint: Checkpoint;
+  /**
+   * Number of times that this point's `abstractState` was observed in any trial, plus the number of trials that
+   * branched from it.
+   */
+  visits: number;
+}
+
+/**
+ * No branch point is created this close to the end of the fault period, the part of a run in which faults can occur.
+ */
+const END_MARGIN_US = 20_000;
+
+/**
+ * The coarse cluster states (see `abstractState`) that a batch of fuzz runs has reached, each with a checkpoint from
+ * when it was first observed.
+ */
+export class BranchPoints {
+  readonly #untilUs: number;
+  readonly #points = new Map<string, BranchPoint | undefined>();
+
+  constructor(faultPeriodUs: number) {
+    this.#untilUs = faultPeriodUs - END_MARGIN_US;
+  }
+
+  get states(): readonly string[] {
+    return Array.from(this.#points.keys());
+  }
+
+  observe(cluster: Trial["cluster"], data: RawScenario): void {
+    const state = abstractState(cluster);
+    const known = this.#points.get(state);
+    if (known !== undefined) known.visits++;
+    if (this.#points.has(state)) return;
+    const atUs = cluster.nowUs;
+    const point =
+      atUs < this.#untilUs ? { data, atUs, checkpoint: cluster.checkpoint(), visits: 1 } : undefined;
+    this.#points.set(state, point);
+  }
+
+  /** Picks one of the least visited branch points. */
+  pick(rng: FuzzRandom): BranchPoint | undefined {
+    const points = Array.from(this.#points.values()).filter((point) => point !== undefined);
+    if (points.length === 0) return undefined;
+    const minVisits = points.reduce((lowest, { visits }) => Math.min(lowest, visits), Infinity);
+    const chosen = rng.pick(points.filter(({ visits }) => visits === minVisits));
+    chosen.visits++;
+    return chosen;
+  }
+}
+
+/** Coverage counts for a search. They show how much weight to give a search that found nothing. */
+export interface FuzzCoverage {
+  /** Faults that took effect, by kind. */
+  readonly faults: Readonly<Record<string, number>>;
+  /** The number of leader changes. */
+  readonly leaders: number;
+  /** Operations by outcome. */
+  readonly operations: Readonly<Record<string, number>>;
+  /** Number of runs in which each check gave no verdict. */
+  readonly undecided: Readonly<Record<string, number>>;
+}
+
+export const EMPTY_COVERAGE: FuzzCoverage = { faults: {}, leaders: 0, operations: {}, undecided: {} };
+
+function trialCoverage({ result, cluster }: Trial): FuzzCoverage {
+  const notes = valuesOf(cluster.notes);
+  const faults: Record<string, number> = {};
+  for (const { fault } of notes)
+    if (fault !== undefined && fault.missed === undefined)
+      faults[fault.fault.do] = (faults[fault.fault.do] ?? 0) + 1;
+  const leaders = notes.filter(({ kind, text }) => kind === "role" && isLeadingRole(text)).length;
+  const undecided = Object.fromEntries(
+    result.checks.flatMap(({ name, verdict }) =>
+      verdict === "unknown" || verdict === "inapplicable" ? [[name, 1]] : [],
+    ),
+  );
+  return { faults, leaders, operations: result.operations, undecided };
+}
+
+export function mergeCoverage(a: FuzzCoverage, b: FuzzCoverage): FuzzCoverage {
+  return {
+    faults: sumOf(a.faults, b.faults),
+    leaders: a.leaders + b.leaders,
+    operations: sumOf(a.operations, b.operations),
+    undecided: sumOf(a.undecided, b.undecided),
+  };
+}
+
+function sumOf(a: FuzzCoverage["faults"], b: FuzzCoverage["faults"]): FuzzCoverage["faults"] {
+  const sum: Record<string, number> = { ...a };
+  for (const [name, count] of Object.entries(b)) sum[name] = (sum[name] ?? 0) + count;
+  return sum;
 }

@@ -1,11 +1,17 @@
 import { err, ok, type Result } from "../../base/index.ts";
 import type { Experiment, ExperimentProgress } from "../experiment.ts";
-import { runCampaign, type CampaignJob, type CampaignResult, type FuzzFinding } from "./campaign.ts";
-import { PROGRESS } from "./properties.ts";
-import { reduce, type Failure, type ShrinkJob } from "./reduce.ts";
-import type { TrialRunner } from "./run-trial.ts";
+import {
+  EMPTY_COVERAGE,
+  mergeCoverage,
+  runCampaign,
+  type CampaignJob,
+  type CampaignResult,
+  type FuzzCoverage,
+  type FuzzFinding,
+} from "./campaign.ts";
+import { PROGRESS, type TrialRunner } from "./run-trial.ts";
+import { reduce, type Failure, type ShrinkJob } from "./shrink-failure.ts";
 import type { FuzzTarget } from "./fuzz-target.ts";
-import { mergeCoverage, EMPTY_COVERAGE, type FuzzCoverage } from "./coverage.ts";
 
 export interface FuzzPlan {
   readonly target: FuzzTarget;

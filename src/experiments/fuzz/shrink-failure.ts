@@ -1,9 +1,11 @@
-import { err, ok, type InputError, type Result } from "../../base/index.ts";
-import type { Scenario } from "../../scenario/index.ts";
+import { err, formatDuration, ok, type InputError, type Result } from "../../base/index.ts";
+import { createRun, dataOf, type Scenario } from "../../scenario/index.ts";
 import type { FuzzFinding } from "./campaign.ts";
-import { knownFailure } from "./known-failure.ts";
-import { reduce, type Failure } from "./reduce.ts";
-import { TrialRunner } from "./run-trial.ts";
+import { expectViolation, PROGRESS, STUCK_CLAIM, TrialRunner, trialViolations } from "./run-trial.ts";
+import { shrinkScenario } from "../shrink/scenario-passes.ts";
+import { stuckFinding, waitsLongEnough } from "./stuck.ts";
+import { withoutLesson, type RawScenario } from "./fuzz-target.ts";
+import { asScript } from "../shrink/as-script.ts";
 
 /** Reproduces a scenario's violation and shrinks it. `onSmaller` receives each intermediate result. */
 export function shrinkFailure(
@@ -21,4 +23,110 @@ export function shrinkFailure(
   }
   onFinding(finding);
   return ok(reduce({ finding, requiredChecks: scenario.checks, maxRuns: maxRuns }, runner, onFinding));
+}
+
+/** A failure to shrink, as plain data. */
+export interface ShrinkJob {
+  readonly finding: FuzzFinding;
+  /** All required checks, used to find the other properties that the shrunk scenario violates. */
+  readonly requiredChecks: readonly string[];
+  /** Maximum number of runs. */
+  readonly maxRuns: number;
+}
+
+/** A shrunk failure. */
+export interface Failure extends FuzzFinding {
+  /** All violated properties, in scenario order. */
+  readonly properties: readonly string[];
+  /** Whether shrinking finished. If it hit the run limit, a smaller scenario may also fail. */
+  readonly isSmallest: boolean;
+}
+
+/** Shrinks a failure. `onSmaller` receives each smaller failure as it is found, for callers that may be interrupted. */
+export function reduce(
+  { finding, requiredChecks, maxRuns }: ShrinkJob,
+  runner: TrialRunner,
+  onSmaller?: (find: FuzzFinding) => void,
+): Failure {
+  const { property } = finding;
+  const accepts = property === PROGRESS ? waitsLongEnough : undefined;
+  const { value, isDone } = shrinkScenario(finding.data, runner, { tries: maxRuns }, accepts, (data, trial) =>
+    onSmaller?.(
+      property === PROGRESS ? stuckFinding(data) : { ...finding, ...trialViolations(trial)[0], data },
+    ),
+  );
+  if (property === PROGRESS) return { ...stuckFinding(value), properties: [PROGRESS], isSmallest: isDone };
+  // Rerun the shrunk scenario with all required checks. If some of those checks no longer apply, the scenario fails
+  // validation. In that case, run it with only the checks that it lists.
+  const violations = trialViolations(runner.run({ ...value, checks: requiredChecks }) ?? runner.run(value)!);
+  const properties = violations.map((one) => one.property);
+  const violation = violations.find((one) => one.property === property);
+  // Fuzz runs abort expensive checks, so this run may not confirm a violation that a full run has shown.
+  if (violation === undefined) return { ...finding, properties: [property], isSmallest: false };
+  const savedScenario = {
+    ...expectViolations(value, properties),
+    view: { from: formatDuration(violation.atUs) },
+  };
+  return { ...violation, data: savedScenario, properties, isSmallest: isDone };
+}
+
+function expectViolations(data: RawScenario, properties: readonly string[]): RawScenario {
+  return {
+    ...expectViolation(data, properties[0]!),
+    checks: properties.map((name) => ({ [name]: "invalid" })),
+  };
+}
+
+/**
+ * Runs a scenario as written and returns its first violation, prepared for shrinking, or undefined if there is none. A
+ * liveness failure saved by the fuzzer (a scenario with `STUCK_CLAIM`) also counts as a violation.
+ *
+ * Preparation takes additional runs. `onReproduced` receives the violation before them, for callers that may be
+ * interrupted.
+ */
+export function knownFailure(
+  scenario: Scenario,
+  runner: TrialRunner,
+  onReproduced?: (find: FuzzFinding) => void,
+): FuzzFinding | undefined {
+  const run = createRun(scenario, { record: "full" });
+  run.advance();
+  const result = run.result();
+  const [violation] = trialViolations({ result: { ...result, claims: [] }, cluster: run.cluster });
+  if (violation === undefined)
+    return result.claims.some(
+      ({ description, verdict }) => description === STUCK_CLAIM && verdict === "valid",
+    )
+      ? stuckFinding(dataOf(scenario.text))
+      : undefined;
+  const data = expectViolation(
+    { ...withoutLesson(dataOf(scenario.text)), seed: seedValue(scenario.seed) },
+    violation.property,
+  );
+  onReproduced?.({ ...violation, data });
+  const scripted = asScript(data, run.cluster);
+  const reproducing = scripted && findFailingSeed(scripted, runner);
+  return { ...violation, data: reproducing ?? data };
+}
+
+/**
+ * Number of seeds to try. Scripting the operations changes the run's random draws, so the original seed may no longer
+ * fail.
+ */
+const SEEDS = 20;
+
+/**
+ * Finds a seed with which the scenario still fails after its random workload was replaced by a script. Scripted
+ * operations go to the first replica by default, so it also tries `target: sticky`.
+ */
+function findFailingSeed(data: RawScenario, runner: TrialRunner): RawScenario | undefined {
+  const sticky = { ...data, workload: { ...(data["workload"] as RawScenario), target: "sticky" } };
+  const others = [data, sticky].flatMap((one) =>
+    Array.from({ length: SEEDS }, (_, index) => ({ ...one, seed: index + 1 })),
+  );
+  return [data, ...others].find((one) => runner.run(one)?.result.verdict === "valid");
+}
+
+function seedValue(seed: string): string | number {
+  return String(Number(seed)) === seed ? Number(seed) : seed;
 }

@@ -1,7 +1,6 @@
 import { formatDuration, parseDuration } from "../../base/index.ts";
 import type { FuzzFinding } from "./campaign.ts";
-import { PROGRESS, STUCK_CLAIM } from "./properties.ts";
-import { trialViolations, type TrialRunner } from "./run-trial.ts";
+import { PROGRESS, STUCK_CLAIM, trialViolations, type TrialRunner } from "./run-trial.ts";
 import type { RawScenario } from "./fuzz-target.ts";
 
 /** Number of consecutive unsuccessful operations after which a system is considered unable to recover. */

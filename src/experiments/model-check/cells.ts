@@ -1,12 +1,10 @@
 import { IntList } from "../../base/index.ts";
 import type { Message, NodeId } from "../../runtime/index.ts";
-import { Cost } from "./event-budget.ts";
-import type { Bounds } from "./bounds.ts";
-import type { LocalSteps } from "./local-steps.ts";
-import type { NodeEvent } from "./node-event.ts";
-import { PairTable } from "./pair-table.ts";
+import { Cost, type Bounds } from "./bounds.ts";
+import type { LocalSteps, NodeEvent } from "./local-steps.ts";
+import { PairTable } from "./hash-tables.ts";
 import { encodeObservation } from "./ghost-states.ts";
-import { valueKey } from "./value-key.ts";
+import { valueKey } from "./node-image.ts";
 
 /** Interns inboxes: unordered multisets of the messages in flight to one node. The empty inbox has ID 0. */
 class Inboxes {

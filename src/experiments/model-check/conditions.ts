@@ -1,6 +1,8 @@
 import { IntList } from "../../base/index.ts";
 import { evaluate, referencesIn, type Environment, type StateCondition } from "../../scenario/index.ts";
 import type { Search } from "./search.ts";
+import { Cost } from "./bounds.ts";
+import { MOVE_WIDTH } from "./cells.ts";
 
 /** Evaluates a state condition on the states of a search. */
 export class Condition {
@@ -39,5 +41,76 @@ export class Condition {
     const { locals, cells } = this.#search;
     const role = locals.roleOf(cells.localOf.data[cell]!)?.role;
     this.#roleIndexes.push(role === undefined ? -1 : this.#roles.indexOf(role));
+  }
+}
+
+/** A state from which a condition can no longer become true, reached by a path on which it never held. */
+export interface LivenessViolation {
+  readonly state: number;
+  /** Each state's predecessor on a path on which the condition never holds. */
+  readonly parents: Int32Array;
+}
+
+/**
+ * Checks an `eventually` property on a completed search. Returns a violation, or undefined if there is none.
+ *
+ * The check assumes strong fairness: a step that is enabled infinitely often is eventually taken. Faults (crashes,
+ * restarts, losses and duplicates) are exempt and need not occur. A fair path that never satisfies the condition
+ * therefore ends in states from which the condition is unreachable without faults.
+ */
+export function findLivenessViolation(search: Search, condition: Condition): LivenessViolation | undefined {
+  const canReach = findStatesReaching(search, condition);
+  const { count } = search.table;
+  const parents = new Int32Array(count).fill(-1);
+  if (condition.holds(0)) return undefined;
+  const queue = [0];
+  for (const state of queue) {
+    if (canReach[state] === 0) return { state, parents };
+    forEachNext(search, state, (next) => {
+      if (next === 0 || parents[next] !== -1 || condition.holds(next)) return;
+      parents[next] = state;
+      queue.push(next);
+    });
+  }
+  return undefined;
+}
+
+/** Marks with 1 each state in which the condition holds or is reachable without faults. */
+function findStatesReaching(search: Search, condition: Condition): Uint8Array {
+  const { count } = search.table;
+  const canReach = Uint8Array.from({ length: count }, (_, state) => (condition.holds(state) ? 1 : 0));
+  for (let isChanged = true; isChanged;) {
+    isChanged = false;
+    for (let state = count - 1; state >= 0; state--) {
+      if (canReach[state] === 1) continue;
+      forEachNext(search, state, (next, isFaultFree) => {
+        if (!isFaultFree || canReach[next] === 0) return;
+        canReach[state] = 1;
+        isChanged = true;
+      });
+    }
+  }
+  return canReach;
+}
+
+const FAULT_EVENTS: readonly string[] = ["crash", "restart", "lose"];
+
+function forEachNext(
+  search: Search,
+  state: number,
+  visit: (next: number, isOrdinary: boolean) => void,
+): void {
+  const { cells, replicas, table } = search;
+  const vector = new Int32Array(table.width);
+  for (let node = 0; node < replicas; node++) {
+    const cell = table.states[state * table.width + node]!;
+    const end = cells.endOf(cell);
+    for (let move = cells.firstMove.data[cell]!; move < end; move += MOVE_WIDTH) {
+      table.read(state, vector);
+      if (!search.applyMove(vector, node, move)) continue;
+      const { do: kind } = cells.events.all[cells.moves.data[move + 3]!]!;
+      const isFault = FAULT_EVENTS.includes(kind) || cells.moves.data[move + 2] === Cost.duplicate;
+      visit(search.stateOf(vector), !isFault);
+    }
   }
 }

@@ -2,8 +2,8 @@ import { clone } from "../../base/index.ts";
 import { replicasByGroup, unmetCondition, type ClusterSpec, type Invariant } from "../../runtime/index.ts";
 import { programServesClients } from "../../scenario/index.ts";
 import type { LocalSteps } from "./local-steps.ts";
-import { PairTable } from "./pair-table.ts";
-import { valueKey } from "./value-key.ts";
+import { PairTable } from "./hash-tables.ts";
+import { valueKey } from "./node-image.ts";
 
 /** An invariant over one replica group, with its interned ghost states (history variables). */
 interface Monitor {

@@ -1,16 +1,34 @@
-import { format, readDurable, type NodeId, type NodeSpec, type Role } from "../../runtime/index.ts";
-import type { NodeEvent } from "./node-event.ts";
+import {
+  format,
+  readDurable,
+  type ClientRequest,
+  type Message,
+  type NodeId,
+  type NodeSpec,
+  type Role,
+} from "../../runtime/index.ts";
 import {
   completeOldest,
   copyImage,
   crashImage,
   createImage,
   imageKey,
+  valueKey,
   type NodeImage,
 } from "./node-image.ts";
-import { RecordingContext, type Sent } from "./recording-context.ts";
-import type { NodeEnvironment } from "./node-environment.ts";
-import { valueKey } from "./value-key.ts";
+import { RecordingContext, type NodeEnvironment, type Sent } from "./recording-context.ts";
+
+/** An event at one node. */
+export type NodeEvent =
+  | { readonly do: "deliver"; readonly from: NodeId; readonly to: NodeId; readonly message: Message }
+  | { readonly do: "timer"; readonly name: string; readonly key: number }
+  | { readonly do: "sync" | "crash" | "restart" | "lose" }
+  | {
+      readonly do: "operation";
+      readonly index: number;
+      readonly from: NodeId;
+      readonly request: ClientRequest;
+    };
 
 /** The effect of an event at one node. */
 export interface LocalStep {

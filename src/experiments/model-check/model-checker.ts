@@ -8,10 +8,8 @@ import {
   type Verdict,
 } from "../../scenario/index.ts";
 import { NO_BOUNDS, type Bounds } from "./bounds.ts";
-import { Condition } from "./conditions.ts";
-import { formatCounterexample } from "./counterexample.ts";
-import { findLivenessViolation } from "./eventually.ts";
-import { pathTo, type PathStep } from "./path.ts";
+import { Condition, findLivenessViolation } from "./conditions.ts";
+import { formatCounterexample, pathTo, type PathStep } from "./counterexample.ts";
 import { Search } from "./search.ts";
 
 export type Finding = "holds" | "violated" | "unknown";

@@ -1,14 +1,16 @@
 import { foldList } from "../../base/index.ts";
 import {
+  Groups,
   issueSync,
   issueWrite,
   type ClientResponse,
+  type ClusterSpec,
   type Context,
   type Disk,
   type Message,
   type NodeId,
+  type NodeSpec,
 } from "../../runtime/index.ts";
-import type { NodeEnvironment } from "./node-environment.ts";
 import type { NodeImage } from "./node-image.ts";
 
 /** A message that a handler has sent. */
@@ -158,4 +160,16 @@ export class RecordingContext implements Context {
       sync: (token) => void issueSync(currentDisk(), token, false, 0, 0),
     };
   }
+}
+
+/** The cluster's nodes and groups, as handlers see them during model checking. */
+export interface NodeEnvironment {
+  /** Replicas first, then clients, as in the cluster. */
+  readonly nodes: readonly NodeSpec[];
+  readonly groups: Groups;
+  nameOf(id: NodeId): string;
+}
+
+export function nodeEnvironmentOf({ nodes }: ClusterSpec): NodeEnvironment {
+  return { nodes, groups: new Groups(nodes), nameOf: (id) => nodes[id]?.name ?? "a client" };
 }

@@ -1,11 +1,10 @@
 import type { ClusterSpec } from "../../runtime/index.ts";
-import { EventBudget, Cost } from "./event-budget.ts";
-import type { Bounds } from "./bounds.ts";
+import { Cost, EventBudget, type Bounds } from "./bounds.ts";
 import { Cells, MOVE_WIDTH } from "./cells.ts";
 import { LocalSteps } from "./local-steps.ts";
 import { encodeObservation, GhostStates } from "./ghost-states.ts";
-import { hashFactors, StateTable } from "./state-table.ts";
-import { nodeEnvironmentOf } from "./node-environment.ts";
+import { hashFactors, StateTable } from "./hash-tables.ts";
+import { nodeEnvironmentOf } from "./recording-context.ts";
 import { Symmetry } from "./symmetry.ts";
 
 /**

@@ -16,8 +16,7 @@ import {
   type Scope,
 } from "../long-runs.ts";
 import { formatBounds } from "../sweep/run-warnings.ts";
-import { meanInterval } from "../statistics/mean.ts";
-import { proportionInterval } from "../statistics/proportion.ts";
+import { meanInterval, proportionInterval } from "../statistics/confidence-intervals.ts";
 import type { Estimate } from "../statistics/estimate.ts";
 import type { SweepJob, SweepRow, SweepSet } from "../sweep/sweep.ts";
 

@@ -2,11 +2,14 @@ import { findMetric, findSlowCycle } from "../../scenario/index.ts";
 import type { Experiment, ExperimentProgress } from "../experiment.ts";
 import { findHeavyTail } from "../steady-state/stationarity.ts";
 import { halfWidth, type Estimate } from "../statistics/estimate.ts";
-import { MIN_EFFECTIVE_SAMPLES, ratioInterval, type RatioSample } from "../statistics/ratio.ts";
-import { proportionInterval } from "../statistics/proportion.ts";
-import type { DirectRun } from "./direct-run.ts";
+import {
+  MIN_EFFECTIVE_SAMPLES,
+  proportionInterval,
+  ratioInterval,
+  type RatioSample,
+} from "../statistics/confidence-intervals.ts";
+import type { DirectRun, PreparedRare, RareJob, RareJobResult } from "./rare-job.ts";
 import type { RareEstimate, RarePath } from "./flux.ts";
-import type { PreparedRare, RareJobResult, RareJob } from "./rare-job.ts";
 
 export interface RareResult {
   /**

@@ -8,19 +8,21 @@ import {
   type MeanOfRuns,
 } from "../sweep/cell.ts";
 import { pointSettings, type Factor } from "../sampling/factor.ts";
-import { latinHypercube } from "../sampling/sample.ts";
-import { mainEffect, meanSpread, MIN_TRAJECTORIES, screeningLevels } from "../sampling/screening.ts";
-import { MAX_SOBOL_DIMENSIONS, sobolPoints } from "../sampling/sobol-sequence.ts";
+import { latinHypercube, MAX_SOBOL_DIMENSIONS, sobolPoints } from "../sampling/sample.ts";
 import {
+  mainEffect,
+  meanSpread,
+  MIN_TRAJECTORIES,
   sampleBlock,
+  screeningLevels,
   varianceIndices,
   type BlockResults,
   type VarianceIndices,
-} from "../sampling/variance-indices.ts";
+} from "../sampling/sensitivity-indices.ts";
 import type { Experiment } from "../experiment.ts";
 import { PointRuns } from "./point-runs.ts";
 import type { Estimate } from "../statistics/estimate.ts";
-import { difference } from "../statistics/mean.ts";
+import { difference } from "../statistics/confidence-intervals.ts";
 import type { SweepJob, SweepRow } from "../sweep/sweep.ts";
 
 export interface SensitivityPlan {

@@ -1,11 +1,17 @@
 import { omitKeys, type RawScenario } from "../fuzz/fuzz-target.ts";
-import { shrinkList } from "./primitives.ts";
-import { isSmaller } from "./measure.ts";
+import { shrink, shrinkList, type Pass, type ShrinkLimits, type ShrinkResult } from "./shrink.ts";
 import { mapNames, numberIn, numbersIn, removeName, stringsIn, swapNames } from "./names.ts";
-import type { Pass } from "./shrink.ts";
-import { simplerFaults } from "./simpler-faults.ts";
-import type { Entry, Sketch } from "./sketch.ts";
-import { withEarlierEnd, withRounderGaps } from "./timeline.ts";
+import { rankOfFault, simplerFaults } from "./simpler-faults.ts";
+import {
+  complexityOfTimes,
+  fromSketch,
+  toSketch,
+  withEarlierEnd,
+  withRounderGaps,
+  type Entry,
+  type Sketch,
+} from "./sketch.ts";
+import type { Trial, TrialRunner } from "../fuzz/run-trial.ts";
 
 /** Changes that may shrink a scenario, most aggressive first. */
 const changes: readonly Pass<Sketch>[] = [
@@ -26,7 +32,7 @@ const changes: readonly Pass<Sketch>[] = [
  * The shrink passes for scenarios. The last pass applies two changes together, because the first change alone may not
  * help. Without that pass, different starting points would end in different local minima.
  */
-export const scenarioPasses: readonly Pass<Sketch>[] = [
+const scenarioPasses: readonly Pass<Sketch>[] = [
   ...changes,
   (sketch: Sketch) => withPinnedClient(sketch, replicasOf(sketch)),
   withTwoChanges,
@@ -291,4 +297,71 @@ function renumber(value: unknown, values: readonly number[]): unknown {
   if (Array.isArray(value)) return value.map((item) => renumber(item, values));
   if (typeof value !== "object" || value === null) return value;
   return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, renumber(part, values)]));
+}
+
+/**
+ * Shrinks a scenario that expects a violation. A smaller candidate is kept if its verdict is still `valid`, which means
+ * that the expected violation still occurs. Only candidates that pass `accepts` are run.
+ */
+export function shrinkScenario(
+  data: RawScenario,
+  runner: TrialRunner,
+  limits: ShrinkLimits = {},
+  accepts: (candidate: RawScenario) => boolean = () => true,
+  onSmaller?: (smaller: RawScenario, trial: Trial) => void,
+): ShrinkResult<RawScenario> {
+  const { value, ...rest } = shrink(
+    toSketch(data),
+    (candidate) => {
+      const smaller = fromSketch(candidate);
+      const trial = accepts(smaller) ? runner.run(smaller) : undefined;
+      if (trial?.result.verdict !== "valid") return false;
+      onSmaller?.(smaller, trial);
+      return true;
+    },
+    scenarioPasses,
+    limits,
+  );
+  return { value: fromSketch(value), ...rest };
+}
+
+/**
+ * Returns whether `one` is a smaller scenario than `other`. The order is total and compares, in turn:
+ *
+ * 1. The numbers of faults, operations, nodes, clients and settings.
+ * 2. The simplicity of the faults and operations.
+ * 3. The roundness of the times and the size of the values.
+ * 4. The seed and the text, to break ties.
+ */
+export function isSmaller(one: Sketch, other: Sketch): boolean {
+  const [a, b] = [sizesOf(one), sizesOf(other)];
+  const at = a.findIndex((size, index) => size !== b[index]);
+  return at < 0 ? textOf(one) < textOf(other) : a[at]! < b[at]!;
+}
+
+function sizesOf(sketch: Sketch): readonly number[] {
+  const { rest, faults, script } = sketch;
+  const cluster = (rest["cluster"] ?? {}) as RawScenario;
+  const workload = (rest["workload"] ?? {}) as RawScenario;
+  return [
+    faults.length,
+    script.length,
+    countOf(cluster["nodes"] ?? 3),
+    countOf(workload["clients"] ?? 1),
+    stringsIn(rest).length,
+    faults.reduce((sum, { action }) => sum + rankOfFault(action), 0),
+    stringsIn(faults.map(({ action }) => action)).length,
+    stringsIn(script.map(({ action }) => action)).length,
+    complexityOfTimes(sketch),
+    numbersIn(script.map(({ action }) => action)).reduce((sum, number) => sum + number, 0),
+  ];
+}
+
+function countOf(countOrNames: unknown): number {
+  return typeof countOrNames === "number" ? countOrNames : (countOrNames as readonly unknown[]).length;
+}
+
+function textOf({ faults, script, rest }: Sketch): string {
+  const { seed = 1, ...others } = rest;
+  return `${String(seed).padStart(9)}${JSON.stringify([faults, script, others])}`;
 }

@@ -84,3 +84,79 @@ function fromEntry({ action, atUs, forUs }: Entry): RawScenario {
     ...(forUs === undefined ? {} : { for: formatTime(forUs) }),
   };
 }
+
+/**
+ * Returns the gaps between the scenario's consecutive scheduled times, in microseconds, from the start to the end of
+ * the run.
+ */
+function gapsOf(sketch: Sketch): readonly number[] {
+  const instants = instantsOf(sketch);
+  return instants.slice(1).map((atUs, index) => atUs - instants[index]!);
+}
+
+/** Returns the distinct start and end times of all entries and of the run, sorted. */
+function instantsOf({ faults, script, untilUs }: Sketch): readonly number[] {
+  const planned = [...faults, ...script].flatMap(({ atUs, forUs = 0 }) => [atUs, atUs + forUs]);
+  return Array.from(new Set([0, ...planned, untilUs])).sort((a, b) => a - b);
+}
+
+/**
+ * Yields variants in which one gap between scheduled times is rounder or shorter. Everything after that gap shifts
+ * accordingly.
+ */
+export function* withRounderGaps(sketch: Sketch): Iterable<Sketch> {
+  const instants = instantsOf(sketch);
+  for (const [index, fromUs] of instants.slice(0, -1).entries()) {
+    const gapUs = instants[index + 1]! - fromUs;
+    for (const us of rounderThan(gapUs)) {
+      const rounder = shiftTimes(sketch, fromUs, us - gapUs);
+      if (rounder.faults.every(({ forUs }) => forUs !== 0)) yield rounder;
+    }
+  }
+}
+
+/** Shifts all times after `fromUs` by `byUs`. */
+function shiftTimes({ rest, faults, script, untilUs }: Sketch, fromUs: number, byUs: number): Sketch {
+  const move = (atUs: number): number => (atUs > fromUs ? atUs + byUs : atUs);
+  const moveEntry = ({ action, atUs, forUs }: Entry): Entry => ({
+    action,
+    atUs: move(atUs),
+    ...(forUs === undefined ? {} : { forUs: move(atUs + forUs) - move(atUs) }),
+  });
+  return { rest, faults: faults.map(moveEntry), script: script.map(moveEntry), untilUs: move(untilUs) };
+}
+
+/** Ends the run earlier and removes the entries after the new end. */
+export function* withEarlierEnd(sketch: Sketch): Iterable<Sketch> {
+  const { rest, faults, script } = sketch;
+  for (const untilUs of instantsOf(sketch).slice(1, -1)) {
+    const isBefore = ({ atUs }: Entry): boolean => atUs < untilUs;
+    yield { rest, faults: faults.filter(isBefore), script: script.filter(isBefore), untilUs };
+  }
+}
+
+export function complexityOfTimes(sketch: Sketch): number {
+  return gapsOf(sketch).reduce((sum, gapUs) => sum + complexityOf(gapUs), 0);
+}
+
+/** Round times in milliseconds, simplest first: the 1-2-5 series. */
+const ROUND_MS = [0, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000, 50_000];
+
+/**
+ * Returns simpler replacements for a time, simplest first: all shorter round times and, if it is not round, the next
+ * longer one.
+ */
+function rounderThan(us: number): readonly number[] {
+  const ceilingIndex = ROUND_MS.findIndex((ms) => ms * 1_000 >= us);
+  const isRound = ROUND_MS[ceilingIndex] === us / 1_000;
+  return ROUND_MS.slice(0, ceilingIndex < 0 ? undefined : ceilingIndex + (isRound ? 0 : 1)).map(
+    (ms) => ms * 1_000,
+  );
+}
+
+/** Returns a complexity score that grows with the duration. Any round time is simpler than any other time. */
+function complexityOf(us: number): number {
+  const at = ROUND_MS.findIndex((ms) => ms * 1_000 >= us);
+  const rank = at < 0 ? ROUND_MS.length : at;
+  return ROUND_MS[rank] === us / 1_000 ? rank : rank + ROUND_MS.length;
+}

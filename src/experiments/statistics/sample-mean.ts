@@ -1,6 +1,5 @@
 import { addValue, type Moments } from "../../base/index.ts";
-import { difference, meanInterval } from "./mean.ts";
-import { proportionInterval } from "./proportion.ts";
+import { difference, meanInterval, proportionInterval } from "./confidence-intervals.ts";
 
 /** Moments of a stream of values, plus its extremes and how often each occurred. */
 export interface Tally extends Moments {

@@ -35,9 +35,8 @@ import {
   findUnseenOutage,
 } from "../rare-event/rare-branch.ts";
 import { findHeavyTail, findLateLoad, findScheduledChange, findTemporaryLoad } from "./stationarity.ts";
-import { seriesMean } from "../statistics/batch-means.ts";
+import { seriesMean, steadyMean, type SteadyMean } from "../statistics/steady-mean.ts";
 import type { Estimate } from "../statistics/estimate.ts";
-import { steadyMean, type SteadyMean } from "../statistics/steady-mean.ts";
 import { createStressRun, type StressRun } from "./stress-run.ts";
 
 /** The steady-state mean latency of one client group in ms, or the reason why the run does not give one. */

@@ -1,12 +1,11 @@
 import {
+  isBooleanMetric,
   isCensored,
   isSelfCheck,
-  isBooleanMetric,
   maxOfMetric,
   type Coverage,
 } from "../../scenario/index.ts";
-import { tooFewFor, type TooFew } from "./quantile-sample.ts";
-import type { SweepColumns } from "./sweep-columns.ts";
+import type { SweepColumns } from "./sweep-table.ts";
 import type { SweepRow } from "./sweep.ts";
 import { halfWidth, type Estimate } from "../statistics/estimate.ts";
 import {
@@ -18,7 +17,7 @@ import {
   type SampleMean,
   type Tally,
 } from "../statistics/sample-mean.ts";
-import { proportionInterval } from "../statistics/proportion.ts";
+import { minSampleSize, proportionInterval } from "../statistics/confidence-intervals.ts";
 
 /** The aggregated results of runs that differ only in their seeds. */
 export interface Cell {
@@ -266,4 +265,26 @@ export function errorOfMean({ metrics }: Cell, metric: string, confidence: numbe
   const tally = metrics.get(metric)!;
   if (!isBooleanMetric(metric)) return relativeError(tally, confidence);
   return tally.count === 0 ? Infinity : halfWidth(proportion(tally, confidence)!);
+}
+
+const PERCENTILE = /^(?:(?:read|write|cas)-)?latency p([\d.]+)(?= |$)/;
+
+/** The mean number of successful requests per run, and the larger number that a quantile requires. */
+export interface TooFew {
+  readonly operations: number;
+  readonly required: number;
+}
+
+/**
+ * Returns the actual and required operation counts if the runs have too few operations to estimate a latency quantile,
+ * or else undefined. With too few, even a run's slowest operation is not an upper bound on the quantile. The mean over
+ * many runs is then biased low, however narrow its confidence interval is.
+ *
+ * @param operations - The mean number of operations that the metric covers per run.
+ */
+function tooFewFor(metric: string, confidence: number, operations: number): TooFew | undefined {
+  const percent = PERCENTILE.exec(metric)?.[1];
+  if (percent === undefined) return undefined;
+  const required = minSampleSize(Number(percent) / 100, confidence);
+  return operations < required ? { operations, required: required } : undefined;
 }

@@ -2,8 +2,8 @@ import { err, groupDigits, ok, type InputError, type Result } from "../../base/i
 import type { ParseOptions } from "../../scenario/index.ts";
 import { CONFIDENCE, MAX_EXPERIMENT_RUNS } from "../experiment.ts";
 import { CellSweep, type CellSweepPlan } from "./cell-sweep.ts";
-import type { SweepColumns } from "./sweep-columns.ts";
-import { prepareSweep, type InvalidSweep } from "./prepare-sweep.ts";
+import type { SweepColumns } from "./sweep-table.ts";
+import { asMetricErrors, prepareSweep, withMetrics, type InvalidSweep } from "./prepare-sweep.ts";
 import {
   combinationAt,
   combinationsOf,
@@ -14,7 +14,6 @@ import {
   type SweepSource,
   type Variations,
 } from "./sweep.ts";
-import { asMetricErrors, withMetrics } from "./with-metrics.ts";
 
 /** The options of a sweep. Together with the scenario and the engine version, they determine its rows and summary. */
 export interface SweepQuestion {

@@ -9,7 +9,7 @@ import {
   type CellSummary,
 } from "./cell.ts";
 import type { Experiment } from "../experiment.ts";
-import type { SweepColumns } from "./sweep-columns.ts";
+import type { SweepColumns } from "./sweep-table.ts";
 import type { SweepJob, SweepRow } from "./sweep.ts";
 
 /** The stopping rule for replicating a scenario. */

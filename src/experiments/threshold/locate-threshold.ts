@@ -5,9 +5,8 @@ import {
   type ThresholdInterval,
 } from "./threshold-interval.ts";
 import type { ThresholdPlan } from "./threshold-plan.ts";
-import { curveInterval } from "./curve-interval.ts";
+import { curveInterval, fitCurve, logitOf } from "./logistic-curve.ts";
 import { pool, type Trials } from "./trials.ts";
-import { fitCurve, logitOf } from "./logistic-curve.ts";
 
 /** The estimate of a threshold from a set of trials. */
 export interface ThresholdEstimate extends ThresholdInterval {

@@ -13,9 +13,8 @@ import {
   type ThresholdEstimate,
 } from "./locate-threshold.ts";
 import { rangeValue, roundStep } from "./range.ts";
-import { findReversal, type Reversal } from "./reversal.ts";
+import { addTrial, findReversal, pool, type Reversal, type Trials } from "./trials.ts";
 import { safeProbability, SafeValueSearch, type SafeValue } from "./safe-value.ts";
-import { addTrial, pool, type Trials } from "./trials.ts";
 
 /** Matches the advice in a recovery verdict for a system that is unhealthy even without the fault. */
 const BASELINE_ADVICE =

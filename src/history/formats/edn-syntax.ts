@@ -1,6 +1,5 @@
 import { shrinkToFit } from "../../base/index.ts";
-import { MAX_DEPTH, type Cursor } from "./json-syntax.ts";
-import { decimalValue, parseShortInteger, sortedElements } from "./number-text.ts";
+import { decimalValue, MAX_DEPTH, parseShortInteger, sortedElements, type Cursor } from "./json-syntax.ts";
 import { readField, type RawEntry } from "../normalize/raw-entry.ts";
 import { excerpt, HistorySyntaxError } from "./source.ts";
 import type { StepSyntax } from "./step-reader.ts";

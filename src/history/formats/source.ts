@@ -1,5 +1,4 @@
 import { shorten, type InputError } from "../../base/index.ts";
-import { findFormatChange } from "./mixed-formats.ts";
 
 /**
  * A parse error. The history parsers throw it at the first invalid input and convert it to a `Result` before returning.
@@ -16,7 +15,7 @@ export class HistorySyntaxError extends Error {
 }
 
 /** The optional fields of an `InputError`. */
-export type InputErrorDetails = Pick<InputError, "found" | "accepted" | "nearest">;
+type InputErrorDetails = Pick<InputError, "found" | "accepted" | "nearest">;
 
 /** Maps text offsets to lines and columns. Lookups are fast when the offsets increase. */
 export interface SourceLocator {
@@ -82,4 +81,36 @@ export function excerpt(text: string, offset: number): string {
 /** Returns the rest of the line from `offset`, truncated for use in an error message. */
 export function excerptOfLine(text: string, offset: number): string {
   return shorten(/^[^\r\n]*/.exec(text.slice(offset, offset + 200))![0].trim());
+}
+
+/** Patterns that identify a format from a single line. */
+const LINE_PATTERNS: readonly (readonly [title: string, pattern: RegExp])[] = [
+  ["JSON", /^\s*[[,]?\s*\{\s*"/],
+  ["Jepsen EDN", /^\s*[[(]?\s*(?:#[\w.]+\s*)?\{\s*:/],
+  ["a Jepsen text log", /(?:^|[^e]\s):(?:invoke|ok|fail|info)\s+:/],
+  ["lines such as r(key,value,session,transaction)", /^\s*[rw]\s*\([^()]*\)\s*$/i],
+];
+
+/**
+ * Returns an error if the format changes at the line where parsing failed, or else undefined. This typically happens
+ * when two files are concatenated or the recorder changes between runs.
+ */
+function findFormatChange(
+  text: string,
+  offset: number,
+): { problem: string; start: number; details: InputErrorDetails } | undefined {
+  const start = text.lastIndexOf("\n", offset - 1) + 1;
+  const before = titleOf(lineAt(text, text.search(/\S/)));
+  const here = titleOf(lineAt(text, start));
+  if (start === 0 || before === undefined || here === undefined || here === before) return undefined;
+  const problem = `the format of the file changes here from ${before} to ${here}`;
+  return { problem, start, details: { accepted: ["one format per file"] } };
+}
+
+function titleOf(line: string): string | undefined {
+  return LINE_PATTERNS.find(([, pattern]) => pattern.test(line))?.[0];
+}
+
+function lineAt(text: string, start: number): string {
+  return /^[^\n]*/.exec(text.slice(start, start + 1000))![0];
 }

@@ -1,5 +1,4 @@
-import type { Cursor } from "./json-syntax.ts";
-import { parseShortInteger } from "./number-text.ts";
+import { parseShortInteger, type Cursor } from "./json-syntax.ts";
 import { HistorySyntaxError } from "./source.ts";
 import { isPlainKey, type StepColumns } from "./step-columns.ts";
 import type { Value } from "../value.ts";

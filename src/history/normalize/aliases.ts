@@ -1,9 +1,8 @@
 import type { InputError } from "../../base/index.ts";
 import { parseIsoDateUs } from "./date-us.ts";
-import { operationName } from "./operation-names.ts";
+import { looksLikeTransaction, operationName, STEP_LISTS } from "./normalize-steps.ts";
 import type { FieldName, OtherField, RawEntry } from "./raw-entry.ts";
 import { errorAt, type SourceLocator } from "../formats/source.ts";
-import { looksLikeTransaction, STEP_LISTS } from "./normalize-steps.ts";
 import type { Value } from "../value.ts";
 import { withoutColon } from "../intern.ts";
 

@@ -1,4 +1,3 @@
-import { operationName } from "./operation-names.ts";
 import type { Value } from "../value.ts";
 import { withoutColon } from "../intern.ts";
 
@@ -84,4 +83,22 @@ function isNamed(step: Value): step is readonly [string, ...Value[]] {
 
 function isList(value: Value): value is readonly Value[] {
   return Array.isArray(value);
+}
+
+/** Aliases for the operations that the models support. Names are lowercase, without `_` or `-`. */
+const OPERATIONS: Readonly<Record<string, string>> = {
+  set: "write",
+  store: "write",
+  load: "read",
+  compareandset: "cas",
+  compareandswap: "cas",
+  cmpxchg: "cas",
+  delete: "write",
+  del: "write",
+};
+
+/** Returns the canonical operation name for an alias, or the lowercased name if it is not an alias. */
+export function operationName(name: string): string {
+  const lower = name.toLowerCase();
+  return OPERATIONS[lower.replace(/[_-]/g, "")] ?? lower;
 }

@@ -1,15 +1,14 @@
-import { shorten, unknownName, type InputError } from "../../base/index.ts";
+import { nearestName, shorten, unknownName, type InputError } from "../../base/index.ts";
 import { isNemesis } from "../caller.ts";
-import { UNSPECIFIED_PROCESS } from "./completions-only.ts";
+import { UNSPECIFIED_PROCESS } from "./normalize-transactions.ts";
 import { parseIsoDateUs } from "./date-us.ts";
 import { ENTRY_TYPES, type EntryType, type LocatedEntry } from "../entry.ts";
 import type { Cursor } from "../formats/json-syntax.ts";
-import { missingFieldError } from "./missing-field.ts";
 import { errorAt, type SourceLocator } from "../formats/source.ts";
 import { looksLikeTransaction, normalizeTransactionSteps } from "./normalize-steps.ts";
 import { TRANSACTION } from "../transaction.ts";
-import { entryTypeOf } from "./aliases.ts";
-import { toKeyString, toCanonicalJson, type Value } from "../value.ts";
+import { entryTypeOf, isFieldAlias } from "./aliases.ts";
+import { toCanonicalJson, toKeyString, type Value } from "../value.ts";
 import { withoutColon } from "../intern.ts";
 
 /** The fields that every format's parser extracts, before validation. */
@@ -255,4 +254,67 @@ function invalidFieldError(
 ): InputError {
   const found = shorten(toCanonicalJson(raw.fields[name]!));
   return errorAt(locator, raw.offsets[name], `${problem}, not ${found}`, { found, accepted });
+}
+
+/** Creates the error for a missing required field, using the entry's other fields to suggest the cause. */
+function missingFieldError(
+  raw: RawEntry,
+  locator: SourceLocator,
+  name: FieldName,
+  accepted: readonly string[],
+): InputError {
+  if (raw.others.some((other) => other.name === "valid?"))
+    return errorAt(locator, raw.offset, "this is a Jepsen analysis (results.edn), not a history", {
+      accepted: ["history.edn", "history.txt", "jepsen.log"],
+    });
+  const wrapper = raw.others.find(({ value }) => holdsEntries(value));
+  if (wrapper !== undefined)
+    return errorAt(
+      locator,
+      wrapper.offset,
+      `the entries must be at the top level, not nested in \`${wrapper.name}\``,
+      {
+        found: wrapper.name,
+        accepted: ["a top-level array of entries", "one entry per line"],
+      },
+    );
+  const names = raw.others.map((other) => other.name);
+  const near =
+    names.find((other) => nearestName(other, [name]) !== undefined) ??
+    names.find((other) => isFieldAlias(name, other));
+  const problem = `this entry has no \`${name}\`${near === undefined ? "" : `, but has \`${near}\``}`;
+  return errorAt(locator, raw.offset, problem, {
+    ...(near === undefined ? {} : { found: near, nearest: name }),
+    accepted,
+  });
+}
+
+/** Returns whether `value` is a list whose first element looks like a history entry. */
+function holdsEntries(value: Value): boolean {
+  const first = Array.isArray(value) ? (value as readonly Value[])[0] : undefined;
+  if (typeof first !== "object" || first === null) return false;
+  const names = Object.keys(first).map(withoutColon);
+  return names.includes("type") && names.includes("process");
+}
+
+/** A nemesis entry: one fault injection step, stored separately from the history. */
+export interface FaultEntry {
+  /** The step's name, such as `start-partition` or `kill`. */
+  readonly f: string;
+  readonly value: Value;
+  readonly timeUs?: number;
+  /** One-based line number. */
+  readonly line: number;
+}
+
+/** Converts a raw nemesis entry. Invalid fields are ignored instead of reported. */
+export function toFaultEntry({ fields }: RawEntry, line: number): FaultEntry {
+  const { f, value, time, timeUs } = fields;
+  const us = typeof timeUs === "number" ? timeUs : typeof time === "number" ? time / 1000 : undefined;
+  return {
+    f: typeof f === "string" ? f.replace(/^:/, "") : "fault",
+    value: value ?? null,
+    ...(us === undefined ? {} : { timeUs: us }),
+    line,
+  };
 }

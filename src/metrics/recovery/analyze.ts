@@ -21,7 +21,9 @@ import {
   RUN_LONGER,
   RUN_WITHOUT_FAULT,
   type Advice,
-} from "./advice.ts";
+  type Recovery,
+  type Silence,
+} from "./recovery.ts";
 import {
   checkDraining,
   checkDrains,
@@ -33,7 +35,7 @@ import {
   findReplicationLag,
   findSaturation,
 } from "./backlogs.ts";
-import { observedAtUs } from "./coarse-samples.ts";
+import { observedAtUs } from "./sampling.ts";
 import {
   endOfFaults,
   formatOwner,
@@ -45,7 +47,6 @@ import {
   type RecoveryEvidence,
 } from "./evidence.ts";
 import { checkLoss, findLossIncrease } from "./message-loss.ts";
-import type { Recovery, Silence } from "./recovery.ts";
 import {
   checkClientBacklog,
   checkClientGroup,

@@ -11,7 +11,7 @@ import {
 } from "../../base/index.ts";
 import { stepAt } from "../../runtime/index.ts";
 import { inFlightAt, REQUEST_BIN_US, sumBins, type RequestBins } from "../request-log.ts";
-import { changeScenario, LATER_FAULT, RUN_LONGER } from "./advice.ts";
+import { changeScenario, LATER_FAULT, RUN_LONGER } from "./recovery.ts";
 import {
   endOfFaults,
   formatOwner,

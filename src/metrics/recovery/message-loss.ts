@@ -4,7 +4,7 @@
  */
 import { pluralize, formatPercent, mean } from "../../base/index.ts";
 import { createBins, REQUEST_BIN_US, sumBins, type RequestBins } from "../request-log.ts";
-import { changeScenario, OWN_OBJECTIVE, RUN_LONGER } from "./advice.ts";
+import { changeScenario, OWN_OBJECTIVE, RUN_LONGER } from "./recovery.ts";
 import { formatSystem, indexAt, timeOfIndex, summarizeDropRate } from "./backlogs.ts";
 import type { Finding, RecoveryEvidence, SystemEvidence } from "./evidence.ts";
 import { checkOutcomes } from "./requests.ts";

@@ -12,7 +12,13 @@ import {
   type RequestSeries,
   type RequestTotals,
 } from "../request-log.ts";
-import { changeScenario, LATER_FAULT, OWN_OBJECTIVE, RUN_WITHOUT_FAULT } from "./advice.ts";
+import {
+  changeScenario,
+  LATER_FAULT,
+  OWN_OBJECTIVE,
+  RUN_WITHOUT_FAULT,
+  type Stragglers,
+} from "./recovery.ts";
 import { checkTrend, formatInFlight, hasBusyQueue } from "./backlogs.ts";
 import {
   allRequestsOf,
@@ -30,7 +36,6 @@ import {
   tailOf,
   type ControlRequests,
 } from "./long-tail.ts";
-import type { Stragglers } from "./recovery.ts";
 import {
   checkSlowSeries,
   endOfSlowSeries,

@@ -20,11 +20,9 @@ import {
 } from "./coordinator.ts";
 import { invariants } from "./invariants.ts";
 import { MESSAGES, type AnyMessage } from "./messages.ts";
-import { abdOptions, type AbdOptions } from "./options.ts";
+import { abdOptions, INITIAL_VERSION, type AbdOptions, type AbdState, type Version } from "./state.ts";
 import { KEY_CELL, onQuery, onUpdate, sendUpdateReply, SESSION_CELL } from "./replica.ts";
-import type { AbdState } from "./state.ts";
-import { INITIAL_VERSION, type Version } from "./version.ts";
-import { describeRequest } from "../state-machines/key-value.ts";
+import { describeRequest } from "../state-machine.ts";
 
 /** Maximum number of keys, and of calls, to list. */
 const MAX_ROWS = 8;

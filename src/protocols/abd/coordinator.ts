@@ -1,10 +1,9 @@
 import type { ClientRequest, ClientResponse, Context, NodeId } from "../../runtime/index.ts";
 import { triggersBug } from "../bug.ts";
-import { requestErrorOf } from "../state-machines/key-value.ts";
+import { requestErrorOf } from "../state-machine.ts";
 import type { Query, QueryReply, Update, UpdateReply } from "./messages.ts";
 import { adopt, awaitSync, copyOf, SESSION_CELL } from "./replica.ts";
-import type { AbdState, Call } from "./state.ts";
-import { isNewer } from "./version.ts";
+import { isNewer, type AbdState, type Call } from "./state.ts";
 
 export const RESEND = "resend";
 

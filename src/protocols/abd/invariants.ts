@@ -1,7 +1,6 @@
 import { PersistentMap } from "../../base/index.ts";
 import { toCanonicalJson, type Invariant } from "../../runtime/index.ts";
-import type { AbdState } from "./state.ts";
-import { isNewer, type Version } from "./version.ts";
+import { isNewer, type AbdState, type Version } from "./state.ts";
 
 /** The last version observed, by node and key. */
 type Seen = PersistentMap<string, Version>[];

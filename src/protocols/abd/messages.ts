@@ -4,7 +4,7 @@ import {
   type ClientRequest,
   type MessageStyle,
 } from "../../runtime/index.ts";
-import type { Version } from "./version.ts";
+import type { Version } from "./state.ts";
 
 /** Requests a replica's version of a key. This is the first phase of every read and write. */
 export interface Query {

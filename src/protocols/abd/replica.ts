@@ -1,8 +1,7 @@
 import type { Context, NodeId } from "../../runtime/index.ts";
 import { triggersBug } from "../bug.ts";
 import type { Query, QueryReply, Update, UpdateReply } from "./messages.ts";
-import type { AbdState } from "./state.ts";
-import { isNewer, INITIAL_VERSION, type Version } from "./version.ts";
+import { INITIAL_VERSION, isNewer, type AbdState, type Version } from "./state.ts";
 
 /**
  * Prefixes of disk cell names. A key cell holds this node's copy of a key. A session cell holds the ID of the session's

@@ -1,8 +1,47 @@
+import * as z from "zod";
 import type { PersistentMap } from "../../base/index.ts";
-import type { ClientRequest, ClientResponse, NodeId } from "../../runtime/index.ts";
+import {
+  duration,
+  positiveDuration,
+  type ClientRequest,
+  type ClientResponse,
+  type NodeId,
+  type Value,
+} from "../../runtime/index.ts";
 import type { BugEvidence } from "../bug.ts";
-import type { AbdOptions } from "./options.ts";
-import type { Version } from "./version.ts";
+
+/**
+ * Injectable bugs.
+ *
+ * - `no-write-back`: a read returns its result without first writing it to a majority.
+ * - `minority-quorum`: one reply fewer than a majority counts as a quorum.
+ */
+const BUGS = ["none", "no-write-back", "minority-quorum", "acknowledge-before-sync"] as const;
+
+export interface AbdOptions {
+  /** Time between retransmissions to nodes that have not replied, in microseconds. */
+  readonly retransmitIntervalUs: number;
+  /** Time after which the coordinator drops a call without responding to the client, in microseconds. */
+  readonly operationTimeoutUs: number;
+  readonly bug: (typeof BUGS)[number];
+}
+
+/** Schema of the `abd` options in a scenario. */
+export const abdOptions = z
+  .strictObject({
+    retransmitInterval: positiveDuration
+      .prefault("100ms")
+      .describe("Time between retransmissions in a phase that does not yet have replies from a majority."),
+    operationTimeout: duration
+      .prefault("10s")
+      .describe("Time after which the coordinator abandons an operation without responding to the client."),
+    bug: z.enum(BUGS).default("none").describe("Deliberate bug to inject, for the checkers to find."),
+  })
+  .transform(({ retransmitInterval, operationTimeout, bug }): AbdOptions => ({
+    retransmitIntervalUs: retransmitInterval,
+    operationTimeoutUs: operationTimeout,
+    bug,
+  }));
 
 /**
  * The state of a node, as plain data. A node stores a copy of every key and coordinates the operations that clients
@@ -53,4 +92,21 @@ export interface PendingAck {
   readonly call: number;
   /** The coordinator to acknowledge, which may be this node. */
   readonly to: NodeId;
+}
+
+/** A value and its tag. Tags are ordered by `number`, then `writer`, then `call`. */
+export interface Version {
+  readonly number: number;
+  readonly writer: NodeId;
+  /** The writer's call number. It breaks the tie when concurrent calls of one writer choose the same tag number. */
+  readonly call: number;
+  readonly value: Value;
+}
+
+/** The version of a key that was never written. */
+export const INITIAL_VERSION: Version = { number: 0, writer: -1, call: 0, value: null };
+
+export function isNewer(a: Version, b: Version): boolean {
+  if (a.number !== b.number) return a.number > b.number;
+  return a.writer !== b.writer ? a.writer > b.writer : a.call > b.call;
 }

@@ -7,13 +7,11 @@ import {
   type Program,
 } from "../../runtime/index.ts";
 import { describe, describeMessage } from "./describe.ts";
-import { causalOrder } from "./invariants/causal-order.ts";
-import { logMatching } from "./invariants/log-matching.ts";
+import { causalOrder, logMatching } from "./invariants.ts";
 import { MESSAGES, sizeBytes, type CausalMessage } from "./messages.ts";
-import { causalOptions, type CausalOptions } from "./options.ts";
+import { causalOptions, type CausalOptions, type CausalState } from "./state.ts";
 import { onDigest, onWrites, onWritesDurable, sendDigests } from "./replication.ts";
 import { onDependencyTimeout, onRequest } from "./requests.ts";
-import type { CausalState } from "./state.ts";
 import { readLogs } from "./storage.ts";
 import { applyReadyWrites } from "./visibility.ts";
 

@@ -1,12 +1,11 @@
 import { toCanonicalJson, type NodeDescription, type NodeId, type NodeNames } from "../../runtime/index.ts";
 import { valueAt } from "../../base/index.ts";
-import { describeRequest } from "../state-machines/key-value.ts";
-import type { VectorClock } from "../timestamps/vector.ts";
-import { describeWrite } from "./describe-write.ts";
+import { describeRequest } from "../state-machine.ts";
+import type { VectorClock } from "../timestamps.ts";
+import { awaitedBy, describeWrite, firstMissing, type Missing } from "./visibility.ts";
 import type { CausalMessage, Write } from "./messages.ts";
 import type { CausalState } from "./state.ts";
-import { seenBy } from "./token.ts";
-import { awaitedBy, firstMissing, type Missing } from "./visibility.ts";
+import { seenBy } from "./requests.ts";
 
 type Row = readonly [label: string, value: string];
 

@@ -6,8 +6,7 @@ import {
   type MessageStyle,
   type WrittenValue,
 } from "../../runtime/index.ts";
-import type { LamportStamp } from "../timestamps/lamport.ts";
-import type { VectorClock } from "../timestamps/vector.ts";
+import type { LamportStamp, VectorClock } from "../timestamps.ts";
 
 /** An immutable write, shared by all replicas that hold it. `origin` and `number` identify it permanently. */
 export interface Write extends WrittenValue {

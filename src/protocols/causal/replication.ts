@@ -1,6 +1,6 @@
 import { valuesOf, pushAll } from "../../base/index.ts";
 import type { Context, NodeId } from "../../runtime/index.ts";
-import { entryOf, type VectorClock } from "../timestamps/vector.ts";
+import { entryOf, type VectorClock } from "../timestamps.ts";
 import type { Digest, Write, Writes } from "./messages.ts";
 import { acknowledgeWrites, serveWaiting } from "./requests.ts";
 import type { CausalState } from "./state.ts";

@@ -1,8 +1,6 @@
 import { valueAt } from "../../base/index.ts";
-import type { Context } from "../../runtime/index.ts";
-import { describeWrite } from "./describe-write.ts";
-import { compareLamport } from "../timestamps/lamport.ts";
-import { entryOf, includes, type VectorClock } from "../timestamps/vector.ts";
+import { toCanonicalJson, type Context } from "../../runtime/index.ts";
+import { compareLamport, entryOf, includes, type VectorClock } from "../timestamps.ts";
 import type { Write } from "./messages.ts";
 import type { CausalState } from "./state.ts";
 
@@ -98,4 +96,9 @@ export function noteHeld(state: CausalState, write: Write, ctx: Context): void {
     "held",
     `holds ${describeWrite(write)} back: write ${number} of ${ctx.nameOf(ctx.replicas[origin]!)} is missing`,
   );
+}
+
+/** Formats a write as its key and value, such as `x 7`. */
+export function describeWrite({ key, value }: Write): string {
+  return `${key} ${toCanonicalJson(value)}`;
 }

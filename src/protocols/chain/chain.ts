@@ -9,7 +9,7 @@ import { appliedLog, commandsOf, createLog, flush, lastIndex, onFlushed } from "
 import { untriggeredBug } from "../bug.ts";
 import { roleIn } from "./configuration.ts";
 import { describe, describeCell, describeMessage } from "./describe.ts";
-import { invariants } from "./invariants/index.ts";
+import { invariants } from "./invariants.ts";
 import {
   firstConfiguration,
   masterOf,
@@ -24,13 +24,12 @@ import {
   onChainIs,
   onLeaseEnd,
   sendHeartbeats,
+  TIMERS,
   type StoredMember,
 } from "./membership.ts";
 import { MESSAGES, sizeBytes, type AnyMessage } from "./messages.ts";
-import { chainOptions, type ChainOptions } from "./options.ts";
+import { chainOptions, type ChainOptions, type ChainState } from "./state.ts";
 import { onRequest } from "./requests.ts";
-import type { ChainState } from "./state.ts";
-import { TIMERS } from "./timers.ts";
 import { onDurable, onUpdate, onUpdateReply } from "./updates.ts";
 import { replay } from "../replicated-log/replication.ts";
 

@@ -1,8 +1,7 @@
 import { pluralize } from "../../base/index.ts";
 import type { NodeDescription, NodeNames } from "../../runtime/index.ts";
-import { describeClientMessage } from "../replicated-log/describe-client-message.ts";
-import { keyRows, logCells, logRow } from "../replicated-log/describe-log.ts";
-import { describeRequest } from "../state-machines/key-value.ts";
+import { describeClientMessage, keyRows, logCells, logRow } from "../replicated-log/describe.ts";
+import { describeRequest } from "../state-machine.ts";
 import { NO_NODE, roleIn, successorOf, type Configuration } from "./configuration.ts";
 import type { StoredMember } from "./membership.ts";
 import type { AnyMessage, Update } from "./messages.ts";

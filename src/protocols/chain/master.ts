@@ -7,8 +7,7 @@ import {
   type Configuration,
 } from "./configuration.ts";
 import type { ChainIs, Heartbeat } from "./messages.ts";
-import type { ChainOptions } from "./options.ts";
-import type { MasterState } from "./state.ts";
+import type { ChainOptions, MasterState } from "./state.ts";
 
 const CELL = "chain";
 

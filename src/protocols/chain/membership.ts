@@ -1,12 +1,11 @@
 import type { Context } from "../../runtime/index.ts";
 import { lastIndex, writeCell } from "../replicated-log/log.ts";
 import { triggersBug } from "../bug.ts";
-import { respondToClients } from "./responses.ts";
+import { respondToClients } from "./requests.ts";
 import { roleIn, sinceOf, type Configuration } from "./configuration.ts";
 import type { ChainIs, Heartbeat } from "./messages.ts";
 import { ship } from "./shipping.ts";
-import type { ServerState } from "./state.ts";
-import { armLease } from "./timers.ts";
+import type { ChainOptions, ServerState } from "./state.ts";
 
 export const MEMBER_CELL = "member";
 
@@ -103,4 +102,18 @@ export function writeMember(state: ServerState, ctx: Context): void {
 
 export function noteRole(state: ServerState, ctx: Context): void {
   ctx.annotate("role", roleIn(state.configuration, state.self), state.configuration.number);
+}
+
+/** The master runs one `silent` timer per member. A server runs one `lease` timer per heartbeat in flight. */
+export const TIMERS = ["heartbeat", "lease", "silent"] as const;
+
+/**
+ * Starts the lease timer for a heartbeat.
+ *
+ * A lease lasts 80% of `failureTimeout` and starts before the heartbeat is sent, whereas the master's timeout starts
+ * when the heartbeat arrives. The lease therefore expires before the master removes its holder, unless clock rates
+ * differ by more than 20%.
+ */
+function armLease({ failureTimeoutUs }: ChainOptions, beat: number, ctx: Context): void {
+  ctx.setTimer("lease", Math.floor(failureTimeoutUs * 0.8), beat);
 }

@@ -1,10 +1,10 @@
 import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
-import { append } from "../replicated-log/log.ts";
-import { readKey, requestErrorOf } from "../state-machines/key-value.ts";
+import { append, entryAt } from "../replicated-log/log.ts";
+import { readKey, requestErrorOf, toResponse } from "../state-machine.ts";
 import { headOf, NO_NODE, tailOf, type Configuration } from "./configuration.ts";
-import { canServeAsTail, holdsLease } from "./lease.ts";
 import type { Forward } from "./messages.ts";
 import type { ChainState, ServerState } from "./state.ts";
+import { triggersBug } from "../bug.ts";
 
 /**
  * Maximum number of times that a request is forwarded. The chain can change in the meantime, so two nodes may forward
@@ -80,4 +80,40 @@ function forward(
 
 function chainOf(state: ChainState): Configuration {
   return state.kind === "master" ? state.published : state.configuration;
+}
+
+/**
+ * Responds to clients for the updates that the tail has processed (§2). A server that has just become the tail responds
+ * for every update not yet known to be acknowledged (the paper's `Sent` list). Clients ignore any duplicate responses.
+ */
+export function respondToClients(state: ServerState, ctx: Context): void {
+  if (!canServeAsTail(state) && !respondsEarly(state)) return;
+  if (ctx.traced && state.acknowledged < state.applied)
+    ctx.annotate("commit", `acknowledges ${state.applied}`, state.applied);
+  while (state.acknowledged < state.applied) {
+    state.acknowledged++;
+    const { command, client } = entryAt(state.log, state.acknowledged)!;
+    const result = state.machine.sessions.get(command!.session);
+    if (result?.id === command!.id) ctx.respond(client, toResponse(command!, result));
+  }
+}
+
+/** Returns whether the `respond-before-tail` bug applies: the head responds before any other server has the update. */
+function respondsEarly(state: ServerState): boolean {
+  return (
+    state.acknowledged < state.applied &&
+    headOf(state.configuration) === state.self &&
+    state.leaseHeartbeat > 0 &&
+    triggersBug(state, "respond-before-tail")
+  );
+}
+
+/** Returns whether the server holds a lease, which guarantees that it has not been removed from the chain. */
+function holdsLease(state: ServerState): boolean {
+  return state.leaseHeartbeat > 0 || triggersBug(state, "ignore-lease");
+}
+
+/** Returns whether the server is the tail, has caught up and holds a lease. */
+function canServeAsTail(state: ServerState): boolean {
+  return tailOf(state.configuration) === state.self && state.isCurrent && holdsLease(state);
 }

@@ -8,8 +8,8 @@ import {
   store,
 } from "../replicated-log/replication.ts";
 import { truncateFrom, entryAt, lastIndex } from "../replicated-log/log.ts";
-import { executeOnce } from "../state-machines/sessions.ts";
-import { respondToClients } from "./responses.ts";
+import { executeOnce } from "../state-machine.ts";
+import { respondToClients } from "./requests.ts";
 import { predecessorOf, successorOf } from "./configuration.ts";
 import { sendHeartbeat, writeMember } from "./membership.ts";
 import type { Update, UpdateReply } from "./messages.ts";

@@ -1,9 +1,22 @@
-import { compareHybrid, receiveHybrid, tickHybrid, type HybridStamp } from "../timestamps/hybrid.ts";
-import { compareLamport, receiveLamport, tickLamport, type LamportStamp } from "../timestamps/lamport.ts";
-import { compareVector, increment, merge, type Causality, type VectorClock } from "../timestamps/vector.ts";
+import {
+  compareHybrid,
+  compareLamport,
+  compareVector,
+  increment,
+  merge,
+  receiveHybrid,
+  receiveLamport,
+  tickHybrid,
+  tickLamport,
+  type Causality,
+  type HybridStamp,
+  type LamportStamp,
+  type VectorClock,
+} from "../timestamps.ts";
+import type { Distribution, NodeId } from "../../runtime/index.ts";
 
 export const CLOCK_NAMES = ["physical", "lamport", "vector", "hybrid"] as const;
-export type ClockName = (typeof CLOCK_NAMES)[number];
+type ClockName = (typeof CLOCK_NAMES)[number];
 
 /** The timestamp of an event. A plain number is physical time in microseconds. */
 export type Stamp = number | LamportStamp | VectorClock | HybridStamp;
@@ -74,4 +87,42 @@ function toCausality(difference: number): Causality {
 
 export function formatClockTime(us: number): string {
   return `${us / 1000} ms`;
+}
+
+export interface ClocksOptions {
+  readonly clock: ClockName;
+  readonly interval: Distribution;
+  readonly sendProbability: number;
+}
+
+/** The state of a node, as plain data. */
+export interface ClocksState {
+  readonly options: ClocksOptions;
+  /** The nodes of the group, in the order of vector clock entries. */
+  readonly replicas: readonly NodeId[];
+  /** The number of events so far. */
+  events: number;
+  /** The timestamp of the last event, which is the node's clock value. */
+  stamp: Stamp;
+  /** The timestamp of the event before the last one. */
+  previous: Stamp;
+  /** The message's timestamp if the last event was a receipt, otherwise null. */
+  received: Stamp | null;
+  from: NodeId;
+  /**
+   * A vector clock of the last event's true causal past. It is used only for statistics and display, and never affects
+   * a timestamp.
+   */
+  past: VectorClock;
+  /** The physical clock's reading at the last event and its highest reading so far, in microseconds. */
+  physicalUs: number;
+  maxPhysicalUs: number;
+  /**
+   * Counts of the concurrent event pairs found when receiving a message. `ordered` counts pairs whose timestamps imply
+   * an order anyway, and `unordered` counts the rest.
+   */
+  ordered: number;
+  unordered: number;
+  /** The number of messages whose send timestamp was not before their receive timestamp. */
+  backwards: number;
 }

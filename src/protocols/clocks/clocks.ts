@@ -10,11 +10,17 @@ import {
   type NodeNames,
   type Program,
 } from "../../runtime/index.ts";
-import { compareVector, entryOf, increment, merge, type VectorClock } from "../timestamps/vector.ts";
-import { CLOCK_NAMES, CLOCKS, formatClockTime, type Clock, type Stamp } from "./clock.ts";
-import { clockCondition } from "./invariants/clock-condition.ts";
-import { hybridBound } from "./invariants/hybrid-bound.ts";
-import type { ClocksOptions, ClocksState } from "./state.ts";
+import { compareVector, entryOf, increment, merge, type VectorClock } from "../timestamps.ts";
+import {
+  CLOCK_NAMES,
+  CLOCKS,
+  formatClockTime,
+  type Clock,
+  type ClocksOptions,
+  type ClocksState,
+  type Stamp,
+} from "./clock.ts";
+import { clockCondition, hybridBound } from "./invariants.ts";
 
 /** The program's only message, which carries the sender's timestamp. */
 interface Tell extends Message {

@@ -1,5 +1,5 @@
 import { toCanonicalJson, type WrittenValue } from "../../runtime/index.ts";
-import { compareHybrid, type HybridStamp } from "../timestamps/hybrid.ts";
+import { compareHybrid, type HybridStamp } from "../timestamps.ts";
 
 /**
  * Last-writer-wins register (Shapiro et al. 2011, specifications 8 and 9). Holds the assignment with the latest

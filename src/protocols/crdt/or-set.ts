@@ -1,6 +1,6 @@
 import { countLeading } from "../../base/index.ts";
 import { toCanonicalJson, type Value } from "../../runtime/index.ts";
-import { entryOf, merge, type VectorClock } from "../timestamps/vector.ts";
+import { entryOf, merge, type VectorClock } from "../timestamps.ts";
 
 /**
  * Observed-remove set (Shapiro et al. 2011, specification 15). A removal cancels only the additions that it has

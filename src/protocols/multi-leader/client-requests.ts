@@ -6,15 +6,13 @@ import {
   type Value,
 } from "../../runtime/index.ts";
 import type { Stamp } from "../crdt/lww-register.ts";
-import { noteVersion } from "../timestamps/note-version.ts";
+import { noteVersion } from "../timestamps.ts";
 import { publish, deliveredOf } from "./operation-based.ts";
 import { applyLocalUpdate } from "./state-based.ts";
-import { tick } from "./clock.ts";
+import { skewRedirectTarget, tick } from "./clock.ts";
 import { contentOf, noteLoser, observeWriter, typeOf, valueOf } from "./contents.ts";
-import type { Prepared } from "./data-type.ts";
-import { skewRedirectTarget } from "./max-skew.ts";
-import type { MultiLeaderState } from "./state.ts";
-import { sendDurably } from "./storage.ts";
+import type { Prepared } from "./data-types.ts";
+import { sendDurably, type MultiLeaderState } from "./state.ts";
 
 const UNSUPPORTED = "unsupported";
 
@@ -60,7 +58,7 @@ function update(state: MultiLeaderState, from: NodeId, request: ClientRequest, c
 function execute(
   state: MultiLeaderState,
   { session, id, key, value }: ClientRequest,
-  { effect, result: result = value }: Prepared<unknown>,
+  { effect, result = value }: Prepared<unknown>,
   ctx: Context,
 ): void {
   const count = ++state.count;

@@ -1,7 +1,8 @@
-import type { Context } from "../../runtime/index.ts";
+import type { Context, NodeId } from "../../runtime/index.ts";
 import type { Stamp } from "../crdt/lww-register.ts";
-import { receiveHybrid, tickHybrid, type HybridStamp } from "../timestamps/hybrid.ts";
-import { receiveLamport, tickLamport } from "../timestamps/lamport.ts";
+import { receiveHybrid, receiveLamport, tickHybrid, tickLamport, type HybridStamp } from "../timestamps.ts";
+import type { Summary } from "./messages.ts";
+import type { MultiLeaderState } from "./state.ts";
 
 /** The clocks that can timestamp writes: physical, Lamport or hybrid logical. */
 export const CLOCKS = ["physical", "lamport", "hybrid"] as const;
@@ -35,4 +36,55 @@ export function receiveStamp(kind: ClockKind, clock: HybridStamp, stamp: Stamp, 
     case "physical":
       return clock;
   }
+}
+
+/**
+ * Returns the clock report to attach to gossip, which is how `maxSkew` is enforced.
+ *
+ * A write with a future timestamp would win over all later writes. A replica whose clock is more than `maxSkew` ahead
+ * of most of its peers therefore redirects writes to one of them. For comparison, CockroachDB nodes shut down
+ * (`--max-offset`), and Cassandra rejects individual writes by timestamp (`maximum_timestamp_fail_threshold`).
+ *
+ * A report contains:
+ *
+ * - The sender's clock reading.
+ * - How far ahead the receiver's clock was, as measured from the receiver's previous report. Message delay can only
+ *   make this look smaller, so there are no false positives.
+ *
+ * A partitioned replica uses the last reports that it received.
+ */
+export function clockReport({ leads }: MultiLeaderState, to: NodeId, ctx: Context): Pick<Summary, "clock"> {
+  if (leads === undefined) return {};
+  return { clock: { localUs: ctx.localTime(), leadUs: leads.get(to)?.theirsUs ?? 0 } };
+}
+
+export function onClockReport(state: MultiLeaderState, from: NodeId, { clock }: Summary, ctx: Context): void {
+  if (clock === undefined) return;
+  const wasAhead = isTooFarAhead(state, ctx);
+  state.leads?.set(from, { theirsUs: clock.localUs - ctx.localTime(), oursUs: clock.leadUs });
+  const isAhead = isTooFarAhead(state, ctx);
+  if (isAhead !== wasAhead)
+    ctx.annotate(
+      "clock-limit",
+      isAhead ? "its clock is too far ahead: stops accepting writes" : "accepts writes again",
+    );
+}
+
+/** Returns a replica to redirect writes to, or undefined if this replica's clock is within `maxSkew`. */
+export function skewRedirectTarget(state: MultiLeaderState, ctx: Context): NodeId | undefined {
+  return slowerMajority(state, ctx)[0];
+}
+
+function isTooFarAhead(state: MultiLeaderState, ctx: Context): boolean {
+  return slowerMajority(state, ctx).length > 0;
+}
+
+/**
+ * Returns the peers whose clocks are more than `maxSkew` behind this replica's. Returns an empty list unless they are a
+ * majority of its peers.
+ */
+function slowerMajority({ options, leads }: MultiLeaderState, ctx: Context): readonly NodeId[] {
+  if (leads === undefined) return [];
+  const slower = ctx.peers.filter((peer) => (leads.get(peer)?.oursUs ?? 0) > options.maxSkewUs!);
+  return 2 * slower.length > ctx.peers.length ? slower : [];
 }

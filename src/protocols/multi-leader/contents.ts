@@ -2,10 +2,10 @@ import { isDeepEqual } from "../../base/index.ts";
 import type { Context, Value } from "../../runtime/index.ts";
 import { triggersBug } from "../bug.ts";
 import type { Assignment } from "../crdt/lww-register.ts";
-import { compareHybrid } from "../timestamps/hybrid.ts";
-import { dataTypeOf } from "./bugs.ts";
+import { compareHybrid } from "../timestamps.ts";
+import { dataTypeOf } from "./options.ts";
 import { receiveStamp } from "./clock.ts";
-import type { DataType } from "./data-type.ts";
+import type { DataType } from "./data-types.ts";
 import type { MultiLeaderState } from "./state.ts";
 
 export function typeOf({ options: { crdt, bug } }: MultiLeaderState): DataType {

@@ -1,4 +1,4 @@
-import type { Value } from "../../runtime/index.ts";
+import type { ClientRequest, Value } from "../../runtime/index.ts";
 import {
   applyToText,
   charactersOf,
@@ -8,8 +8,17 @@ import {
   mergeTexts,
   textOf,
 } from "../crdt/fugue.ts";
-import { addTo, EMPTY_G_COUNTER, mergeGCounters, totalOf } from "../crdt/g-counter.ts";
-import { latestOf, type LwwRegister } from "../crdt/lww-register.ts";
+import {
+  addTo,
+  balanceOf,
+  changeBy,
+  EMPTY_G_COUNTER,
+  EMPTY_PN_COUNTER,
+  mergeGCounters,
+  mergePnCounters,
+  totalOf,
+} from "../crdt/counters.ts";
+import { latestOf, type LwwRegister, type Stamp } from "../crdt/lww-register.ts";
 import {
   applyToSet,
   elementsOf,
@@ -19,8 +28,6 @@ import {
   type OrSet,
   type SetEffect,
 } from "../crdt/or-set.ts";
-import { balanceOf, changeBy, EMPTY_PN_COUNTER, mergePnCounters } from "../crdt/pn-counter.ts";
-import { createDataType, type DataType } from "./data-type.ts";
 
 const lwwRegister = createDataType<LwwRegister, LwwRegister>({
   empty: null,
@@ -101,4 +108,52 @@ function isAmount(value: Value): value is number {
 
 function isPosition(value: Value | undefined): value is number {
   return value !== undefined && isAmount(value) && value >= 0;
+}
+
+/**
+ * A replicated data type in both its operation-based and state-based forms (Shapiro et al. 2011, §2). Contents are
+ * immutable plain data.
+ *
+ * An implementation must satisfy these laws:
+ *
+ * - `merge` is commutative, associative and idempotent.
+ * - Concurrent effects commute.
+ * - The same effects produce the same content, whether they are applied directly or arrive through merges.
+ */
+export interface DataType<Content = unknown, Effect = unknown> {
+  readonly empty: Content;
+  /** Whether effects require causal delivery. */
+  readonly isCausal: boolean;
+  /**
+   * Converts a client's update into an effect on `content`. Returns undefined if the type does not support the
+   * operation.
+   */
+  prepare(content: Content, request: ClientRequest, origin: UpdateOrigin): Prepared<Effect> | undefined;
+  /** Applies an effect, for operation-based replication. */
+  effect(content: Content, effect: Effect): Content;
+  /** Merges two contents, for state-based replication. */
+  merge(content: Content, other: Content): Content;
+  /** Returns the value that a client reads. */
+  valueOf(content: Content): Value;
+  /** Returns the timestamp of the content, for types that have timestamps. */
+  stampOf?(content: Content): Stamp | undefined;
+}
+
+export interface Prepared<Effect> {
+  readonly effect: Effect;
+  /** The result returned to the client. Default: the request's value. */
+  readonly result?: Value;
+}
+
+/** The source of an update: the replica's index in its group and the update's sequence number there, starting at 1. */
+export interface UpdateOrigin {
+  readonly node: number;
+  readonly count: number;
+  /** Advances the replica's clock and returns a new timestamp. */
+  stamp(): Stamp;
+}
+
+/** Type-checks a data type and erases its type parameters. The program treats contents and effects as opaque. */
+function createDataType<Content, Effect>(type: DataType<Content, Effect>): DataType {
+  return type;
 }

@@ -6,7 +6,7 @@ import {
   type NodeNames,
   type Value,
 } from "../../runtime/index.ts";
-import type { HybridStamp } from "../timestamps/hybrid.ts";
+import type { HybridStamp } from "../timestamps.ts";
 import type { ClockKind } from "./clock.ts";
 import { deliveredOf } from "./operation-based.ts";
 import type { Stored } from "./state-based.ts";

@@ -5,7 +5,7 @@ import {
   type MessageStyle,
   type Value,
 } from "../../runtime/index.ts";
-import type { VectorClock } from "../timestamps/vector.ts";
+import type { VectorClock } from "../timestamps.ts";
 
 /** An update, as executed by its origin. */
 export interface Update {

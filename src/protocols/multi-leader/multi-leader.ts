@@ -1,5 +1,10 @@
 import { untriggeredBug } from "../bug.ts";
-import { REQUIRED_REPLICATION } from "./bugs.ts";
+import {
+  multiLeaderOptions,
+  multiLeaderProblems,
+  REQUIRED_REPLICATION,
+  type MultiLeaderOptions,
+} from "./options.ts";
 import type { DataName } from "./data-types.ts";
 import {
   createProgramEntry,
@@ -11,15 +16,13 @@ import {
 import { onSummary, onUpdates, replay, sendSummary } from "./operation-based.ts";
 import { onContents, onContentsReply, recover, sendContents } from "./state-based.ts";
 import { onRequest } from "./client-requests.ts";
-import { onClockReport } from "./max-skew.ts";
+import { onClockReport } from "./clock.ts";
 import { valuesOfKeys } from "./contents.ts";
 import { describe, describeCell, describeMessage } from "./describe.ts";
 import { MESSAGES, sizeBytes, type AnyMessage } from "./messages.ts";
-import { multiLeaderOptions, multiLeaderProblems, type MultiLeaderOptions } from "./options.ts";
-import type { Lead, MultiLeaderState } from "./state.ts";
-import { createStorage, onSyncCompleted, syncWrites } from "./storage.ts";
+import { createStorage, onSyncCompleted, syncWrites, type Lead, type MultiLeaderState } from "./state.ts";
 import { PersistentMap } from "../../base/index.ts";
-import { HYBRID_START } from "../timestamps/hybrid.ts";
+import { HYBRID_START } from "../timestamps.ts";
 
 /** The workload kinds that each data type supports. */
 const WORKLOADS: Readonly<Record<DataName, readonly string[]>> = {

@@ -1,13 +1,12 @@
 import { createAppendList, isDeepEqual, pushTo, valuesOf, type AppendList } from "../../base/index.ts";
 import type { Context, Durable, NodeId } from "../../runtime/index.ts";
-import { entryOf, includes, type VectorClock } from "../timestamps/vector.ts";
+import { entryOf, includes, type VectorClock } from "../timestamps.ts";
 import { triggersBug } from "../bug.ts";
 import { DATA_TYPES } from "./data-types.ts";
-import { clockReport } from "./max-skew.ts";
+import { clockReport } from "./clock.ts";
 import { contentOf, observeKeyStamp, noteLoser, observeWriter, typeOf } from "./contents.ts";
 import type { Summary, Update, Updates } from "./messages.ts";
-import type { MultiLeaderState } from "./state.ts";
-import { sendDurably } from "./storage.ts";
+import { sendDurably, type MultiLeaderState } from "./state.ts";
 
 /**
  * Operation-based replication (Shapiro et al. 2011, §2.3). Each update is broadcast and delivered exactly once on every

@@ -3,8 +3,7 @@ import type { Context, Durable, NodeId } from "../../runtime/index.ts";
 import { triggersBug } from "../bug.ts";
 import { contentOf, observeKeyStamp, noteLoser, observeWriter, typeOf } from "./contents.ts";
 import type { Contents, ContentsReply } from "./messages.ts";
-import type { SessionResult, MultiLeaderState } from "./state.ts";
-import { sendDurably } from "./storage.ts";
+import { sendDurably, type MultiLeaderState, type SessionResult } from "./state.ts";
 
 /**
  * State-based replication (Shapiro et al. 2011, §2.2) with deltas. A replica sends only the keys that changed since the

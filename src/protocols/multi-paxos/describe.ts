@@ -1,8 +1,7 @@
 import { valueAt } from "../../base/index.ts";
 import type { LogCell, NodeDescription, NodeNames, Role } from "../../runtime/index.ts";
-import { describeRequest } from "../state-machines/key-value.ts";
-import type { Ballot } from "./ballot.ts";
-import type { AnyMessage, Command } from "./messages.ts";
+import { describeRequest } from "../state-machine.ts";
+import type { AnyMessage, Ballot, Command } from "./messages.ts";
 import type { PaxosOptions } from "./options.ts";
 import type { PaxosState } from "./state.ts";
 

@@ -1,7 +1,14 @@
 import { createAppendList, PersistentMap, pushTo, valueAt, type AppendList } from "../../base/index.ts";
 import type { Invariant } from "../../runtime/index.ts";
-import { isLower, isSameBallot, NO_BALLOT, type Ballot } from "./ballot.ts";
-import { isSameCommand, type Accepted, type Command } from "./messages.ts";
+import {
+  isLower,
+  isSameBallot,
+  isSameCommand,
+  NO_BALLOT,
+  type Accepted,
+  type Ballot,
+  type Command,
+} from "./messages.ts";
 import type { PaxosState } from "./state.ts";
 
 interface Logs {

@@ -1,9 +1,8 @@
 import { valueAt } from "../../base/index.ts";
 import type { Context, NodeId } from "../../runtime/index.ts";
-import { executeOnce, toResponse } from "../state-machines/sessions.ts";
+import { executeOnce, toResponse } from "../state-machine.ts";
 import type { Chosen, Command, Learn } from "./messages.ts";
-import type { PaxosState } from "./state.ts";
-import { writeChosen } from "./storage.ts";
+import { writeChosen, type PaxosState } from "./state.ts";
 
 /** Maximum number of commands in one reply to a lagging node. */
 const MAX_COMMANDS = 64;

@@ -3,8 +3,8 @@ import {
   type ClientReply,
   type ClientRequest,
   type MessageStyle,
+  type NodeId,
 } from "../../runtime/index.ts";
-import type { Ballot } from "./ballot.ts";
 
 /** The content of a log slot: a client request, or null for a no-op that fills a gap (§3). */
 export type Command = ClientRequest | null;
@@ -106,4 +106,21 @@ export function sizeBytes(message: AnyMessage): number {
   if (message.kind === "Promise") return HEADER_BYTES + COMMAND_BYTES * message.accepted.length;
   if (message.kind === "Chosen") return HEADER_BYTES + COMMAND_BYTES * message.commands.length;
   return message.kind === "Accept" ? HEADER_BYTES + COMMAND_BYTES : HEADER_BYTES;
+}
+
+/** A proposal number (§2.2), ordered by round and then by proposer, so that each is unique to one proposer. */
+export interface Ballot {
+  readonly round: number;
+  readonly node: NodeId;
+}
+
+/** A ballot lower than that of any proposal. */
+export const NO_BALLOT: Ballot = { round: 0, node: -1 };
+
+export function isLower(a: Ballot, b: Ballot): boolean {
+  return a.round !== b.round ? a.round < b.round : a.node < b.node;
+}
+
+export function isSameBallot(a: Ballot, b: Ballot): boolean {
+  return a.round === b.round && a.node === b.node;
 }

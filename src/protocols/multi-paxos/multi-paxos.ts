@@ -11,17 +11,21 @@ import { describe, describeMessage, roleOf } from "./describe.ts";
 import { invariants } from "./invariants.ts";
 import { onChosen, onLearn } from "./learner.ts";
 import {
+  isLower,
   MESSAGES,
   sizeBytes,
   type Accept,
   type AcceptReply,
   type AnyMessage,
+  type Ballot,
   type Nack,
   type PaxosMessage,
   type Prepare,
 } from "./messages.ts";
 import { paxosOptions, paxosProblems, type PaxosOptions } from "./options.ts";
 import {
+  armTimeout,
+  HEARTBEAT,
   noteRole,
   onAcceptReply,
   onHeartbeat,
@@ -30,15 +34,23 @@ import {
   onResend,
   prepare,
   propose,
+  RESEND,
+  RETRY,
   sendHeartbeat,
   stepDown,
+  TIMEOUT,
+  TIMERS,
 } from "./proposer.ts";
-import type { PaxosState } from "./state.ts";
-import { createState, readState, sendWhenDurable, toPromise, writePromise, writeVote } from "./storage.ts";
-import { armTimeout, HEARTBEAT, RESEND, RETRY, TIMEOUT, TIMERS } from "./timers.ts";
-import { requestErrorOf } from "../state-machines/key-value.ts";
-import { toResponse } from "../state-machines/sessions.ts";
-import { isLower, type Ballot } from "./ballot.ts";
+import {
+  createState,
+  readState,
+  sendWhenDurable,
+  toPromise,
+  writePromise,
+  writeVote,
+  type PaxosState,
+} from "./state.ts";
+import { requestErrorOf, toResponse } from "../state-machine.ts";
 
 /**
  * Multi-Paxos: a replicated log in which each slot is a Paxos instance and a single phase 1 covers all slots.

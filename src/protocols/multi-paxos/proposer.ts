@@ -1,9 +1,8 @@
-import { type ClientRequest, type Context, type NodeId } from "../../runtime/index.ts";
+import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
 import { triggersBug } from "../bug.ts";
-import { isLower, isSameBallot } from "./ballot.ts";
-import { roleOf } from "./describe.ts";
-import { learn } from "./learner.ts";
 import {
+  isLower,
+  isSameBallot,
   isSameCommand,
   type Accept,
   type AcceptReply,
@@ -14,9 +13,9 @@ import {
   type Prepare,
   type Promise,
 } from "./messages.ts";
-import type { PaxosState } from "./state.ts";
-import { sendWhenDurable, toPromise, writePromise, writeVote } from "./storage.ts";
-import { armTimeout, HEARTBEAT, RESEND, RETRY } from "./timers.ts";
+import { roleOf } from "./describe.ts";
+import { learn } from "./learner.ts";
+import { sendWhenDurable, toPromise, writePromise, writeVote, type PaxosState } from "./state.ts";
 
 /** Starts phase 1a for all slots not known to be chosen (§3). The node's own acceptor promises like any other. */
 export function prepare(state: PaxosState, ctx: Context): void {
@@ -225,4 +224,16 @@ export function noteRole(state: PaxosState, ctx: Context): void {
 
 function isMajority(nodes: readonly NodeId[], ctx: Context): boolean {
   return nodes.length > ctx.replicas.length / 2;
+}
+
+export const HEARTBEAT = "heartbeat";
+export const TIMEOUT = "timeout";
+export const RESEND = "resend";
+export const RETRY = "retry";
+export const TIMERS: readonly string[] = [HEARTBEAT, TIMEOUT, RESEND, RETRY];
+
+/** Sets the election timer. It is randomized so that two nodes rarely start phase 1 at the same time. */
+export function armTimeout({ options }: PaxosState, ctx: Context): void {
+  const [minUs, maxUs] = options.electionTimeoutUs;
+  ctx.setTimer(TIMEOUT, minUs + (maxUs - minUs) * ctx.random());
 }

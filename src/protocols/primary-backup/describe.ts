@@ -1,7 +1,6 @@
 import type { NodeDescription, NodeNames } from "../../runtime/index.ts";
-import { describeClientMessage } from "../replicated-log/describe-client-message.ts";
-import { keyRows, logCells, logRow } from "../replicated-log/describe-log.ts";
-import { neededAcks } from "./acknowledge.ts";
+import { describeClientMessage, keyRows, logCells, logRow } from "../replicated-log/describe.ts";
+import { neededAcks } from "./replication.ts";
 import type { AnyMessage, Append } from "./messages.ts";
 import { roleOf } from "./roles.ts";
 import { NO_NODE, type PrimaryBackupState } from "./state.ts";

@@ -1,21 +1,51 @@
-import { createProgramEntry, type Context, type NodeId, type Program } from "../../runtime/index.ts";
-import { appliedLog, commandsOf, flush, lastIndex, onFlushed } from "../replicated-log/log.ts";
-import { untriggeredBug } from "../bug.ts";
-import { acknowledge, skipCountdowns } from "./acknowledge.ts";
-import { onAppend } from "./append.ts";
+import {
+  createProgramEntry,
+  type Context,
+  type Durable,
+  type NodeId,
+  type Program,
+} from "../../runtime/index.ts";
+import {
+  appliedLog,
+  commandsOf,
+  createLog,
+  epochAt,
+  flush,
+  lastIndex,
+  onFlushed,
+  sendDurably,
+  type DurableLog,
+} from "../replicated-log/log.ts";
+import { triggersBug, untriggeredBug } from "../bug.ts";
+import { acknowledge, applyUpTo, sendHeartbeats, shipTo, skipCountdowns } from "./replication.ts";
 import { describe, describeCell, describeMessage } from "./describe.ts";
-import { invariants } from "./invariants/index.ts";
-import { MESSAGES, sizeBytes, type AnyMessage, type AppendReply } from "./messages.ts";
+import { invariants } from "./invariants.ts";
+import { MESSAGES, sizeBytes, type AnyMessage, type Append, type AppendReply } from "./messages.ts";
 import { primaryBackupOptions, primaryBackupProblems, type PrimaryBackupOptions } from "./options.ts";
-import { serveConfirmedReads } from "./reads.ts";
-import { sendHeartbeats, shipTo } from "./replication.ts";
-import { onRequest } from "./requests.ts";
-import { adoptEpoch, becomeBackup, roleOf } from "./roles.ts";
-import { restart, start } from "./start.ts";
-import { NO_NODE, type PrimaryBackupState } from "./state.ts";
+import { onRequest, serveConfirmedReads } from "./requests.ts";
+import {
+  adoptEpoch,
+  armFailover,
+  armTakeover,
+  becomeBackup,
+  EPOCH_CELL,
+  hasLongSilence,
+  lead,
+  noteRole,
+  roleOf,
+  TIMERS,
+} from "./roles.ts";
+import { NO_NODE, ownerOf, type PrimaryBackupState } from "./state.ts";
 import { onEpochDurable, onFailoverTimeout, onTakeover, onTakeoverReply, startTakeover } from "./takeover.ts";
-import { hasLongSilence, TIMERS } from "./timers.ts";
-import { advanceProgress, rewindProgress } from "../replicated-log/replication.ts";
+import {
+  advanceProgress,
+  matchesPrevEntry,
+  replay,
+  resendIndexOf,
+  rewindProgress,
+  store,
+} from "../replicated-log/replication.ts";
+import { createSessionStore } from "../state-machine.ts";
 
 /** The admin command that makes a backup take over. */
 const PROMOTE = "promote";
@@ -190,4 +220,126 @@ function onAppendReply(state: PrimaryBackupState, from: NodeId, message: AppendR
   acknowledge(state, ctx);
   serveConfirmedReads(state, ctx);
   if (message.success && progress.next <= lastIndex(state.log)) shipTo(state, from, ctx);
+}
+
+/**
+ * Creates the initial state. Every node knows the initial primary. The first epoch number is that primary's one-based
+ * position among the replicas.
+ */
+export function start(options: PrimaryBackupOptions, ctx: Context): PrimaryBackupState {
+  const state = createState(options, createLog(), firstEpoch(options, ctx), ctx);
+  if (ownerOf(state.epoch, ctx.replicas) === ctx.self) lead(state, ctx);
+  else {
+    noteRole(state, ctx);
+    becomeBackup(state, ownerOf(state.epoch, ctx.replicas), ctx);
+  }
+  return state;
+}
+
+/**
+ * Restores a node as a backup after a crash. A former primary cannot resume its old epoch, because its backups may have
+ * entries that it lost. It waits longer than any other node and then takes over in a new epoch.
+ */
+export function restart(durable: Durable, ctx: Context, options: PrimaryBackupOptions): PrimaryBackupState {
+  const log = createLog(durable);
+  const stored = (durable.cells[EPOCH_CELL] as number | undefined) ?? firstEpoch(options, ctx);
+  const state = createState(options, log, Math.max(stored, epochAt(log, lastIndex(log))), ctx);
+  noteRole(state, ctx);
+  becomeBackup(state, NO_NODE, ctx);
+  if (ownerOf(state.epoch, ctx.replicas) === ctx.self) armTakeover(state, ctx);
+  flush(log, ctx);
+  return state;
+}
+
+function firstEpoch({ initialPrimary }: PrimaryBackupOptions, ctx: Context): number {
+  const position = ctx.replicas.findIndex((node) => ctx.nameOf(node) === initialPrimary);
+  return Math.max(0, position) + 1;
+}
+
+function createState(
+  options: PrimaryBackupOptions,
+  log: DurableLog,
+  epoch: number,
+  ctx: Context,
+): PrimaryBackupState {
+  return {
+    options,
+    self: ctx.self,
+    observed: {},
+    replicas: ctx.replicas,
+    role: "backup",
+    epoch,
+    epochSync: 0,
+    primary: NO_NODE,
+    log,
+    acknowledged: 0,
+    machine: createSessionStore(),
+    requestedEpoch: 0,
+    promises: [],
+    progress: [],
+    round: 0,
+    firstIndex: 0,
+    waitingReads: [],
+  };
+}
+
+/** Handles the primary's log entries on a backup. */
+function onAppend(state: PrimaryBackupState, from: NodeId, message: Append, ctx: Context): void {
+  if (message.epoch < state.epoch && !acceptsEarlierEpoch(state)) {
+    ctx.annotate("fenced", `rejects ${ctx.nameOf(from)} of epoch ${message.epoch}`, message.epoch);
+    // Reply with round 0, so that this reply cannot confirm any read. The sender may have become primary of the current
+    // epoch in the meantime, and would then mistake its old round number for a current one.
+    reply(state, from, { ...message, round: 0 }, { epoch: state.epoch, success: false, index: 0 }, ctx);
+    return;
+  }
+  followPrimary(state, from, message, ctx);
+  const { log } = state;
+  const { epoch, prevIndex, entries, acknowledged } = message;
+  if (!matchesPrevEntry(log, message)) {
+    reply(state, from, message, { epoch, success: false, index: resendIndexOf(log, message) }, ctx);
+    return;
+  }
+  store(log, message, (index) => rollBack(state, index, ctx), ctx);
+  const match = prevIndex + entries.length;
+  applyUpTo(state, Math.min(acknowledged, match), ctx);
+  reply(state, from, message, { epoch, success: true, index: match }, ctx);
+}
+
+/**
+ * Returns whether this node accepts entries from an earlier epoch. With fencing, no node does. Without it, a backup
+ * follows any primary that it hears from.
+ */
+function acceptsEarlierEpoch(state: PrimaryBackupState): boolean {
+  return state.role === "backup" && (!state.options.fencing || triggersBug(state, "ignore-epoch"));
+}
+
+function followPrimary(state: PrimaryBackupState, from: NodeId, { epoch }: Append, ctx: Context): void {
+  // A candidate that an operator promoted keeps copying the old primary's log, but does not abandon its takeover. Other
+  // nodes may already have promised to follow the candidate instead.
+  if (state.promotion !== undefined && epoch === state.epoch) return;
+  if (epoch > state.epoch) adoptEpoch(state, epoch, ctx);
+  if (state.role === "backup" && state.primary === from) armFailover(state, ctx);
+  else becomeBackup(state, from, ctx);
+}
+
+/** Rolls back the entries from `index` on. Commands cannot be undone, so the remaining ones are replayed. */
+function rollBack(state: PrimaryBackupState, index: number, ctx: Context): void {
+  const count = lastIndex(state.log) - index + 1;
+  const lost = Math.max(0, state.acknowledged - index + 1);
+  const text = `drops ${count === 1 ? "1 entry" : `${count} entries`} from ${index} on`;
+  ctx.annotate("truncate", lost > 0 ? `${text}, ${lost} of them acknowledged` : text, lost);
+  if (lost === 0) return;
+  state.acknowledged = index - 1;
+  state.machine = replay(state.log, index - 1);
+}
+
+/** Sends an `AppendReply` once everything that it reports is durable. */
+function reply(
+  state: PrimaryBackupState,
+  to: NodeId,
+  { round }: Append,
+  rest: Pick<AppendReply, "epoch" | "success" | "index">,
+  ctx: Context,
+): void {
+  sendDurably<AppendReply>(state.log, to, { kind: "AppendReply", round, ...rest }, ctx);
 }

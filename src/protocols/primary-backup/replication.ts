@@ -1,9 +1,11 @@
-import type { Context, NodeId } from "../../runtime/index.ts";
+import type { Context, Countdown, NodeId } from "../../runtime/index.ts";
 import { batchFrom } from "../replicated-log/replication.ts";
-import { lastIndex } from "../replicated-log/log.ts";
-import { acknowledge } from "./acknowledge.ts";
+import { entryAt, epochAt, lastIndex } from "../replicated-log/log.ts";
 import type { Append } from "./messages.ts";
-import type { PrimaryBackupState } from "./state.ts";
+import type { PrimaryBackupState, Progress } from "./state.ts";
+import { executeOnce, toResponse } from "../state-machine.ts";
+import { triggersBug } from "../bug.ts";
+import type { PrimaryBackupOptions } from "./options.ts";
 
 /**
  * Sends each backup a periodic heartbeat with any entries that it is missing, and may skip backups that have been
@@ -38,4 +40,79 @@ export function shipTo(state: PrimaryBackupState, peer: NodeId, ctx: Context): v
 
 function createAppend({ log, epoch, round, acknowledged }: PrimaryBackupState, next: number): Append {
   return { kind: "Append", epoch, round, acknowledged, ...batchFrom(log, next, lastIndex(log)) };
+}
+
+/**
+ * Acknowledges the entries that are durable on the primary and on enough backups.
+ *
+ * Only an entry of the current epoch can advance the acknowledged index. An entry from an earlier epoch may be widely
+ * replicated and still be overwritten by a more recent log, as in Figure 8 of the Raft paper.
+ */
+export function acknowledge(state: PrimaryBackupState, ctx: Context): void {
+  skipSilent(state, ctx);
+  if (state.log.durable > 0) state.observed.hasLogEntry = true;
+  const index = Math.min(state.log.durable, backedUpTo(state, ctx));
+  if (index <= state.acknowledged || epochAt(state.log, index) !== state.epoch) return;
+  if (ctx.traced) ctx.annotate("commit", `acknowledges ${index}`, index);
+  applyUpTo(state, index, ctx);
+}
+
+/** Executes entries in order, through `index`. The primary that appended an entry responds to its client. */
+export function applyUpTo(state: PrimaryBackupState, index: number, ctx: Context): void {
+  while (state.acknowledged < index) {
+    state.acknowledged++;
+    const { epoch, command, client } = entryAt(state.log, state.acknowledged)!;
+    if (command === null) continue;
+    const result = executeOnce(state.machine, command);
+    if (state.role !== "primary" || epoch !== state.epoch || result === undefined) continue;
+    ctx.respond(client, { ...toResponse(command, result), token: [epoch, state.acknowledged] });
+  }
+}
+
+/**
+ * Returns the number of backups that a write waits for: all in `sync` mode, and in `semi-sync` mode either `acks` or
+ * enough to form a majority with the primary.
+ */
+export function neededAcks({ options, replicas }: PrimaryBackupState): number {
+  return acksOf(options, replicas.length);
+}
+
+/** Computes `neededAcks` from the options alone, for use before a run. */
+export function acksOf({ mode, acks }: PrimaryBackupOptions, replicas: number): number {
+  if (mode === "async") return 0;
+  return mode === "sync" ? replicas - 1 : Math.min(replicas - 1, acks ?? Math.floor(replicas / 2));
+}
+
+/** Returns the highest index that the required number of backups have stored. */
+function backedUpTo(state: PrimaryBackupState, ctx: Context): number {
+  const activeBackups = ctx.peers.map((peer) => state.progress[peer]!).filter(({ isSkipped }) => !isSkipped);
+  const needed = Math.min(neededAcks(state), activeBackups.length);
+  if (needed === 0) return lastIndex(state.log);
+  const storedIndexes = activeBackups.map((progress) => backedUp(state, progress)).sort((a, b) => b - a);
+  return storedIndexes[needed - 1]!;
+}
+
+function backedUp(state: PrimaryBackupState, { match, next }: Progress): number {
+  return next - 1 !== match && triggersBug(state, "ack-before-backup") ? next - 1 : match;
+}
+
+/** With `unreachable: skip`, stops waiting for a silent backup until it replies again. */
+function skipSilent(state: PrimaryBackupState, ctx: Context): void {
+  if (state.options.unreachable === "block") return;
+  for (const peer of ctx.peers) {
+    const progress = state.progress[peer]!;
+    const isSilent = ctx.localTime() - progress.heardUs > state.options.failoverTimeoutUs;
+    if (isSilent === progress.isSkipped) continue;
+    progress.isSkipped = isSilent;
+    state.observed.hasSkipped = true;
+    ctx.annotate("skip", `${isSilent ? "does not wait for" : "waits again for"} ${ctx.nameOf(peer)}`, peer);
+  }
+}
+
+/** Returns how long each backup that the primary could skip has been silent. */
+export function skipCountdowns(state: PrimaryBackupState, localUs: number): Countdown[] {
+  if (state.role !== "primary" || state.options.unreachable === "block") return [];
+  return state.progress.flatMap(({ heardUs, isSkipped }) =>
+    isSkipped ? [] : { name: "timeout for a silent backup", elapsedUs: localUs - heardUs },
+  );
 }

@@ -1,12 +1,9 @@
 import type { ClientRequest, Context, NodeId, Value } from "../../runtime/index.ts";
 import { append, epochAt } from "../replicated-log/log.ts";
-import { requestErrorOf } from "../state-machines/key-value.ts";
-import { toResponse } from "../state-machines/sessions.ts";
-import { serveRead, onReadAtPrimary } from "./reads.ts";
-import { redirect } from "./redirect.ts";
+import { readKey, requestErrorOf, toResponse } from "../state-machine.ts";
+import { adoptEpoch, becomeBackup, redirect } from "./roles.ts";
 import { ship } from "./replication.ts";
-import { adoptEpoch, becomeBackup } from "./roles.ts";
-import { ownerOf, type PrimaryBackupState } from "./state.ts";
+import { majorityOf, ownerOf, type PrimaryBackupState } from "./state.ts";
 
 /** Handles a client request. It responds with a failure only if the request is invalid. */
 export function onRequest(
@@ -62,4 +59,62 @@ function write(state: PrimaryBackupState, from: NodeId, request: ClientRequest, 
   }
   append(state.log, { epoch: state.epoch, command: request, client: from }, ctx);
   ship(state, ctx);
+}
+
+/**
+ * Handles a read on the primary.
+ *
+ * With fencing enabled and a mode other than `async`, the primary first confirms its leadership. The read waits until a
+ * majority has accepted a message sent after the read arrived, which proves that no later epoch has acknowledged a
+ * write.
+ *
+ * In any other configuration, the read is served without confirmation, even if another node has become primary.
+ */
+function onReadAtPrimary(
+  state: PrimaryBackupState,
+  client: NodeId,
+  request: ClientRequest,
+  ctx: Context,
+): void {
+  state.observed.hasPrimaryRead = true;
+  state.waitingReads.push({ client, request, round: 0 });
+  serveConfirmedReads(state, ctx);
+}
+
+/**
+ * Responds to the reads that have been confirmed. Reads that arrive during a confirmation round are batched into the
+ * next one.
+ */
+export function serveConfirmedReads(state: PrimaryBackupState, ctx: Context): void {
+  if (state.waitingReads.length === 0 || state.acknowledged < state.firstIndex) return;
+  const confirmed = mustConfirm(state) ? confirmedRound(state, ctx) : Infinity;
+  const isConfirmed = ({ round }: { round: number }): boolean =>
+    confirmed === Infinity || (round > 0 && round <= confirmed);
+  for (const { client, request } of state.waitingReads.filter(isConfirmed))
+    serveRead(state, client, request, ctx);
+  state.waitingReads = state.waitingReads.filter((read) => !isConfirmed(read));
+  if (state.waitingReads.length === 0 || state.waitingReads[0]!.round > 0) return;
+  ship(state, ctx);
+  for (const read of state.waitingReads) read.round = state.round;
+}
+
+/** Serves a read from this node's state machine. */
+function serveRead(
+  { machine, log, acknowledged }: PrimaryBackupState,
+  client: NodeId,
+  { session, id, key }: ClientRequest,
+  ctx: Context,
+): void {
+  const token = [epochAt(log, acknowledged), acknowledged];
+  ctx.respond(client, { session, id, outcome: "ok", value: readKey(machine.store, key), token });
+}
+
+function mustConfirm({ options, replicas }: PrimaryBackupState): boolean {
+  return options.fencing && options.mode !== "async" && replicas.length > 1;
+}
+
+/** Returns the latest round that a majority, including this node, has accepted. */
+function confirmedRound(state: PrimaryBackupState, ctx: Context): number {
+  const rounds = ctx.peers.map((peer) => state.progress[peer]!.acceptedRound).sort((a, b) => b - a);
+  return rounds[majorityOf(state) - 2]!;
 }

@@ -1,9 +1,7 @@
-import type { Context, NodeId, Role } from "../../runtime/index.ts";
+import type { ClientRequest, Context, NodeId, Role } from "../../runtime/index.ts";
 import { append, lastIndex, writeCell } from "../replicated-log/log.ts";
 import { sendHeartbeats } from "./replication.ts";
-import { redirect } from "./redirect.ts";
 import { NO_NODE, ownerOf, type PrimaryBackupState, type Progress } from "./state.ts";
-import { armFailover } from "./timers.ts";
 
 export const EPOCH_CELL = "epoch";
 
@@ -88,4 +86,41 @@ export function becomeBackup(state: PrimaryBackupState, primary: NodeId, ctx: Co
 
 function createProgress(next: number, nowUs: number): Progress {
   return { match: 0, next, rewindRound: 0, acceptedRound: 0, heardUs: nowUs, isSkipped: false };
+}
+
+/** Redirects a client. The response names the primary if it is known and is not this node. */
+export function redirect(primary: NodeId, client: NodeId, request: ClientRequest, ctx: Context): void {
+  const { session, id } = request;
+  const isKnown = primary !== NO_NODE && primary !== ctx.self;
+  ctx.respond(client, { session, id, outcome: "redirect", ...(isKnown ? { leader: primary } : {}) });
+}
+
+export const TIMERS = ["heartbeat", "failover"] as const;
+
+/**
+ * Restarts a backup's failover timer. The timers are staggered: the replica after the last primary in the replica list
+ * times out first, and each subsequent replica waits half a timeout longer.
+ */
+export function armFailover(state: PrimaryBackupState, ctx: Context): void {
+  const nowUs = ctx.monotonicTime();
+  if (hasLongSilence(state, nowUs)) state.observed.hasLongSilence = true;
+  state.observed.heardUs = nowUs;
+  if (state.options.failover === "automatic" || state.awaitsSuccessor) armTakeover(state, ctx);
+}
+
+/**
+ * Returns whether this node has gone `failoverTimeout` without hearing from a primary at any time since it first became
+ * a backup.
+ */
+export function hasLongSilence({ observed, options }: PrimaryBackupState, nowUs: number): boolean {
+  return observed.hasLongSilence ?? nowUs - (observed.heardUs ?? nowUs) >= options.failoverTimeoutUs;
+}
+
+/** Sets the failover timer, staggered by rank. Candidates and restarted primaries use it even with manual failover. */
+export function armTakeover(state: PrimaryBackupState, ctx: Context): void {
+  const { replicas, epoch, self, options } = state;
+  const last = replicas.indexOf(ownerOf(epoch, replicas));
+  const distance = (replicas.indexOf(self) - last + replicas.length) % replicas.length;
+  const rank = (distance === 0 ? replicas.length : distance) - 1;
+  ctx.setTimer("failover", options.failoverTimeoutUs * (1 + rank / 2));
 }

@@ -1,7 +1,7 @@
 import type { ClientRequest, NodeId } from "../../runtime/index.ts";
 import type { ReplicationProgress } from "../replicated-log/replication.ts";
 import type { DurableLog } from "../replicated-log/log.ts";
-import type { SessionStore } from "../state-machines/sessions.ts";
+import type { SessionStore } from "../state-machine.ts";
 import type { BugEvidence } from "../bug.ts";
 import type { PrimaryBackupOptions } from "./options.ts";
 

@@ -2,9 +2,8 @@ import type { Context, NodeId } from "../../runtime/index.ts";
 import { epochAt, lastIndex, sendDurably } from "../replicated-log/log.ts";
 import { triggersBug } from "../bug.ts";
 import type { Takeover, TakeoverReply } from "./messages.ts";
-import { adoptEpoch, becomeBackup, becomePrimary, noteRole } from "./roles.ts";
+import { adoptEpoch, armTakeover, becomeBackup, becomePrimary, noteRole } from "./roles.ts";
 import { majorityOf, NO_NODE, nextOwnEpoch, ownerOf, type PrimaryBackupState } from "./state.ts";
-import { armTakeover } from "./timers.ts";
 
 /**
  * Starts a takeover by this backup.

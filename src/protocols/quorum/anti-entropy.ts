@@ -1,9 +1,8 @@
 import type { Context, NodeId } from "../../runtime/index.ts";
 import { subsumes, type Copy } from "./copies.ts";
-import { childrenOf, DEPTH, digestAt, leafOf, LEAVES } from "./merkle-tree.ts";
+import { childrenOf, DEPTH, digestAt, leafOf, LEAVES, treeOf } from "./merkle-tree.ts";
 import { copyBytes, type Digests, type KeyedCopy, type Leaves } from "./messages.ts";
 import { homesOf } from "./placement.ts";
-import { treeOf } from "./shared-trees.ts";
 import type { QuorumState } from "./state.ts";
 import { storeCopy, syncWrites } from "./storage.ts";
 import { armAntiEntropy } from "./timers.ts";

@@ -1,5 +1,11 @@
-import type { NodeId, WrittenValue } from "../../runtime/index.ts";
-import { entryOf, includes, increment, merge as join, type VectorClock } from "../timestamps/vector.ts";
+import {
+  toCanonicalJson,
+  type Context,
+  type NodeId,
+  type Value,
+  type WrittenValue,
+} from "../../runtime/index.ts";
+import { entryOf, includes, increment, merge as join, type VectorClock } from "../timestamps.ts";
 
 /**
  * A replica's copy of one key. Copies are immutable, and are shared between messages, disks and replicas.
@@ -102,4 +108,47 @@ function isSuperseded(version: Version, other: Copy): boolean {
 
 function isDotOf(version: Version, { versions }: Copy): boolean {
   return versions.some(({ coordinator, dot }) => coordinator === version.coordinator && dot === version.dot);
+}
+
+/** Returns the value for a client, or the sorted siblings if concurrent writes left different values. */
+export function valueOf({ versions }: Copy): Value {
+  if (versions.length === 1) return versions[0]!.value;
+  const byText = new Map(versions.map(({ value }) => [toCanonicalJson(value), value]));
+  if (byText.size === 1) return versions[0]!.value;
+  return {
+    siblings: Array.from(byText.keys())
+      .sort()
+      .map((text) => byText.get(text)!),
+  };
+}
+
+/** Annotates a write that created siblings because its client had not seen all of the coordinator's versions. */
+export function noteSiblings(key: string, { versions }: Copy, ctx: Context): void {
+  if (versions.length === 1) return;
+  ctx.annotate(
+    "conflict",
+    `${key}: a write creates a sibling, keeps ${formatValues(versions)}`,
+    versions.length,
+  );
+}
+
+/** Annotates the merge of two concurrent writes on this replica. */
+export function noteConflict(
+  held: Copy | undefined,
+  arrived: Copy,
+  key: string,
+  merged: Copy,
+  ctx: Context,
+): void {
+  if (held === undefined || merged === arrived) return;
+  const lost = merged.versions.length === 1 ? ", the last write wins" : "";
+  ctx.annotate(
+    "conflict",
+    `${key}: concurrent writes, keeps ${formatValues(merged.versions)}${lost}`,
+    merged.versions.length,
+  );
+}
+
+function formatValues(versions: Copy["versions"]): string {
+  return versions.map(({ value }) => toCanonicalJson(value)).join(" and ");
 }

@@ -1,5 +1,8 @@
 import { createDigest, hashText, mix, mixFour } from "../../base/index.ts";
 import type { Copy } from "./copies.ts";
+import type { NodeId } from "../../runtime/index.ts";
+import { homesOf } from "./placement.ts";
+import type { QuorumState } from "./state.ts";
 
 /**
  * A Merkle tree over the keys that two nodes share (§4.7). Each leaf is the digest of a range of key hashes, and each
@@ -17,7 +20,7 @@ export const LEAVES = 256;
 /** Maps a 32-bit hash to one of 256 leaves. */
 const LEAF_SHIFT = 24;
 
-export function createMerkleTree(): MerkleTree {
+function createMerkleTree(): MerkleTree {
   return new Int32Array(LEAVES);
 }
 
@@ -26,7 +29,7 @@ export function leafOf(key: string): number {
 }
 
 /** Returns a copy's contribution to its leaf's digest, or 0 for no copy. XORing it in again removes it. */
-export function copyDigest(key: string, copy: Copy | undefined): number {
+function copyDigest(key: string, copy: Copy | undefined): number {
   if (copy === undefined) return 0;
   const hash = hashText(key);
   let sum = 0;
@@ -50,4 +53,30 @@ export function digestAt(tree: MerkleTree, level: number, index: number): number
 /** Returns the indices of a tree node's children on the next level. */
 export function childrenOf(index: number): number[] {
   return Array.from({ length: BRANCHING }, (_, child) => index * BRANCHING + child);
+}
+
+/** Returns the tree over the keys that both this node and `peer` replicate. The caller must not modify it. */
+export function treeOf({ trees }: QuorumState, peer: NodeId): MerkleTree {
+  return trees.get(peer) ?? createMerkleTree();
+}
+
+/**
+ * Updates the trees shared with a key's other home replicas after its copy changes. Does nothing if anti-entropy is
+ * disabled.
+ */
+export function updateTrees(
+  state: QuorumState,
+  key: string,
+  before: Copy | undefined,
+  after: Copy | undefined,
+): void {
+  if (state.options.antiEntropyIntervalUs === 0) return;
+  const change = copyDigest(key, before) ^ copyDigest(key, after);
+  const leaf = leafOf(key);
+  for (const home of homesOf(state.placement, key)) {
+    if (home === state.self) continue;
+    let tree = state.trees.get(home);
+    if (tree === undefined) state.trees.set(home, (tree = createMerkleTree()));
+    tree[leaf]! ^= change;
+  }
 }

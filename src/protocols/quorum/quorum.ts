@@ -10,7 +10,17 @@ import {
 } from "../../runtime/index.ts";
 import { untriggeredBug } from "../bug.ts";
 import { onAntiEntropyTimer, onDigests, onLeaves } from "./anti-entropy.ts";
-import { contents } from "./contents.ts";
+import {
+  acknowledgeLater,
+  contents,
+  dropCopy,
+  dropHint,
+  isDurable,
+  storeCopy,
+  storeHint,
+  syncWrites,
+  takeDue,
+} from "./storage.ts";
 import { describe, describeCell } from "./describe.ts";
 import {
   MESSAGES,
@@ -29,21 +39,11 @@ import { homesOf } from "./placement.ts";
 import { onReadReply, onReadTimeout, readReply, startRead } from "./reads.ts";
 import { restart, start } from "./start.ts";
 import { operationNumber, type QuorumState } from "./state.ts";
-import {
-  acknowledgeLater,
-  dropCopy,
-  dropHint,
-  isDurable,
-  storeCopy,
-  storeHint,
-  syncWrites,
-  takeDue,
-} from "./storage.ts";
 import { ANTI_ENTROPY_TIMER, armHandoff, OPERATION_TIMER, UPKEEP_TIMER } from "./timers.ts";
 import { onWriteReply, onWriteTimeout, startWrite } from "./writes.ts";
 import { isDeleted, newestOf, subsumes, type Copy } from "./copies.ts";
 import { PersistentMap, pluralize } from "../../base/index.ts";
-import { describeRequest } from "../state-machines/key-value.ts";
+import { describeRequest } from "../state-machine.ts";
 
 /** Each node's copy of each key at the previous check. */
 interface PreviousCopies {

@@ -1,20 +1,21 @@
 import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
-import { subsumes, mergeWith } from "./copies.ts";
+import { mergeWith, subsumes, valueOf } from "./copies.ts";
 import type { Read, ReadReply, Repair } from "./messages.ts";
 import { homesOf } from "./placement.ts";
-import { contextOf, coversContext, tokenAfter } from "./session-token.ts";
 import {
   beginOperation,
   chooseFallbacks,
+  contextOf,
+  coversContext,
   endOperation,
+  extendTimeout,
   markReplied,
   slotOf,
   suspectSilent,
-  extendTimeout,
-} from "./slots.ts";
+  tokenAfter,
+} from "./coordinator.ts";
 import type { PendingRead, QuorumState } from "./state.ts";
 import { heldCopy, storeCopy, syncWrites } from "./storage.ts";
-import { valueOf } from "./value-of.ts";
 
 /** Starts a `get` (§4.5). It queries all home replicas and returns the newest of the first r replies. */
 export function startRead(state: QuorumState, from: NodeId, request: ClientRequest, ctx: Context): void {

@@ -3,7 +3,7 @@ import type { Context, Durable } from "../../runtime/index.ts";
 import { newestOf } from "./copies.ts";
 import type { QuorumOptions } from "./options.ts";
 import { createPlacement } from "./placement.ts";
-import { updateTrees } from "./shared-trees.ts";
+import { updateTrees } from "./merkle-tree.ts";
 import type { QuorumState } from "./state.ts";
 import { createStorage, INCARNATION_CELL, readCells, syncWrites, writeCell } from "./storage.ts";
 import { armAntiEntropy, armHandoff, armTombstone } from "./timers.ts";

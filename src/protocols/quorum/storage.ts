@@ -1,12 +1,12 @@
 import { PersistentMap } from "../../base/index.ts";
-import { coveringSync, syncNext, type Context, type NodeId } from "../../runtime/index.ts";
+import { coveringSync, syncNext, type Context, type NodeId, type Value } from "../../runtime/index.ts";
 import { triggersBug } from "../bug.ts";
-import { mergeWith, newestOf, type Copy, type Version } from "./copies.ts";
+import { mergeWith, newestOf, noteConflict, valueOf, type Copy, type Version } from "./copies.ts";
 import type { HandoffReply, WriteReply } from "./messages.ts";
-import { noteConflict } from "./notes.ts";
-import { updateTrees } from "./shared-trees.ts";
+import { updateTrees } from "./merkle-tree.ts";
 import type { QuorumState, Storage } from "./state.ts";
 import { armHandoff, armTombstone } from "./timers.ts";
+import { isHome } from "./placement.ts";
 
 /**
  * Names of the disk cells. There is one cell per replicated key and one per hint.
@@ -168,4 +168,19 @@ function hintOf(cell: string, ctx: Context): readonly [owner: NodeId, key: strin
   const space = rest.indexOf(" ");
   const owner = ctx.replicas.find((node) => ctx.nameOf(node) === rest.slice(0, space))!;
   return [owner, rest.slice(space + 1)];
+}
+
+/**
+ * Returns the values that this node would serve on its own. Hints are included, because a write held only by a fallback
+ * replica is not lost. Returns undefined if the node replicates no keys and holds no hints.
+ */
+export function contents(state: QuorumState): ReadonlyMap<string, Value> | undefined {
+  if (state.hints.size === 0 && !isHome(state.placement, state.self)) return undefined;
+  const values = new Map<string, Value>();
+  for (const byKey of [state.copies, ...state.hints.values()]) {
+    for (const key of byKey.keys()) {
+      if (!values.has(key)) values.set(key, valueOf(heldCopy(state, key)!));
+    }
+  }
+  return values;
 }

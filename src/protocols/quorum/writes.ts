@@ -1,22 +1,22 @@
 import type { ClientRequest, Context, NodeId, WrittenValue } from "../../runtime/index.ts";
-import { noteVersion } from "../timestamps/note-version.ts";
+import { noteVersion, receiveLamport } from "../timestamps.ts";
 import { OWN_COPY, type Write, type WriteReply } from "./messages.ts";
-import { noteSiblings } from "./notes.ts";
+import { dottedCopy, newestOf, noteSiblings, stampedCopy, type Copy } from "./copies.ts";
 import { homesOf } from "./placement.ts";
-import { contextOf, tokenAfter, type KeyContext } from "./session-token.ts";
 import {
   beginOperation,
   chooseFallbacks,
+  contextOf,
   endOperation,
   extendTimeout,
   markReplied,
   slotOf,
   suspectSilent,
-} from "./slots.ts";
+  tokenAfter,
+  type KeyContext,
+} from "./coordinator.ts";
 import { coordinatorId, NO_NODE, type PendingWrite, type QuorumState } from "./state.ts";
 import { acknowledgeLater, isDurable, storeCopy, storeHint, syncWrites } from "./storage.ts";
-import { receiveLamport } from "../timestamps/lamport.ts";
-import { dottedCopy, newestOf, stampedCopy, type Copy } from "./copies.ts";
 
 /**
  * Maximum number of siblings, bounded because every message about a key carries all of them. A write that would exceed

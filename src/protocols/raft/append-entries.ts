@@ -1,12 +1,15 @@
 import { coveringSync, type Context, type NodeId } from "../../runtime/index.ts";
 import { triggersBug } from "../bug.ts";
-import { commitUpTo } from "./commit.ts";
-import { firstIndexOfTerm, lastIndex, termAt } from "./log.ts";
+import { entryAt, firstIndexOfTerm, lastIndex, termAt, type Entry } from "./log.ts";
 import type { AppendEntries, AppendEntriesReply } from "./messages.ts";
 import { becomeFollower } from "./roles.ts";
-import type { RaftState } from "./state.ts";
-import { sendAfter, syncWrites, writeTruncation, writeEntry } from "./storage.ts";
+import { majorityOf, NO_NODE, votersOf, type Progress, type RaftState } from "./state.ts";
+import { sendAfter, syncWrites, writeEntry, writeTruncation } from "./storage.ts";
 import { resetElectionTimer } from "./timers.ts";
+import { beginReadRound } from "./client-requests.ts";
+import { confirmRounds, sendEntriesTo } from "./replication.ts";
+import { finishTransfer } from "./transfer.ts";
+import { executeOnce, toResponse } from "../state-machine.ts";
 
 /** Handles the AppendEntries RPC on a follower (Figure 2). */
 export function onAppendEntries(state: RaftState, from: NodeId, message: AppendEntries, ctx: Context): void {
@@ -117,4 +120,151 @@ function createReply(
     conflictTerm,
     conflictIndex,
   };
+}
+
+/** Handles a follower's reply to AppendEntries on the leader. */
+export function onAppendEntriesReply(
+  state: RaftState,
+  from: NodeId,
+  message: AppendEntriesReply,
+  ctx: Context,
+): void {
+  if (message.term > state.currentTerm) {
+    becomeFollower(state, message.term, NO_NODE, ctx);
+    syncWrites(state, ctx);
+    return;
+  }
+  if (state.role !== "leader" || message.term < state.currentTerm) return;
+  const progress = state.progress[from]!;
+  progress.isActive = true;
+  if (message.success) onAccepted(state, from, progress, message, ctx);
+  else if (isFresh(progress, message)) decreaseNextIndex(state, from, progress, message, ctx);
+  if (message.round > progress.ackedRound) {
+    progress.ackedRound = message.round;
+    confirmRounds(state, ctx);
+  }
+  beginReadRound(state, ctx);
+}
+
+function onAccepted(
+  state: RaftState,
+  from: NodeId,
+  progress: Progress,
+  message: AppendEntriesReply,
+  ctx: Context,
+): void {
+  const isTooHigh =
+    progress.nextIndex - 1 !== message.matchIndex && triggersBug(state, "match-index-too-high");
+  const matchIndex = isTooHigh ? progress.nextIndex - 1 : message.matchIndex;
+  progress.isProbing = false;
+  progress.isWaiting = false;
+  if (matchIndex > progress.matchIndex) {
+    progress.matchIndex = matchIndex;
+    if (progress.nextIndex <= matchIndex) progress.nextIndex = matchIndex + 1;
+    advanceCommitIndex(state, ctx);
+    if (state.transferTo === from) finishTransfer(state, ctx);
+  }
+  if (progress.nextIndex <= lastIndex(state.log)) sendEntriesTo(state, from, ctx);
+}
+
+/**
+ * Returns whether a rejection is still relevant. It is stale if it answers an earlier probe or concerns an index that
+ * is known to match.
+ */
+function isFresh(
+  { isProbing, matchIndex, nextIndex }: Progress,
+  { prevLogIndex }: AppendEntriesReply,
+): boolean {
+  if (prevLogIndex <= matchIndex) return false;
+  return isProbing ? prevLogIndex === nextIndex - 1 : prevLogIndex < nextIndex;
+}
+
+/**
+ * Lowers `nextIndex` after a rejection (§5.3). If the leader's log has the conflicting term, `nextIndex` moves to just
+ * past the leader's last entry of that term. Otherwise it moves to the follower's first index of that term. It always
+ * stays above `matchIndex`.
+ */
+function decreaseNextIndex(
+  state: RaftState,
+  from: NodeId,
+  progress: Progress,
+  { conflictTerm, conflictIndex }: AppendEntriesReply,
+  ctx: Context,
+): void {
+  let nextIndex = conflictIndex;
+  if (conflictTerm > 0) {
+    const afterTerm = firstIndexOfTerm(state.log, conflictTerm + 1);
+    if (termAt(state.log, afterTerm - 1) === conflictTerm) nextIndex = afterTerm;
+  }
+  progress.nextIndex = Math.max(progress.matchIndex + 1, Math.min(nextIndex, progress.nextIndex));
+  progress.isProbing = true;
+  progress.isWaiting = false;
+  sendEntriesTo(state, from, ctx);
+}
+
+/** Updates the leader's own `matchIndex` from its disk, which may be slower than the followers' (thesis §10.2.1). */
+export function updateOwnMatchIndex(state: RaftState, ctx: Context): void {
+  state.progress[ctx.self]!.matchIndex = state.storage.durableIndex;
+}
+
+/**
+ * Commits the entries that are durable on a majority (§5.3, §5.4.2), and returns whether `commitIndex` advanced.
+ *
+ * Only an entry of the current term can advance it, because an earlier entry can be overwritten even when a majority
+ * has it (Figure 8).
+ */
+export function advanceCommitIndex(state: RaftState, ctx: Context): boolean {
+  const majority = majorityMatch(state, ctx);
+  const index = state.options.bug === "commit-most-frequent" ? mostFrequentMatch(state, ctx) : majority;
+  if (index !== majority) state.observed.hasTriggeredBug = true;
+  if (index <= state.commitIndex) return false;
+  const isCurrent = termAt(state.log, index) === state.currentTerm;
+  if (!isCurrent && !triggersBug(state, "commit-old-term")) return false;
+  if (ctx.traced) ctx.annotate("commit", `commits ${index}`, index);
+  commitUpTo(state, index, ctx);
+  return true;
+}
+
+/** Returns the highest index that is durable on a majority. */
+function majorityMatch(state: RaftState, ctx: Context): number {
+  const voters = votersOf(ctx);
+  const majority = majorityOf(ctx);
+  let highest = 0;
+  for (const candidate of voters) {
+    const { matchIndex } = state.progress[candidate]!;
+    if (matchIndex <= highest) continue;
+    let count = 0;
+    for (const voter of voters) if (state.progress[voter]!.matchIndex >= matchIndex) count++;
+    if (count >= majority) highest = matchIndex;
+  }
+  return highest;
+}
+
+/**
+ * Returns the most frequent match index, preferring the highest on a tie. This models a bug in real implementations,
+ * which sort the match indexes and pick the wrong one.
+ */
+function mostFrequentMatch(state: RaftState, ctx: Context): number {
+  const indexes = votersOf(ctx).map((voter) => state.progress[voter]!.matchIndex);
+  const frequencyOf = (index: number): number => indexes.filter((other) => other === index).length;
+  return indexes.toSorted((one, other) => frequencyOf(other) - frequencyOf(one) || other - one)[0]!;
+}
+
+/** Commits and applies entries in order (Figure 2, rules for all servers). */
+function commitUpTo(state: RaftState, index: number, ctx: Context): void {
+  state.commitIndex = index;
+  while (state.lastApplied < index) {
+    state.lastApplied++;
+    apply(state, entryAt(state.log, state.lastApplied)!, ctx);
+  }
+}
+
+/**
+ * Applies an entry. The leader responds only for entries of its own term, because it received those requests itself.
+ */
+function apply(state: RaftState, entry: Entry, ctx: Context): void {
+  if (entry.command === null) return;
+  const result = executeOnce(state.machine, entry.command);
+  const isOurs = state.role === "leader" && entry.term === state.currentTerm;
+  if (isOurs && result !== undefined) ctx.respond(entry.client, toResponse(entry.command, result));
 }

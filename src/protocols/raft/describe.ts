@@ -1,6 +1,6 @@
 import { pluralize } from "../../base/index.ts";
 import { toCanonicalJson, type LogCell, type NodeDescription, type NodeNames } from "../../runtime/index.ts";
-import { describeRequest } from "../state-machines/key-value.ts";
+import { describeRequest } from "../state-machine.ts";
 import { entryAt, firstIndex, lastIndex } from "./log.ts";
 import { NO_NODE, type RaftState } from "./state.ts";
 import type { StoredVote } from "./storage.ts";

@@ -1,14 +1,14 @@
 import type { Context, NodeId } from "../../runtime/index.ts";
 import { triggersBug } from "../bug.ts";
-import { majorityOf, otherVotersOf } from "./configuration.ts";
+import { majorityOf, NO_NODE, otherVotersOf, votersOf, type Progress, type RaftState } from "./state.ts";
 import { hasLeaderContact, isSticky } from "./leader-contact.ts";
-import { becomeLeader } from "./leadership.ts";
 import { isUpToDate, lastIndex, lastTerm } from "./log.ts";
-import type { RequestVote, RequestVoteReply } from "./messages.ts";
+import type { RequestPreVote, RequestPreVoteReply, RequestVote, RequestVoteReply } from "./messages.ts";
 import { becomeFollower, setRole } from "./roles.ts";
-import { NO_NODE, type RaftState } from "./state.ts";
-import { sendAfter, syncWrites, writeVote } from "./storage.ts";
-import { resetElectionTimer } from "./timers.ts";
+import { sendAfter, syncWrites, writeEntry, writeVote } from "./storage.ts";
+import { resetElectionTimer, setTimer } from "./timers.ts";
+import { createReadState } from "./pending-reads.ts";
+import { sendHeartbeats } from "./replication.ts";
 
 /**
  * Starts a new term and votes for this node (§5.2). Other nodes are asked for their votes once the new term and this
@@ -94,4 +94,92 @@ function countVote(state: RaftState, voter: NodeId, ctx: Context): void {
   if (state.votes.length < majorityOf(ctx)) return;
   ctx.annotate("elected", `elected in term ${state.currentTerm}`, state.currentTerm);
   becomeLeader(state, ctx);
+}
+
+/**
+ * Starts a PreVote round (thesis §9.6). A node increments its term only if a majority would vote for it, so a
+ * partitioned node rejoins with its term unchanged. Pre-votes are not binding, so they are not persisted.
+ */
+export function startPreVote(state: RaftState, ctx: Context): void {
+  state.votes = [];
+  setRole(state, "pre-candidate", NO_NODE, ctx);
+  resetElectionTimer(state, ctx);
+  const message: RequestPreVote = {
+    kind: "RequestPreVote",
+    term: state.currentTerm + 1,
+    lastLogIndex: lastIndex(state.log),
+    lastLogTerm: lastTerm(state.log),
+  };
+  for (const peer of otherVotersOf(ctx)) ctx.send(peer, message);
+  countPreVote(state, ctx.self, ctx);
+}
+
+export function onRequestPreVote(
+  state: RaftState,
+  from: NodeId,
+  message: RequestPreVote,
+  ctx: Context,
+): void {
+  const granted =
+    message.term > state.currentTerm &&
+    isUpToDate(state.log, message.lastLogTerm, message.lastLogIndex) &&
+    !hasLeaderContact(state, ctx);
+  const reply: RequestPreVoteReply = {
+    kind: "RequestPreVoteReply",
+    term: state.currentTerm,
+    forTerm: message.term,
+    granted,
+  };
+  sendAfter(state, state.storage.voteSync, from, reply, ctx);
+}
+
+export function onRequestPreVoteReply(
+  state: RaftState,
+  from: NodeId,
+  message: RequestPreVoteReply,
+  ctx: Context,
+): void {
+  if (message.term > state.currentTerm) {
+    becomeFollower(state, message.term, NO_NODE, ctx);
+    syncWrites(state, ctx);
+    return;
+  }
+  const isCurrent = state.role === "pre-candidate" && message.forTerm === state.currentTerm + 1;
+  if (isCurrent && message.granted) countPreVote(state, from, ctx);
+}
+
+function countPreVote(state: RaftState, voter: NodeId, ctx: Context): void {
+  if (!state.votes.includes(voter)) state.votes.push(voter);
+  if (state.votes.length >= majorityOf(ctx)) startElection(state, false, ctx);
+}
+
+/**
+ * Makes the winning candidate leader (§5.2). It immediately appends a no-op, because it learns which entries are
+ * committed only by committing one of its own term (§8). An initial leader that already has entries of its term needs
+ * no no-op.
+ */
+export function becomeLeader(state: RaftState, ctx: Context): void {
+  setRole(state, "leader", ctx.self, ctx);
+  state.votes = [];
+  state.transferTo = NO_NODE;
+  state.progress = [];
+  const next = lastIndex(state.log) + 1;
+  for (const node of votersOf(ctx)) state.progress[node] = createProgress(next);
+  state.progress[ctx.self]!.matchIndex = state.storage.durableIndex;
+  state.readState = createReadState();
+  ctx.cancelTimer("election");
+  if (state.options.checkQuorum) setTimer(state, "check-quorum", state.options.electionTimeoutUs[0], ctx);
+  if (lastTerm(state.log) !== state.currentTerm) {
+    writeEntry(state, { term: state.currentTerm, command: null, client: NO_NODE }, ctx);
+  }
+  sendHeartbeats(state, ctx);
+  syncWrites(state, ctx);
+}
+
+/**
+ * Creates a follower's progress. `nextIndex` starts just after the leader's last entry and decreases until the logs
+ * match (§5.3).
+ */
+function createProgress(nextIndex: number): Progress {
+  return { matchIndex: 0, nextIndex, isProbing: true, isWaiting: false, ackedRound: 0, isActive: true };
 }

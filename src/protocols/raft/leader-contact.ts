@@ -1,9 +1,7 @@
-import type { Context } from "../../runtime/index.ts";
-import { majorityOf } from "./configuration.ts";
+import type { Context, DisconnectReason, NodeId } from "../../runtime/index.ts";
+import { majorityOf, NO_NODE, type RaftState } from "./state.ts";
 import { becomeFollower } from "./roles.ts";
-import { NO_NODE, type RaftState } from "./state.ts";
-import { elapsedInTicksUs } from "./ticks.ts";
-import { setTimer } from "./timers.ts";
+import { elapsedInTicksUs, setTimer } from "./timers.ts";
 
 /** A time before any clock reading, meaning that the node has not heard from a leader. */
 export const NEVER_US = -1e15;
@@ -36,4 +34,20 @@ export function onCheckQuorum(state: RaftState, ctx: Context): void {
   }
   if (active < majorityOf(ctx)) becomeFollower(state, state.currentTerm, NO_NODE, ctx);
   else setTimer(state, "check-quorum", state.options.electionTimeoutUs[0], ctx);
+}
+
+/**
+ * Handles a closed or refused connection to the leader. With `disconnectTimeout`, a follower replaces its election
+ * timeout with that one and may vote immediately. ZooKeeper also reacts to a lost connection in this way.
+ *
+ * With leases, the follower waits as usual. It has promised not to vote for any node, including itself, and a leader
+ * that closed the connection may still be serving reads (thesis §6.4.1).
+ */
+export function onDisconnect(state: RaftState, peer: NodeId, reason: DisconnectReason, ctx: Context): void {
+  const { disconnectTimeoutUs, reads } = state.options;
+  if (disconnectTimeoutUs === undefined || reason === "silent" || reads === "lease") return;
+  if (state.role !== "follower" || state.leaderId !== peer) return;
+  const [shortest, longest] = disconnectTimeoutUs;
+  state.heardLeaderUs = NEVER_US;
+  setTimer(state, "election", shortest + ctx.random() * (longest - shortest), ctx);
 }

@@ -35,7 +35,7 @@ export interface RaftOptions {
    */
   readonly disconnectTimeoutUs?: readonly [shortest: number, longest: number];
   /**
-   * Tick length, if timers count whole ticks as in etcd (see `ticks.ts`). It must divide the heartbeat interval and
+   * Tick length, if timers count whole ticks as in etcd (see `timers.ts`). It must divide the heartbeat interval and
    * both election timeout bounds.
    */
   readonly tickUs?: number;

@@ -1,5 +1,5 @@
 import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
-import { readKey } from "../state-machines/key-value.ts";
+import { readKey } from "../state-machine.ts";
 import { NO_NODE, type RaftState, type ReadState } from "./state.ts";
 
 export function createReadState(): ReadState {

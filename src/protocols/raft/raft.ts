@@ -7,16 +7,25 @@ import {
   type Program,
 } from "../../runtime/index.ts";
 import { untriggeredBug } from "../bug.ts";
-import { onAppendEntriesReply } from "./append-entries-reply.ts";
-import { onAppendEntries } from "./append-entries.ts";
-import { canonical } from "./canonical.ts";
-import { onRequest } from "./client-requests.ts";
-import { advanceCommitIndex, updateOwnMatchIndex } from "./commit.ts";
+import {
+  advanceCommitIndex,
+  onAppendEntries,
+  onAppendEntriesReply,
+  updateOwnMatchIndex,
+} from "./append-entries.ts";
+import { beginReadRound, onRequest } from "./client-requests.ts";
 import { describe, describeCell } from "./describe.ts";
-import { onRequestVote, onRequestVoteReply, requestVotes, startElection } from "./election.ts";
-import { checkAll, invariants } from "./invariants/index.ts";
-import { onCheckQuorum } from "./leader-contact.ts";
-import { onDisconnect } from "./leader-lost.ts";
+import {
+  onRequestPreVote,
+  onRequestPreVoteReply,
+  onRequestVote,
+  onRequestVoteReply,
+  requestVotes,
+  startElection,
+  startPreVote,
+} from "./election.ts";
+import { checkAll, invariants } from "./invariants.ts";
+import { isSticky, NEVER_US, onCheckQuorum, onDisconnect } from "./leader-contact.ts";
 import {
   MESSAGES,
   sizeBytes,
@@ -25,15 +34,13 @@ import {
   type AppendEntriesReply,
 } from "./messages.ts";
 import { raftOptions, raftProblems, type RaftOptions } from "./options.ts";
-import { onRequestPreVote, onRequestPreVoteReply, startPreVote } from "./pre-vote.ts";
-import { beginReadRound } from "./reads.ts";
 import { sendHeartbeats } from "./replication.ts";
 import { formatDisk, restart, start } from "./start.ts";
 import type { RaftState } from "./state.ts";
 import { onSyncCompleted } from "./storage.ts";
 import { TIMERS } from "./timers.ts";
 import { onTimeoutNow, onTransferTimeout, startTransfer } from "./transfer.ts";
-import { describeRequest } from "../state-machines/key-value.ts";
+import { describeRequest } from "../state-machine.ts";
 
 /** The admin command that transfers leadership (thesis §3.10). */
 const TRANSFER_LEADERSHIP = "transfer-leadership";
@@ -228,4 +235,29 @@ function describeAppendEntriesReply(message: AppendEntriesReply): string {
   return conflictTerm === 0
     ? `term ${term}, rejected: log ends before ${conflictIndex}`
     : `term ${term}, rejected: term ${conflictTerm} from ${conflictIndex}`;
+}
+
+/**
+ * Normalizes the parts of the state that cannot affect later events, so that the model checker sees equivalent states
+ * as equal. These parts are the counters of completed fsyncs, the order of votes, and fields used only by disabled
+ * options.
+ */
+export function canonical(state: RaftState): void {
+  const { storage, options, progress, readState } = state;
+  state.votes.sort((a, b) => a - b);
+  if (!storage.isDirty && storage.issued === storage.completed) {
+    storage.issued = 0;
+    storage.completed = 0;
+    storage.voteSync = 0;
+    storage.syncingIndex = 0;
+  }
+  if (!isSticky(state) && !options.preVote) state.heardLeaderUs = NEVER_US;
+  // `heardTerm` is used only for annotations.
+  state.heardTerm = 0;
+  const needsRounds = options.reads === "read-index" || options.reads === "lease";
+  if (!needsRounds) readState.round = 0;
+  for (const peerProgress of progress) {
+    if (!needsRounds) peerProgress.ackedRound = 0;
+    if (!options.checkQuorum) peerProgress.isActive = false;
+  }
 }

@@ -1,17 +1,16 @@
 import { createAppendList, pushTo, type AppendList } from "../../base/index.ts";
 import type { Context, Durable } from "../../runtime/index.ts";
-import { createSessionStore } from "../state-machines/sessions.ts";
+import { createSessionStore } from "../state-machine.ts";
 import { triggersBug } from "../bug.ts";
 import { isSticky, NEVER_US } from "./leader-contact.ts";
-import { becomeLeader } from "./leadership.ts";
+import { becomeLeader } from "./election.ts";
 import { createLog, lastIndex, type Entry } from "./log.ts";
 import type { RaftOptions } from "./options.ts";
 import { createReadState } from "./pending-reads.ts";
 import { noteRole } from "./roles.ts";
 import { NO_NODE, type RaftState } from "./state.ts";
 import { createStorage, LOG_FILE, VOTE_CELL, type StoredVote } from "./storage.ts";
-import { drawTickPhase } from "./ticks.ts";
-import { resetElectionTimer } from "./timers.ts";
+import { drawTickPhase, resetElectionTimer } from "./timers.ts";
 
 /**
  * Returns the initial disk contents that the options specify: entries of term 1 and the vote for the initial leader.

@@ -1,5 +1,5 @@
-import type { ClientRequest, Distribution, NodeId, SyncQueue } from "../../runtime/index.ts";
-import type { SessionStore } from "../state-machines/sessions.ts";
+import type { ClientRequest, Context, Distribution, NodeId, SyncQueue } from "../../runtime/index.ts";
+import type { SessionStore } from "../state-machine.ts";
 import type { BugEvidence } from "../bug.ts";
 import type { Log } from "./log.ts";
 import type { RaftMessage } from "./messages.ts";
@@ -128,4 +128,20 @@ export interface Deferred {
   readonly sync: number;
   readonly to: NodeId;
   readonly message: RaftMessage;
+}
+
+/**
+ * Returns the voting members, which are currently all replicas. Membership changes (§6) are not implemented; they would
+ * be read from the log here.
+ */
+export function votersOf(ctx: Context): readonly NodeId[] {
+  return ctx.replicas;
+}
+
+export function otherVotersOf(ctx: Context): readonly NodeId[] {
+  return ctx.peers;
+}
+
+export function majorityOf(ctx: Context): number {
+  return (votersOf(ctx).length >> 1) + 1;
 }

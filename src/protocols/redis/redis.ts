@@ -9,11 +9,18 @@ import {
   type Program,
 } from "../../runtime/index.ts";
 import { valueAt, valuesOf } from "../../base/index.ts";
-import { describeClientMessage } from "../replicated-log/describe-client-message.ts";
-import { keyRows } from "../replicated-log/describe-log.ts";
-import { readKey, requestErrorOf, type Outcome } from "../state-machines/key-value.ts";
+import { describeClientMessage, keyRows } from "../replicated-log/describe.ts";
+import { readKey, requestErrorOf, type Outcome } from "../state-machine.ts";
 import { REDIS_MESSAGES, type InfoReply, type Pong, type RedisMessage } from "./messages.ts";
-import { redisOptions, redisProblems, type RedisOptions } from "./options.ts";
+import {
+  createRedisState,
+  isPrimary,
+  randomReplicationId,
+  redisOptions,
+  redisProblems,
+  type RedisOptions,
+  type RedisState,
+} from "./state.ts";
 import {
   CRON_US,
   hasTooFewReplicas,
@@ -25,7 +32,6 @@ import {
   sendSync,
   write,
 } from "./replication.ts";
-import { createRedisState, randomReplicationId, isPrimary, type RedisState } from "./state.ts";
 
 /**
  * Redis-style asynchronous replication. The primary responds without waiting for its replicas. There are no elections:

@@ -1,6 +1,6 @@
 import { createAppendList, pushTo, valuesOf } from "../../base/index.ts";
 import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
-import { createKeyValue, execute, type Outcome } from "../state-machines/key-value.ts";
+import { createKeyValue, execute, type Outcome } from "../state-machine.ts";
 import type { Close, Commands, ReplicaOf, Sync } from "./messages.ts";
 import { randomReplicationId, isPrimary, type RedisState } from "./state.ts";
 

@@ -1,13 +1,5 @@
 import { createAppendList, pushTo, valueAt, type AppendList } from "../../base/index.ts";
-import type { Invariant } from "../../runtime/index.ts";
-import {
-  beginScan,
-  createLogScan,
-  resetScan,
-  isScanned,
-  type TruncatableLog,
-  type LogScan,
-} from "./log-scan.ts";
+import { toCanonicalJson, type ClientRequest, type Invariant } from "../../runtime/index.ts";
 
 /**
  * Accessors that let the invariant read a protocol's log. Indexes start at 1, and a term identifies a period of
@@ -83,4 +75,70 @@ function seenBefore<S, E>(
   const other = ghost.others.get(name);
   if (other === undefined) ghost.others.set(name, now);
   return other;
+}
+
+/**
+ * Tracks the part of each node's log that an invariant has already checked, so that each entry is checked once. Plain
+ * data.
+ */
+export interface LogScan {
+  /** For each node, the number of entries checked and the log's truncation count at that time. */
+  readonly length: number[];
+  readonly truncations: number[];
+}
+
+/** A log that records its number of truncations and the first index removed by the latest one. */
+interface TruncatableLog {
+  readonly truncations: number;
+  readonly truncatedFrom: number;
+}
+
+export function createLogScan(nodes: number): LogScan {
+  return { length: new Array<number>(nodes).fill(0), truncations: new Array<number>(nodes).fill(0) };
+}
+
+/** Returns whether the log is unchanged since the last scan. `length` is its last index. */
+export function isScanned(
+  scan: LogScan,
+  { truncations }: TruncatableLog,
+  length: number,
+  node: number,
+): boolean {
+  return scan.length[node] === length && scan.truncations[node] === truncations;
+}
+
+/**
+ * Returns the first unchecked index and marks the whole log as checked. Assumes that the log was truncated at most once
+ * since the previous scan, that is, once per event handler.
+ */
+export function beginScan(scan: LogScan, log: TruncatableLog, length: number, node: number): number {
+  const checked =
+    scan.truncations[node] === log.truncations
+      ? scan.length[node]!
+      : Math.min(scan.length[node]!, log.truncatedFrom - 1);
+  scan.length[node] = length;
+  scan.truncations[node] = log.truncations;
+  return checked + 1;
+}
+
+/** Resets a node's scan after its log has been reloaded from disk. */
+export function resetScan(scan: LogScan, node: number): void {
+  scan.length[node] = 0;
+  scan.truncations[node] = 0;
+}
+
+/**
+ * Returns whether two requests are equal. Equal requests are usually the same object, but restoring a checkpoint can
+ * turn them into separate copies.
+ */
+export function isSameRequest(one: ClientRequest | null, other: ClientRequest | null): boolean {
+  if (one === other) return true;
+  if (one === null || other === null) return false;
+  return (
+    one.session === other.session &&
+    one.id === other.id &&
+    one.f === other.f &&
+    one.key === other.key &&
+    toCanonicalJson(one.value) === toCanonicalJson(other.value)
+  );
 }

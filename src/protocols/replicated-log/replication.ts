@@ -1,6 +1,6 @@
 import { clone } from "../../base/index.ts";
 import type { Context } from "../../runtime/index.ts";
-import { createSessionStore, executeOnce, type SessionStore } from "../state-machines/sessions.ts";
+import { createSessionStore, executeOnce, type SessionStore } from "../state-machine.ts";
 import {
   append,
   truncateFrom,

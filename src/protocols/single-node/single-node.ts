@@ -22,8 +22,7 @@ import {
   type NodeId,
   type Program,
 } from "../../runtime/index.ts";
-import { describeClientMessage } from "../replicated-log/describe-client-message.ts";
-import { keyRows, logCells, logRow } from "../replicated-log/describe-log.ts";
+import { describeClientMessage, keyRows, logCells, logRow } from "../replicated-log/describe.ts";
 import { replay } from "../replicated-log/replication.ts";
 import {
   commandsOf,
@@ -36,8 +35,7 @@ import {
   sendDurably,
   type DurableLog,
 } from "../replicated-log/log.ts";
-import { readKey, requestErrorOf } from "../state-machines/key-value.ts";
-import { executeOnce, toResponse, type SessionStore } from "../state-machines/sessions.ts";
+import { executeOnce, readKey, requestErrorOf, toResponse, type SessionStore } from "../state-machine.ts";
 import { singleNodeCalls, singleNodeOptions, singleNodeProblems, type SingleNodeOptions } from "./options.ts";
 import {
   createPublisher,

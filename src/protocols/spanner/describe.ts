@@ -5,7 +5,7 @@ import {
   type NodeDescription,
   type NodeNames,
 } from "../../runtime/index.ts";
-import { describeLock } from "../locks/lock-table.ts";
+import { describeLock } from "../lock-table.ts";
 import { describeClientMessage } from "../multi-version/requests.ts";
 import { describeVersions } from "../multi-version/versions.ts";
 import type { AnyMessage, Write } from "./messages.ts";

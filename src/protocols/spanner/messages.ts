@@ -2,11 +2,14 @@ import {
   CLIENT_MESSAGES,
   type ClientReply,
   type ClientRequest,
+  type Context,
   type MessageStyle,
+  type NodeId,
   type Value,
 } from "../../runtime/index.ts";
-import type { LockMode } from "../locks/lock-table.ts";
-import { FORWARD, type Forward } from "../multi-version/forward.ts";
+import type { LockMode } from "../lock-table.ts";
+import { FORWARD, type Forward } from "../multi-version/requests.ts";
+import type { SpannerState } from "./state.ts";
 
 /** A key and its new value. */
 export type Write = readonly [key: string, value: Value];
@@ -119,3 +122,17 @@ export const MESSAGES: Readonly<Record<AnyMessage["kind"], MessageStyle>> = {
   Request: CLIENT_MESSAGES["Request"]!,
   Response: CLIENT_MESSAGES["Response"]!,
 };
+
+/** Sends a message. A message to this node bypasses the network and is handled after the current handler returns. */
+export function sendMessage(state: SpannerState, to: NodeId, message: SpannerMessage, ctx: Context): void {
+  if (to === state.self) state.inbox.push(message);
+  else ctx.send<SpannerMessage>(to, message);
+}
+
+/**
+ * Schedules the retransmission of a transaction's message. A single node needs none, because its messages to itself
+ * cannot be lost.
+ */
+export function scheduleInquiry({ options }: SpannerState, number: number, ctx: Context): void {
+  if (ctx.replicas.length > 1) ctx.setTimer("inquiry", options.retransmitIntervalUs, number);
+}

@@ -8,23 +8,30 @@ import {
 } from "../../runtime/index.ts";
 import { newestValues } from "../multi-version/versions.ts";
 import { untriggeredBug } from "../bug.ts";
-import { onLockReply, onRequest, onWounded } from "./coordinate.ts";
+import { onLockReply, onReadReply, onRequest, onWounded } from "./coordinate.ts";
 import { describe, describeMessage } from "./describe.ts";
-import { onePreparedWriter } from "./invariants/one-prepared-writer.ts";
-import { preparedAfterPromise } from "./invariants/prepared-after-promise.ts";
-import { monotonicTimestamps } from "./invariants/monotonic-timestamps.ts";
+import { monotonicTimestamps, onePreparedWriter, preparedAfterPromise } from "./invariants.ts";
 import { onSynced, type DeferredStep } from "./log.ts";
-import { MESSAGES, type AnyMessage } from "./messages.ts";
-import { spannerOptions, type SpannerOptions } from "./options.ts";
+import { MESSAGES, sendMessage, type AnyMessage } from "./messages.ts";
+import {
+  spannerOptions,
+  type CoordinatedTransaction,
+  type SpannerOptions,
+  type SpannerState,
+} from "./state.ts";
 import { coordinatorOf, shardOf } from "./placement.ts";
-import { onReadReply } from "./read-only.ts";
-import { findParticipation, onLock, requestAbort } from "./shard-locks.ts";
-import { onAbort, onCommit } from "./shard-outcome.ts";
-import { onPrepare, onPrepareDurable, sendPrepared } from "./shard-prepare.ts";
-import { onRead } from "./snapshot-reads.ts";
+import {
+  findParticipation,
+  onAbort,
+  onCommit,
+  onLock,
+  onPrepare,
+  onPrepareDurable,
+  onRead,
+  requestAbort,
+  sendPrepared,
+} from "./participant.ts";
 import { restart, start } from "./start.ts";
-import type { CoordinatedTransaction, SpannerState } from "./state.ts";
-import { sendMessage } from "./send.ts";
 import {
   abort,
   awaitCommitTimestamp,

@@ -1,15 +1,11 @@
 import { PersistentMap, valuesOf } from "../../base/index.ts";
 import type { Context, Durable } from "../../runtime/index.ts";
-import { acquire, createLockTable } from "../locks/lock-table.ts";
-import { recordOutcome } from "../multi-version/finished-requests.ts";
-import { stepsOf } from "../multi-version/requests.ts";
+import { acquire, createLockTable } from "../lock-table.ts";
+import { recordOutcome, stepsOf } from "../multi-version/requests.ts";
 import { triggersBug } from "../bug.ts";
 import { LOG_FILE, type LogRecord } from "./log.ts";
-import type { SpannerOptions } from "./options.ts";
-import { apply } from "./shard-outcome.ts";
-import { createParticipation } from "./shard-locks.ts";
-import { sendPrepared } from "./shard-prepare.ts";
-import type { CoordinatedTransaction, SpannerState } from "./state.ts";
+import type { CoordinatedTransaction, SpannerOptions, SpannerState } from "./state.ts";
+import { apply, createParticipation, sendPrepared } from "./participant.ts";
 import { committedOutcomeOf, timeAt, awaitCommitTimestamp } from "./two-phase-commit.ts";
 
 export function start(options: SpannerOptions, ctx: Context): SpannerState {

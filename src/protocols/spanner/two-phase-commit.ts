@@ -1,12 +1,10 @@
 import type { Context, NodeId } from "../../runtime/index.ts";
-import { recordOutcome, respond, type RequestOutcome } from "../multi-version/finished-requests.ts";
-import { toClientResult } from "../multi-version/requests.ts";
-import { hasPassed, trueTimeNow, type TrueTime } from "../timestamps/true-time.ts";
+import { recordOutcome, respond, toClientResult, type RequestOutcome } from "../multi-version/requests.ts";
+import { hasPassed, trueTimeNow, type TrueTime } from "../timestamps.ts";
 import { append } from "./log.ts";
-import type { Committed, Prepared } from "./messages.ts";
+import { scheduleInquiry, sendMessage, type Committed, type Prepared } from "./messages.ts";
 import { groupByShard } from "./placement.ts";
 import type { CoordinatedTransaction, SpannerState } from "./state.ts";
-import { scheduleInquiry, sendMessage } from "./send.ts";
 
 export function timeAt({ options }: SpannerState, ctx: Context): TrueTime {
   return trueTimeNow(ctx.localTime(), options.clockUncertaintyUs);

@@ -13,18 +13,26 @@ import {
   type NodeId,
   type Program,
 } from "../../runtime/index.ts";
-import { createLockTable, describeLock } from "../locks/lock-table.ts";
+import { createLockTable, describeLock } from "../lock-table.ts";
 import { untriggeredBug } from "../bug.ts";
-import { FORWARD, type Forward } from "../multi-version/forward.ts";
-import { describeClientMessage, stepsOf, unsupported } from "../multi-version/requests.ts";
-import { LOG_FILE, onSyncCompleted, replay } from "./commit.ts";
-import { commitDurability } from "./invariants/durability.ts";
-import { firstCommitterWins } from "./invariants/first-committer-wins.ts";
-import { transactionalOptions, type TransactionalOptions } from "./options.ts";
-import type { OutcomeRecord, Transaction, TransactionalState } from "./state.ts";
-import { resume, scheduleStep, takeStep } from "./steps.ts";
+import {
+  describeClientMessage,
+  FORWARD,
+  respondIfFinished,
+  stepsOf,
+  unsupported,
+  type Forward,
+} from "../multi-version/requests.ts";
+import { LOG_FILE, onSyncCompleted, replay, resume, scheduleStep, takeStep } from "./execution.ts";
+import { commitDurability, firstCommitterWins } from "./invariants.ts";
+import {
+  transactionalOptions,
+  type OutcomeRecord,
+  type Transaction,
+  type TransactionalOptions,
+  type TransactionalState,
+} from "./state.ts";
 import { describeVersions, newestValues } from "../multi-version/versions.ts";
-import { respondIfFinished } from "../multi-version/finished-requests.ts";
 
 type Row = readonly [label: string, value: string];
 

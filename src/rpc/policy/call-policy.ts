@@ -1,7 +1,6 @@
 import type { BreakerPolicy } from "./breaker.ts";
-import type { BudgetPolicy } from "./budget.ts";
+import type { BudgetPolicy, RetryPolicy } from "./retry.ts";
 import type { RateLimitPolicy } from "./limit.ts";
-import type { RetryPolicy } from "./retry.ts";
 import type { ThrottlePolicy } from "./throttle.ts";
 
 /**

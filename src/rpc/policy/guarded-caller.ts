@@ -4,21 +4,21 @@ import { arrivalUs, endCall, isSuccess } from "../attempt.ts";
 import type { Call, CallResult, CallOptions } from "../call.ts";
 import type { RpcClient, Route } from "../rpc-client.ts";
 import { firstNode, forgetNode, setLeaderHint, nextNode } from "../target.ts";
-import { recordFailure, recordSuccess } from "./budget.ts";
+import { recordFailure, recordSuccess, type Failure } from "./retry.ts";
 import type { CallPolicy } from "./call-policy.ts";
-import { callRandom } from "./call-random.ts";
+import { callRandom, planRetry } from "./plan-retry.ts";
 import {
+  attemptTimeoutUs,
+  cancel,
   findAttemptForResponse,
   hasOwnDeadline,
   openAttempts,
+  sendAttempt,
   unlink,
   type Attempt,
   type GuardedCall,
 } from "./guarded-call.ts";
 import { createPolicyState, enterLayers, leaveLayers } from "./layers.ts";
-import { planRetry } from "./plan-retry.ts";
-import type { Failure } from "./retry.ts";
-import { attemptTimeoutUs, cancel, sendAttempt } from "./send-attempt.ts";
 import { recordThrottleResult } from "./throttle.ts";
 
 /**

@@ -1,23 +1,23 @@
-import { createFifo, enqueue, type Fifo } from "../../base/index.ts";
+import { createFifo, enqueue, pluralize, type Fifo } from "../../base/index.ts";
 import type { Saturation } from "../../runtime/index.ts";
-import { recordArrival } from "../saturation.ts";
 import {
-  tryAcquire,
-  createBreaker,
   breakerFailureRate,
+  createBreaker,
+  describeBreaker,
   hasOpenDurationElapsed,
-  releasePermit,
   recordResult,
+  releasePermit,
+  tryAcquire,
   type Breaker,
   type BreakerPolicy,
 } from "./breaker.ts";
-import type { Budget } from "./budget.ts";
+import type { Budget, Failure } from "./retry.ts";
 import type { CallPolicy, Gate } from "./call-policy.ts";
 import { createRateLimitState, rateLimitAllows, type RateLimitState } from "./limit.ts";
-import type { Failure } from "./retry.ts";
 import { throttleAllows } from "./throttle.ts";
 import { createRollingCounts, type RollingCounts } from "./rolling-counts.ts";
 import type { Trigger } from "./untriggered-layers.ts";
+import type { RpcClient } from "../rpc-client.ts";
 
 /** The state of a policy, shared by all calls of a caller. Plain data. */
 export interface PolicyState {
@@ -262,4 +262,48 @@ function observeTrials(
     inherited.halfOpenCalls === 0 ||
     halfOpenFailureThreshold > 0 ||
     breaker!.trialsAdmitted > 1;
+}
+
+/** Returns table rows that describe the state and counters of a caller's policy. */
+export function describeLayers(
+  { options: { policy }, layers }: RpcClient,
+  nowUs: number,
+): [string, string][] {
+  if (policy === undefined || layers === undefined) return [];
+  const { counts, breaker, budget, inFlight, waiting } = layers;
+  const rejectingLayers = (
+    ["circuitBreaker", "rateLimit", "bulkhead", "adaptiveThrottling", "retryBudget"] as const
+  ).filter((layer) => policy[layer] !== undefined);
+  const rows: [string, string][] = [
+    ["sent", pluralize(counts.attempts, "request")],
+    ["retries scheduled", String(counts.retries)],
+    ["hedges started", String(counts.hedges)],
+    ["timed out", String(counts.timeouts)],
+  ];
+  if (breaker !== undefined)
+    rows.push(["circuit breaker", describeBreaker(breaker, policy.circuitBreaker!, nowUs)]);
+  if (policy.retryBudget !== undefined)
+    rows.push(["retry budget", `${budget.tokens} of ${policy.retryBudget.maxTokens}`]);
+  if (policy.bulkhead !== undefined)
+    rows.push(["in the bulkhead", `${inFlight} in flight, ${waiting} queued`]);
+  if (rejectingLayers.length > 0)
+    rows.push(["rejected by", rejectingLayers.map((layer) => `${layer} ${counts[layer]}`).join(", ")]);
+  return rows;
+}
+
+/**
+ * The queue length that indicates saturation. Random arrivals alone rarely form a queue this long: in an M/M/1 queue at
+ * 81% utilization, only 10% of arrivals find one.
+ */
+const LONG_QUEUE = 10;
+
+/** Counts a request that arrives at a concurrency limit while `waiting` others are queued. */
+export function recordArrival(saturation: Saturation, waiting: number): void {
+  saturation.requests++;
+  if (waiting >= LONG_QUEUE) saturation.heldBack++;
+}
+
+/** Returns the saturation of a caller's bulkhead, or undefined if the caller has no policy. */
+export function saturationOf({ layers }: RpcClient): Saturation | undefined {
+  return layers && { ...layers.saturation, heldBack: layers.saturation.heldBack + layers.counts.bulkhead };
 }

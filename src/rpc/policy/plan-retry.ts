@@ -1,10 +1,15 @@
 import type { RpcClient } from "../rpc-client.ts";
-import { tryChargeRetry, retryCostOf } from "./budget.ts";
+import {
+  applyRetryAfter,
+  retryBackoffUs,
+  retryCostOf,
+  tryChargeRetry,
+  type Failure,
+  type RetryPolicy,
+} from "./retry.ts";
 import type { CallPolicy } from "./call-policy.ts";
-import { callRandom } from "./call-random.ts";
 import type { GuardedCall } from "./guarded-call.ts";
 import type { PolicyState } from "./layers.ts";
-import { applyRetryAfter, retryBackoffUs, type Failure, type RetryPolicy } from "./retry.ts";
 
 /** Decides whether to retry and charges the retry budget. Returns the backoff in microseconds, or -1 for no retry. */
 export function planRetry(
@@ -82,4 +87,16 @@ function observeRetryAfter(
     requestedUs > maxUs && (requestedUs > backoffUs || onExceeded === "fail");
   triggered["retry.retryAfter.maxExtra"] ||= requestedUs > backoffUs + maxExtraUs;
   triggered["retry.retryAfter.onExceeded"] ||= requestedUs > Math.min(maxUs, backoffUs + maxExtraUs);
+}
+
+/**
+ * Returns a call's n-th pseudorandom number in [0, 1), derived from the number drawn with the call. Retries therefore
+ * do not advance the run's random streams, and variants of a scenario use common random numbers.
+ */
+export function callRandom(jitter: number, caller: number, id: number, n: number): number {
+  let word =
+    Math.floor(jitter * 4_294_967_296) ^ Math.imul(id, 0x9e3779b1) ^ Math.imul(caller + 1, 0x85ebca77);
+  word = Math.imul(word + Math.imul(n + 1, 0x6d2b79f5), 0x21f0aaad);
+  word = Math.imul(word ^ (word >>> 15), 0x735a2d97);
+  return ((word ^ (word >>> 15)) >>> 0) / 4_294_967_296;
 }

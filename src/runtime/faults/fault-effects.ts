@@ -5,14 +5,13 @@ import type { Fault } from "./fault.ts";
 import { scheduleFaultEnd, type FaultPayload } from "./fault-schedule.ts";
 import { sendAdminCommand, execute, invoke } from "../node/lifecycle.ts";
 import { addOutage, endOutages, type Outage } from "./outages.ts";
-import { affectMessages } from "./message-faults.ts";
+import { affectMessages, takeStep } from "./pending-events.ts";
 import { endsOf, hasLink, isEmpty, linksAcross, linksBetween, type LinkSet } from "../network/link-set.ts";
 import type { Condition } from "../network/network.ts";
 import type { Node } from "../node/node.ts";
 import type { FaultNote } from "../recording/recorder.ts";
-import { takeStep } from "../planned-steps.ts";
 import { resolveEnds, resolveGroups, resolveNodes } from "./select-nodes.ts";
-import { stallDisk } from "../node/syncs.ts";
+import { stallDisk } from "../node/disk.ts";
 import { UNUSED_REASONS } from "./unused-faults.ts";
 
 /**

@@ -1,10 +1,9 @@
 import { setDrift } from "../node/clock.ts";
 import type { Cluster } from "../cluster.ts";
 import { requeue, suspendCpu } from "../node/cpu-queue.ts";
-import { startLosingWrites, stopLosingWrites } from "../node/disk.ts";
+import { flushInterval, startLosingWrites, stopLosingWrites } from "../node/disk.ts";
 import { crash, execute, pause, restart, resume } from "../node/lifecycle.ts";
 import type { Node } from "../node/node.ts";
-import { flushInterval } from "../node/syncs.ts";
 import { updateWorkClock } from "../node/timers.ts";
 import { markUsed } from "./unused-faults.ts";
 

@@ -1,7 +1,7 @@
 import { pushTo, valuesOf } from "../../base/index.ts";
 import type { Cluster } from "../cluster.ts";
 import { ARRIVED, EventKind, kindOf } from "../event-kind.ts";
-import type { ClientReply, ClientRequest, NodeId } from "../program/program.ts";
+import type { ClientReply, ClientRequest, Message, NodeId } from "../program/program.ts";
 
 /** Records the outcome of a message: delivered, or dropped with a cause. */
 export function recordMessageOutcome(
@@ -98,4 +98,20 @@ export function pendingMessages({ kernel: { queue }, nodes }: Cluster): PendingM
           payload,
         });
   return pending.sort((a, b) => a.cause - b.cause || a.to - b.to || a.dueUs - b.dueUs || a.tag - b.tag);
+}
+
+// Keeps histories sound when the network duplicates a request. A `fail` in a history means that the operation had no effect, but a
+// server that rejects one copy cannot know whether the other copy is executed.
+
+/** Returns the message to deliver as one copy of a duplicated message. */
+export function markCopy(message: Message, copy: 1 | 2): Message | ClientRequest {
+  return message.kind === "Request" ? { ...(message as ClientRequest), copy } : message;
+}
+
+/**
+ * Returns the history outcome for a request that failed: `info` (indeterminate) for a duplicated request other than a
+ * read, because the other copy may succeed, and otherwise `fail`.
+ */
+export function failureOutcome({ f, copy }: ClientRequest): "fail" | "info" {
+  return copy !== undefined && f !== "read" ? "info" : "fail";
 }

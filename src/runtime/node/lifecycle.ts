@@ -1,14 +1,13 @@
 import type { Cluster } from "../cluster.ts";
 import { closeAll } from "../network/connections.ts";
 import { requeue, suspendCpu } from "./cpu-queue.ts";
-import { loseUnsynced, readDurable } from "./disk.ts";
+import { flushInterval, loseUnsynced, readDurable } from "./disk.ts";
 import { ARRIVED, EventKind, kindOf } from "../event-kind.ts";
 import type { Operation } from "../faults/fault.ts";
 import { DropReason } from "../network/network.ts";
 import { untriggeredOptions, type Node } from "./node.ts";
 import type { Load, NodeId } from "../program/program.ts";
 import { discountPause, releaseRequests, saveTotals } from "../recording/samples.ts";
-import { flushInterval } from "./syncs.ts";
 import { disarm, updateWorkClock } from "./timers.ts";
 import { markUsed, settleUnapplied } from "../faults/unused-faults.ts";
 

@@ -1,6 +1,6 @@
 import { clone, type DenseMap } from "../../base/index.ts";
 import type { EventFields, RandomStream } from "../../kernel/index.ts";
-import { createClock, type Clock } from "./clock.ts";
+import { createClock, INITIAL_WORK_CLOCK, type Clock, type WorkClock } from "./clock.ts";
 import type { Cluster } from "../cluster.ts";
 import { createDisk, type DiskSpec, type DiskState } from "./disk.ts";
 import type { Groups } from "../groups.ts";
@@ -10,7 +10,6 @@ import type { Outage } from "../faults/outages.ts";
 import type { Ineffective } from "../program/capabilities.ts";
 import type { Program } from "../program/program.ts";
 import type { UnappliedFault } from "../faults/unused-faults.ts";
-import { INITIAL_WORK_CLOCK, type WorkClock } from "./work-clock.ts";
 
 /** An event that is deferred until its paused node resumes. */
 export interface WaitingEvent extends EventFields {

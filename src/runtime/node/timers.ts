@@ -1,9 +1,8 @@
 import { BugError, DenseMap } from "../../base/index.ts";
-import { toVirtualUs } from "./clock.ts";
+import { readWorkClock, toVirtualUs, workDurationUs, type SuspendedTimer } from "./clock.ts";
 import type { Cluster } from "../cluster.ts";
 import { EventKind, kindOf } from "../event-kind.ts";
 import type { Node } from "./node.ts";
-import { readWorkClock, workDurationUs, type SuspendedTimer } from "./work-clock.ts";
 import { markUsed } from "../faults/unused-faults.ts";
 
 /** Sets a timer to fire after `delayUs` on the node's own clock. Setting the same name and key again resets it. */

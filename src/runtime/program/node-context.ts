@@ -1,15 +1,13 @@
 import { BugError, foldList } from "../../base/index.ts";
 import { sampleUs, type Distribution } from "../../kernel/index.ts";
-import { readClock } from "../node/clock.ts";
+import { readClock, readWorkClock } from "../node/clock.ts";
 import type { Cluster } from "../cluster.ts";
-import { issueWrite } from "../node/disk.ts";
+import { issueWrite, sync } from "../node/disk.ts";
 import type { Groups } from "../groups.ts";
 import { callsInDoubt } from "../network/message-outcome.ts";
 import type { Node, NodeStatus } from "../node/node.ts";
 import type { ClientReply, ClientResponse, Context, Disk, Message, NodeId, Program } from "./program.ts";
-import { sync } from "../node/syncs.ts";
 import { cancelTimer, setTimer } from "../node/timers.ts";
-import { readWorkClock } from "../node/work-clock.ts";
 import type { WrittenValue } from "../faults/fault.ts";
 import type { ClientEntry } from "../recording/recorder.ts";
 

@@ -7,13 +7,41 @@ import {
   mixString,
   mixValue,
   pushTo,
+  type AppendList,
+  type Digest,
 } from "../../base/index.ts";
-import type { AppendList, Digest } from "../../base/index.ts";
 import { toCanonicalJson, type HistoryEntry, type Value } from "../../history/index.ts";
 import { NO_NODE, type Kernel } from "../../kernel/index.ts";
 import type { Fault, WrittenValue } from "../faults/fault.ts";
 import type { NodeId } from "../program/program.ts";
-import type { Observer, Recording } from "./recording.ts";
+
+/**
+ * Limits what a run records in addition to its trace. By default, a run records everything. This affects neither the
+ * run nor its fingerprint.
+ */
+export interface Recording {
+  /**
+   * The kinds of notes to record, in addition to faults. Operations are not recorded; the observer counts them instead.
+   */
+  readonly notes: ReadonlySet<string>;
+  readonly observer: Observer;
+}
+
+/**
+ * Receives the operations of a run in time order, without affecting the run. Its state is included in the
+ * run's checkpoints.
+ */
+export interface Observer {
+  /** Called when a client invokes or completes an operation. */
+  onEntry(timeUs: number, client: NodeId, entry: ClientEntry): void;
+  /**
+   * Returns a snapshot that later changes do not affect. Its cost must be small or proportional to the changes since
+   * the last one.
+   */
+  checkpoint(): unknown;
+  /** Restores a snapshot that `checkpoint` returned. */
+  restore(saved: unknown): void;
+}
 
 /** A history entry as a client records it. */
 export interface ClientEntry extends Omit<HistoryEntry, "timeUs"> {

@@ -1,9 +1,9 @@
 import { formatDuration } from "../../base/index.ts";
 import type { MetricRequest } from "../metrics/metric-request.ts";
 import { findBacklog, findUncertainDiscards } from "../metrics/objective-value.ts";
-import { whyUnreached } from "../metrics/unreached.ts";
+import { whyUnreached } from "../metrics/metric.ts";
 import { claimEvaluators, type ClaimCallResult, type ClaimContext } from "./evaluators.ts";
-import { evaluate, isInterval, type Environment, type Value } from "../expressions/evaluate.ts";
+import { evaluate, isInterval, isLess, type Environment, type Value } from "../expressions/evaluate.ts";
 import {
   literalNumber,
   referencesIn,
@@ -11,7 +11,6 @@ import {
   type Kind,
   type Operation,
 } from "../expressions/expression.ts";
-import { isLess } from "../expressions/interval.ts";
 import type { Claim, ClaimResult } from "./claim.ts";
 import type { Call, ClaimFunctionName } from "./functions.ts";
 

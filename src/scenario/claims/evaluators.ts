@@ -14,7 +14,7 @@ import { requiresHistory, type MetricRequest } from "../metrics/metric-request.t
 import { findTransient, objectiveValue } from "../metrics/objective-value.ts";
 import { knownMetric } from "../metrics/metric-names.ts";
 import { hasLeader, leaderAt, replicasBySystem, rolesAt } from "../metrics/stores/role-history.ts";
-import { MISSING, type Interval } from "../expressions/interval.ts";
+import { MISSING, type Interval } from "../expressions/evaluate.ts";
 import type { Call, ClaimFunctionName } from "./functions.ts";
 
 /** A finished run against which claims are evaluated. */

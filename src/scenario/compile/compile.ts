@@ -1,18 +1,17 @@
 import type { CallPolicy } from "../../rpc/index.ts";
-import type { ClusterSpec, NodeSpec } from "../../runtime/index.ts";
-import { checksReferencedBy } from "../claims/referenced-checks.ts";
-import { samplingOf, trackedGaugesOf } from "./requested-metrics.ts";
+import type { ClusterSpec, DiskSpec, NodeSpec } from "../../runtime/index.ts";
+import { checksReferencedBy } from "../claims/claim.ts";
+import { samplingOf, trackedGaugesOf } from "./recording.ts";
 import { networkOf } from "./network.ts";
-import { withManualScheduling } from "./manual-scheduling.ts";
-import { planOf, enabledFaults } from "./plan.ts";
+import { enabledFaults, planOf } from "./plan.ts";
 import type { Scenario } from "../scenario.ts";
 import {
   clientGroupsOf,
   idLookup,
   sparesOf,
   systemsOf,
-  type ClusterSettings,
   type ClientGroup,
+  type ClusterSettings,
   type System,
 } from "../topology/systems.ts";
 import { programs } from "../programs.ts";
@@ -186,4 +185,48 @@ function cpuOf({ cpuPerEvent }: ClusterSettings, name: string): Pick<NodeSpec, "
   const costUs =
     typeof cpuPerEvent === "number" ? cpuPerEvent : Object.hasOwn(cpuPerEvent, name) ? cpuPerEvent[name]! : 0;
   return costUs === 0 ? {} : { costUs };
+}
+
+/** A delay that is longer than any run. */
+const INDEFINITE_DELAY = { kind: "constant", us: 1e12 } as const;
+/** A drift that slows a clock by a factor of one million, so that its timers effectively never fire. */
+const FROZEN_CLOCK_PPM = -999_999;
+
+type SpecWithoutFaults = Omit<ClusterSpec, "faults" | "drawnFaults">;
+
+/**
+ * Returns a copy of the cluster for `scheduling: manual`. Deliveries, timers and disk syncs happen only when the fault
+ * plan triggers them.
+ */
+function withManualScheduling({ nodes, disk, ...spec }: SpecWithoutFaults): SpecWithoutFaults {
+  return {
+    ...spec,
+    nodes: nodes.map(({ disk: own, ...node }) => ({
+      ...node,
+      costUs: 0,
+      driftPpm: FROZEN_CLOCK_PPM,
+      ...(own === undefined ? {} : { disk: withManualFsync(own) }),
+    })),
+    disk: withManualFsync(disk),
+    network: {
+      defaults: {
+        latency: INDEFINITE_DELAY,
+        loss: 0,
+        duplicate: 0,
+        reorder: 0,
+        reorderDelay: INDEFINITE_DELAY,
+        fifo: false,
+      },
+      overrides: [],
+    },
+  };
+}
+
+/** Returns whether an fsync completes in the step that issues it. */
+export function hasInstantFsync({ fsyncLatency }: DiskSpec): boolean {
+  return fsyncLatency.kind === "constant" && fsyncLatency.us === 0;
+}
+
+function withManualFsync(disk: DiskSpec): DiskSpec {
+  return hasInstantFsync(disk) ? disk : { fsyncLatency: INDEFINITE_DELAY };
 }

@@ -3,13 +3,13 @@ import type { Cluster, Node, NodeId } from "../../runtime/index.ts";
 import type { RunMetrics } from "../../metrics/index.ts";
 import type { CheckResult } from "./checks.ts";
 import { SETTLE_US } from "./convergence-description.ts";
-import { copiesOf, type Copy } from "./copies.ts";
-import { findDifference } from "./difference.ts";
+import { copiesOf, copiesWith, type Copy } from "./copies.ts";
 import { copyOf } from "../metrics/recovery/follow-up.ts";
-import { pendingUpdates } from "./pending-updates.ts";
+import { pendingUpdates } from "./missing-updates.ts";
 import type { Verdict } from "../scenario.ts";
 import { plainKeys } from "./store-histories.ts";
 import { callsOf } from "../topology/stores.ts";
+import { toCanonicalJson, type Value } from "../../history/index.ts";
 
 /** Empty replicas are trivially equal, which says nothing about convergence. */
 const NO_KEYS = { verdict: "inapplicable", why: "no replica that is up holds a key" } as const;
@@ -138,4 +138,58 @@ function lastChangeUs(cluster: Cluster, lastUpdateUs: number): number {
 
 function namesOf(nodes: readonly Pick<Node, "name">[]): string {
   return nodes.map(({ name }) => name).join(", ");
+}
+
+/** Describes the first key, in sorted order, on which two copies differ. Returns undefined if all copies agree. */
+export function findDifference(
+  copies: readonly Copy[],
+  isIgnored?: (key: string) => boolean,
+): string | undefined {
+  const keys = Array.from(new Set(copies.flatMap(({ contents }) => Array.from(contents.keys())))).sort();
+  for (const key of keys) {
+    if (isIgnored?.(key)) continue;
+    const [one, ...others] = copiesWith(copies, key);
+    const first = one?.contents.get(key);
+    const other = others.find(
+      ({ contents }) => formatOptionalValue(contents.get(key)) !== formatOptionalValue(first),
+    );
+    if (other !== undefined)
+      return `${key} ${describe(one!.name, first, other.name, other.contents.get(key))}`;
+  }
+  return undefined;
+}
+
+/**
+ * Describes how two values differ. For sets, names an element that only one of them contains. Otherwise, shows both
+ * values.
+ */
+function describe(
+  name: string,
+  value: Value | undefined,
+  otherName: string,
+  other: Value | undefined,
+): string {
+  if (Array.isArray(value) && Array.isArray(other)) {
+    const extra = findExtraElement(value, other);
+    if (extra !== undefined) return `has ${formatTruncated(extra)} at ${name} and not at ${otherName}`;
+    const missing = findExtraElement(other, value);
+    if (missing !== undefined) return `has ${formatTruncated(missing)} at ${otherName} and not at ${name}`;
+  }
+  return `is ${formatTruncated(value)} at ${name} and ${formatTruncated(other)} at ${otherName}`;
+}
+
+function findExtraElement(one: readonly Value[], other: readonly Value[]): Value | undefined {
+  const held = new Set(other.map(toCanonicalJson));
+  return one.find((element) => !held.has(toCanonicalJson(element)));
+}
+
+const MAX_VALUE_LENGTH = 60;
+
+function formatTruncated(value: Value | undefined): string {
+  const text = formatOptionalValue(value);
+  return text.length <= MAX_VALUE_LENGTH ? text : `${text.slice(0, MAX_VALUE_LENGTH - 1)}…`;
+}
+
+function formatOptionalValue(value: Value | undefined): string {
+  return value === undefined ? "nothing" : toCanonicalJson(value);
 }

@@ -1,10 +1,15 @@
 import { pluralize, formatInstant, formatList, groupBy } from "../../base/index.ts";
 import { describeOperation, type Cluster, type Note } from "../../runtime/index.ts";
 import type { Operation } from "../../history/index.ts";
-import { DELIVERY_CHECKS } from "./delivery-checks.ts";
+import { DELIVERY_CHECKS } from "./checks.ts";
 import { describeDownStore, describeUnloggedStore } from "../metrics/stores/down-stores.ts";
-import { findMissing, isCommitted, traceUpdates, type StoreTrace } from "./missing-updates.ts";
-import { acknowledgedAt } from "./pending-updates.ts";
+import {
+  acknowledgedAt,
+  findMissing,
+  isCommitted,
+  traceUpdates,
+  type StoreTrace,
+} from "./missing-updates.ts";
 import type { CheckVerdict } from "../scenario.ts";
 import { updatedEntrySystems } from "./store-histories.ts";
 import { describeSplitBrain, hadCrashOrFailover, type Receipt } from "./store-logs.ts";

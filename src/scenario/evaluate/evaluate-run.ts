@@ -8,9 +8,8 @@ import {
   type Coverage,
   type Recovery,
 } from "../../metrics/index.ts";
-import { isSelfCheck, NO_HISTORY, outcomeOf, type CheckResult } from "./checks.ts";
-import type { Claim, ClaimResult } from "../claims/claim.ts";
-import { checksReferencedBy } from "../claims/referenced-checks.ts";
+import { DELIVERY_CHECKS, isSelfCheck, NO_HISTORY, outcomeOf, type CheckResult } from "./checks.ts";
+import { checksReferencedBy, type Claim, type ClaimResult } from "../claims/claim.ts";
 import { evaluateClaim } from "../claims/evaluate-claim.ts";
 import { describeShortRun } from "../topology/cycles.ts";
 import {
@@ -20,7 +19,6 @@ import {
   computeNote,
   whyMissing,
 } from "../metrics/compute-metric.ts";
-import { DELIVERY_CHECKS } from "./delivery-checks.ts";
 import { countUndelivered, deliveriesOf } from "./delivery.ts";
 import { isUpdate } from "./missing-updates.ts";
 import { discardedWritesMetric } from "../metrics/stores/discarded-writes.ts";
@@ -29,10 +27,10 @@ import type { ExtraRunOptions } from "../metrics/recovery/extra-run.ts";
 import { hasSizedUpdates, lostUpdates } from "../metrics/stores/lost-updates.ts";
 import { knownMetric } from "../metrics/metric-names.ts";
 import { requiresHistory } from "../metrics/metric-request.ts";
-import type { RunView } from "../metrics/metric.ts";
+import { whyUnreached, type RunView } from "../metrics/metric.ts";
 import { costValue } from "../metrics/objective-value.ts";
 import { recoveryOfView } from "../metrics/recovery/recovery.ts";
-import { outcomesOfRun } from "../metrics/operation-metrics.ts";
+import { outcomesOfRun, type Outcomes } from "../metrics/operation-metrics.ts";
 import { countOverdue, findFinalOutage } from "../metrics/overdue.ts";
 import {
   discardsOf,
@@ -42,18 +40,13 @@ import {
   pendingCooldown,
   type Discards,
 } from "../metrics/recovery/recovery-evidence.ts";
-import { whyUnreached } from "../metrics/unreached.ts";
-import { runChecks } from "./run-check.ts";
+import { findSkippedChecks, findSplitSessions, runChecks } from "./run-check.ts";
 import { worstVerdict, type Scenario, type Verdict } from "../scenario.ts";
 import { storesWithForwarded } from "./forwarded-updates.ts";
-import { findSkippedChecks } from "./skipped-checks.ts";
-import type { Outcomes } from "../metrics/operation-metrics.ts";
-import { findSplitSessions } from "./split-sessions.ts";
 import { findStalledDeliveries, withMissingDeliveries } from "./stalled-deliveries.ts";
-import { storesOf } from "../topology/called-stores.ts";
-import type { Store } from "./store-histories.ts";
-import { withKeyNames, workloadKinds } from "./store-histories.ts";
-import { hasUnstoredWrites } from "../topology/request-paths.ts";
+import { storesOf } from "../topology/published-stores.ts";
+import { withKeyNames, workloadKinds, type Store } from "./store-histories.ts";
+import { hasUnstoredWrites } from "../topology/call-graph.ts";
 import { summarizeRun, type Summary } from "./summary.ts";
 
 const RUN_UNFINISHED = "the run is not over";

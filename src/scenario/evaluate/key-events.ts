@@ -6,8 +6,8 @@ import { discardedWritesMetric } from "../metrics/stores/discarded-writes.ts";
 import { electionMetrics } from "../metrics/stores/election-metrics.ts";
 import { partOf, type RunView } from "../metrics/metric.ts";
 import type { MetricRequest } from "../metrics/metric-request.ts";
-import { staleReads } from "../metrics/stores/stale-reads.ts";
-import { plannedFaults } from "../compile/planned-faults.ts";
+import { staleReads } from "../metrics/stores/staleness-metrics.ts";
+import { plannedFaults } from "../compile/plan.ts";
 import { createRun, type Run } from "../run/run.ts";
 import type { Scenario } from "../scenario.ts";
 

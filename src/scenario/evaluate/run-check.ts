@@ -1,7 +1,8 @@
 import { valueAt, valuesOf } from "../../base/index.ts";
 import {
-  checkLevels,
   checkEmptyHistory,
+  checkLevels,
+  LEVEL_NAMES,
   models,
   type LevelResult,
   type LevelWitness,
@@ -9,13 +10,24 @@ import {
 import { unmetCondition, type Cluster } from "../../runtime/index.ts";
 import type { Operation } from "../../history/index.ts";
 import type { RunMetrics } from "../../metrics/index.ts";
-import { CONVERGENCE, workloadChecksOf, levelNamesOf, NO_HISTORY, type CheckResult } from "./checks.ts";
+import {
+  CONVERGENCE,
+  DELIVERY_CHECKS,
+  levelNamesOf,
+  NO_HISTORY,
+  workloadChecksOf,
+  type CheckResult,
+} from "./checks.ts";
 import { checkConvergence } from "./convergence.ts";
-import { DELIVERY_CHECKS } from "./delivery-checks.ts";
-import { deliveriesOf, checkDelivery, type Delivery, whyUninspected } from "./delivery.ts";
+import { checkDelivery, deliveriesOf, whyUninspected, type Delivery } from "./delivery.ts";
 import { isUpdate } from "./missing-updates.ts";
 import { replicaSetsOf } from "../topology/published-stores.ts";
 import { entrySystemLookup, type Store } from "./store-histories.ts";
+import { isStore, systemsBehind } from "./default-checks.ts";
+import type { Scenario } from "../scenario.ts";
+import { callersOf, clientGroupsOf, systemsOf } from "../topology/systems.ts";
+import type { RpcClientOptions } from "../../rpc/index.ts";
+import type { RunView } from "../metrics/metric.ts";
 
 /** The input to the checks. */
 interface CheckedRun {
@@ -192,4 +204,61 @@ function findMultiProcessClients(cluster: Cluster): Set<number> {
     processes.set(node, process);
   }
   return multiProcessClients;
+}
+
+/**
+ * Returns the default consistency checks that are not run because clients reach a store only indirectly. A service can apply a
+ * retried write twice, and a queue responds before the store has the write, so a violation need not be a defect of the store.
+ */
+export function findSkippedChecks({ document }: Scenario, stores: readonly Store[]): CheckResult[] {
+  if (document.checks !== undefined) return [];
+  const systems = systemsOf(document);
+  const groups = clientGroupsOf(document);
+  const skipped = new Map<string, CheckResult>();
+  for (const entrySystem of systems) {
+    const callers = callersOf(entrySystem, groups);
+    const store =
+      callers.length === 0 ? undefined : systemsBehind(entrySystem, systems, isStore).find(isStore);
+    if (store === undefined) continue;
+    const { defaultChecks } = stores.find(({ entrySystems }) => entrySystems.includes(entrySystem.name))!;
+    for (const name of callers.flatMap(({ kind }) => workloadChecksOf(kind).defaultChecks)) {
+      const why = `not run by default, because clients reach "${store.name}" through "${entrySystem.name}", which may repeat or delay writes; add \`checks: [${name}]\` to run it`;
+      if (!defaultChecks.includes(name)) skipped.set(name, { name, verdict: "inapplicable", why });
+    }
+  }
+  return Array.from(skipped.values());
+}
+
+/** These models order operations by real time, so it does not matter which process issued them. */
+const REAL_TIME_LEVELS = ["linearizable", "strict-serializable"];
+
+/**
+ * Returns the scripted clients whose operations overlapped in time. A script looks like a single session, but an
+ * operation that overlaps another runs as a separate process. A client is returned only if its operation order matters,
+ * either to its session token or to a check that passed.
+ */
+export function findSplitSessions(
+  { document }: Scenario,
+  { cluster, operations }: RunView,
+  checks: readonly CheckResult[],
+): string[] {
+  const passed = checks.filter(({ verdict }) => verdict === "valid").map(({ name }) => name);
+  const scripted = new Set(
+    clientGroupsOf(document).flatMap(({ workload }) =>
+      ((workload as { script?: readonly { client: string }[] }).script ?? []).map(({ client }) => client),
+    ),
+  );
+  if (scripted.size === 0 || passed.some((name) => REAL_TIME_LEVELS.includes(name))) return [];
+  const isChecked = passed.some(
+    (name) => LEVEL_NAMES.objects.includes(name) || name === "prefix" || name.startsWith("strong-session-"),
+  );
+  const lastEntries = new Map<string, number>();
+  const split = new Set<string>();
+  for (const { invokeEntry, completeEntry } of operations) {
+    const { name, spec } = cluster.nodes[valueAt(cluster.history, invokeEntry)!.node]!;
+    if (!scripted.has(name) || !(isChecked || (spec.options as RpcClientOptions).hasToken === true)) continue;
+    if (invokeEntry < (lastEntries.get(name) ?? 0)) split.add(name);
+    lastEntries.set(name, completeEntry < 0 ? Infinity : completeEntry);
+  }
+  return Array.from(split);
 }

@@ -11,9 +11,8 @@ import {
 } from "../../base/index.ts";
 import { formatLevelVerdict, LEVEL_NAMES } from "../../checkers/index.ts";
 import { formatRecovery, MAX_NORMAL_IN_FLIGHT, type Recovery } from "../../metrics/index.ts";
-import type { CheckResult } from "./checks.ts";
+import { DELIVERY_CHECKS, type CheckResult } from "./checks.ts";
 import type { ClaimResult } from "../claims/claim.ts";
-import { DELIVERY_CHECKS } from "./delivery-checks.ts";
 import type { Outcomes } from "../metrics/operation-metrics.ts";
 import type { Discards } from "../metrics/recovery/recovery-evidence.ts";
 import type { CheckVerdict } from "../scenario.ts";

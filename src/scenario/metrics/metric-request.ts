@@ -1,7 +1,12 @@
 import { err, formatDuration, nearestName, ok, parseDuration, type Result } from "../../base/index.ts";
-import { splitClauses, validateClauses, type Clause, type Word } from "../expressions/clauses.ts";
+import {
+  splitClauses,
+  validateClauses,
+  type CallToken,
+  type Clause,
+  type Word,
+} from "../expressions/tokens.ts";
 import { parseError } from "../expressions/parse-expression.ts";
-import type { CallToken } from "../expressions/tokens.ts";
 import { migrateMetricName } from "../migrate/v1-names.ts";
 import type { TextDiagnostic } from "../parse/diagnostic.ts";
 import { stepAt, type NodeId } from "../../runtime/index.ts";

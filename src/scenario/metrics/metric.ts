@@ -1,4 +1,4 @@
-import { formatTime, valueAt } from "../../base/index.ts";
+import { formatDuration, formatTime, valueAt } from "../../base/index.ts";
 import type { Cluster, NodeId, Note } from "../../runtime/index.ts";
 import type { Operation } from "../../history/index.ts";
 import type { Coverage, RunMetrics, Tally } from "../../metrics/index.ts";
@@ -175,4 +175,25 @@ export function partOf(view: RunView, part: Part): RunView {
     ...(replicas === undefined ? {} : { replicas }),
     ...(clients === undefined ? {} : { clients }),
   };
+}
+
+/** The times that a metric or claim function refers to. `toUs` is exclusive. */
+interface NamedTimes {
+  readonly atUs?: number | undefined;
+  readonly fromUs?: number | undefined;
+  readonly toUs?: number | undefined;
+}
+
+/**
+ * Returns a reason if any of the named times has not been simulated, because the run ended early or is still in progress.
+ * A span without `toUs` ends where the run does, so only its start must have been reached.
+ */
+export function whyUnreached({ atUs, fromUs, toUs }: NamedTimes, run: RunView): string | undefined {
+  const lastUs = toUs === undefined ? atUs : toUs - 1;
+  // An unfinished run can still have pending events at its current time.
+  const isPending =
+    lastUs !== undefined && (lastUs > run.untilUs || lastUs >= run.cluster.kernel.queue.earliestUs());
+  return isPending || (fromUs !== undefined && fromUs >= run.untilUs)
+    ? `the run only reached ${formatDuration(run.untilUs)}`
+    : undefined;
 }

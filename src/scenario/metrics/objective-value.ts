@@ -7,7 +7,7 @@ import {
   type ClientGroupEvidence,
   type Coverage,
 } from "../../metrics/index.ts";
-import { canReach, entrySystemsReaching } from "../topology/request-paths.ts";
+import { canReach, entrySystemsReaching } from "../topology/call-graph.ts";
 import {
   computeBounds,
   computeCoverage,
@@ -18,7 +18,7 @@ import {
 } from "./compute-metric.ts";
 import { drain, followUp } from "./recovery/follow-up.ts";
 import { discardsOf, fillingCache, spentReserve, type Discards } from "./recovery/recovery-evidence.ts";
-import { latencyBreakdownMetrics } from "./latency-breakdown.ts";
+import { latencyBreakdownMetrics } from "./operation-metrics.ts";
 import type { MetricRequest } from "./metric-request.ts";
 import type { Bounds, RunView } from "./metric.ts";
 import { errorBudgetAt, groupsOf } from "./slo-metrics.ts";

@@ -1,18 +1,15 @@
 import { deliveryMetrics } from "./stores/delivery-metrics.ts";
 import { discardedWritesMetric } from "./stores/discarded-writes.ts";
 import { electionMetrics } from "./stores/election-metrics.ts";
-import { latencyBreakdownMetrics } from "./latency-breakdown.ts";
+import { latencyBreakdownMetrics, operationMetrics } from "./operation-metrics.ts";
 import { lostUpdates } from "./stores/lost-updates.ts";
 import { messageMetrics } from "./message-metrics.ts";
 import type { Metric } from "./metric.ts";
 import { skippedFaultsMetric } from "./skipped-faults.ts";
 import { sloMetrics } from "./slo-metrics.ts";
-import { operationMetrics } from "./operation-metrics.ts";
 import { recoveryMetrics } from "./recovery/recovery.ts";
-import { resurrectedKeys } from "./stores/resurrected-keys.ts";
+import { freshReads, resurrectedKeys, stalenessMetrics, staleReads } from "./stores/staleness-metrics.ts";
 import { serviceMetrics } from "./service-metrics.ts";
-import { freshReads, staleReads } from "./stores/stale-reads.ts";
-import { stalenessMetrics } from "./stores/staleness-metrics.ts";
 import { streamMetrics } from "./stream-metrics.ts";
 
 /**

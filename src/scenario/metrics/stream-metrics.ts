@@ -9,9 +9,8 @@ import {
   type Node,
   type PendingUpdate,
 } from "../../runtime/index.ts";
-import { gaugeMaxMetric, timeUntilMetric } from "./gauge-metrics.ts";
+import { counterMetric, gaugeMaxMetric, measureAt, timeUntilMetric } from "./service-metrics.ts";
 import type { Metric, RunView } from "./metric.ts";
-import { counterMetric, measureAt } from "./service-metrics.ts";
 
 /**
  * The sampled metrics of queues and streams. In a stream with several consumer groups, each message counts once per

@@ -15,9 +15,8 @@ import {
   type YAMLMap,
 } from "yaml";
 import { err, ok, pushAll, type InputError, type Result } from "../../base/index.ts";
-import { parseYaml } from "../parse/parse-yaml.ts";
+import { parseYaml, type YamlText } from "../parse/yaml-text.ts";
 import { formatPath, parsePath, valueAtPath, withValueAt, type Path } from "../parse/source-location.ts";
-import type { YamlText } from "../parse/yaml-text.ts";
 import { paramPaths, type SettingText } from "../settings/settings.ts";
 import { ownValue, SCENARIO, type Rule } from "./v1-table.ts";
 

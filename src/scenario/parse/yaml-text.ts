@@ -1,6 +1,18 @@
-import type { Document, LineCounter } from "yaml";
+import {
+  isAlias,
+  isMap,
+  isScalar,
+  isSeq,
+  LineCounter,
+  parseDocument,
+  type Alias,
+  type Document,
+  type Node,
+  type Scalar,
+  type YAMLError,
+} from "yaml";
 import { decodeUtf8, err, ok, type InputError, type Result } from "../../base/index.ts";
-import { parseYaml } from "./parse-yaml.ts";
+import { MAX_REPORTED_ERRORS } from "./diagnostic.ts";
 
 /** The source text of a scenario and its parsed data. */
 export interface ScenarioData {
@@ -65,4 +77,219 @@ function withinLimit(text: string, size: number, file: string): Result<string, r
 
 function inputError(file: string, problem: string, found?: string): Result<never, readonly InputError[]> {
   return err([{ file, line: 1, column: 1, problem, ...(found === undefined ? {} : { found }) }]);
+}
+
+const MAX_YAML_NODES = 100_000;
+const MAX_DEPTH = 64;
+
+/** Parses one YAML document, with limits on its depth and on the expansion of aliases. */
+export function parseYaml(text: string, file: string): Result<YamlText, readonly InputError[]> {
+  const lines = new LineCounter();
+  const parsed = parse(text, lines);
+  if (parsed === undefined)
+    return err([
+      { file, line: 1, column: 1, problem: `the document is nested more than ${MAX_DEPTH} levels deep` },
+    ]);
+  const errors = syntaxErrors(parsed, file, text, lines);
+  if (errors.length > 0) return err(errors);
+  return expandAliases(parsed, file, text, lines);
+}
+
+/** Parses YAML text. Returns undefined if it is nested too deeply for the parser. */
+function parse(text: string, lines: LineCounter): Document | undefined {
+  if (isTooDeep(text)) return undefined;
+  try {
+    return parseDocument(text, {
+      lineCounter: lines,
+      prettyErrors: false,
+      uniqueKeys: false, // The library's check is quadratic, so `toRecord` finds duplicate keys.
+      logLevel: "error",
+    });
+  } catch (error) {
+    if (error instanceof RangeError) return undefined;
+    throw error;
+  }
+}
+
+/**
+ * Returns whether the text is nested too deeply, using a cheap upper bound before the parser recurses. Counts open
+ * brackets and the depth of leading `- ` and `? ` markers.
+ */
+function isTooDeep(text: string): boolean {
+  let open = 0;
+  for (let index = 0; index < text.length; index++) {
+    const character = text[index];
+    if (character === "[" || character === "{") open++;
+    else if (character === "]" || character === "}") open--;
+    if (open > 1000) return true;
+  }
+  return /^[ \t]*(?:[-?:][ \t]+){65}/m.test(text) || /^ {2000}/m.test(text);
+}
+
+const ERROR_MESSAGES: Readonly<Record<string, string>> = {
+  TAB_AS_INDENT: "tabs are not allowed as indentation; use spaces",
+  MULTIPLE_DOCS: "a second YAML document begins here; a scenario file must contain only one",
+  BAD_ALIAS: "an alias must refer to an anchor that is defined before it",
+  TAG_RESOLVE_FAILED: "YAML tags are not allowed: a scenario is plain data",
+  BAD_INDENT: "the indentation does not match the lines above",
+  MISSING_CHAR: "a closing quote or bracket, a colon or a comma is missing",
+  BLOCK_AS_IMPLICIT_KEY: "a map cannot begin here; quote text that contains a colon",
+  MULTILINE_IMPLICIT_KEY: "a key must be on one line; is a colon missing?",
+  UNEXPECTED_TOKEN: "unexpected token",
+  RESOURCE_EXHAUSTION: "the document is nested too deeply",
+};
+
+function syntaxErrors(document: Document, file: string, text: string, lines: LineCounter): InputError[] {
+  const errors = [...document.errors, ...document.warnings].sort((a, b) => a.pos[0] - b.pos[0]);
+  const reported = errors
+    .slice(0, MAX_REPORTED_ERRORS)
+    .map((error) => toInputError(error, file, text, lines));
+  return reported.filter((one, index) => reported.findIndex((other) => isSame(one, other)) === index);
+}
+
+function isSame(one: InputError, other: InputError): boolean {
+  return one.line === other.line && one.column === other.column && one.problem === other.problem;
+}
+
+function toInputError(error: YAMLError, file: string, text: string, lines: LineCounter): InputError {
+  const offset = Math.min(error.pos[0], text.length);
+  const { line, col } = lines.linePos(offset);
+  const found = excerptAt(text, offset);
+  const isOpen = error.code === "BAD_INDENT" && error.message.startsWith("Flow");
+  const problem = isOpen
+    ? "a [ or { is not closed"
+    : (ERROR_MESSAGES[error.code] ?? error.message.split("\n")[0]!);
+  return {
+    file,
+    line: Math.max(1, line),
+    column: Math.max(1, col),
+    problem,
+    ...(found === "" ? {} : { found }),
+  };
+}
+
+function excerptAt(text: string, offset: number): string {
+  const line = /^[^\r\n]*/.exec(text.slice(offset, offset + 60))![0].trim();
+  return line.length > 40 ? `${line.slice(0, 39)}…` : line;
+}
+
+/** The state of alias expansion: the number of nodes visited, the anchors seen and the collections being expanded. */
+interface ExpansionState {
+  nodes: number;
+  readonly ancestors: Set<unknown>;
+  readonly anchors: Map<string, unknown>;
+  readonly duplicateKeys: Scalar[];
+  readonly targets: Map<unknown, unknown>;
+}
+
+/**
+ * Thrown when the YAML document cannot be expanded, for example because it exceeds a limit. `node` is the location of
+ * the error.
+ */
+class ExpansionError extends Error {
+  readonly node: Node;
+  constructor(node: Node, problem: string) {
+    super(problem);
+    this.node = node;
+  }
+}
+
+function expandAliases(
+  document: Document,
+  file: string,
+  text: string,
+  lines: LineCounter,
+): Result<YamlText, readonly InputError[]> {
+  try {
+    const targets = new Map<unknown, unknown>();
+    const state: ExpansionState = {
+      nodes: 0,
+      ancestors: new Set(),
+      anchors: new Map(),
+      duplicateKeys: [],
+      targets,
+    };
+    const data = toPlain(document.contents, state, 0);
+    const { duplicateKeys } = state;
+    if (duplicateKeys.length === 0) return ok({ file, text, document, lines, targets, data });
+    return err(duplicateKeys.slice(0, MAX_REPORTED_ERRORS).map((key) => duplicateKeyError(key, file, lines)));
+  } catch (error) {
+    if (!(error instanceof ExpansionError)) throw error;
+    const { line, col } = lines.linePos(error.node.range?.[0] ?? 0);
+    return err([{ file, line: Math.max(1, line), column: Math.max(1, col), problem: error.message }]);
+  }
+}
+
+function duplicateKeyError(key: Scalar, file: string, lines: LineCounter): InputError {
+  const { line, col } = lines.linePos(key.range?.[0] ?? 0);
+  const name = String(key.value);
+  return { file, line, column: col, problem: `duplicate key "${name}"`, found: name };
+}
+
+function toPlain(node: unknown, state: ExpansionState, depth: number): unknown {
+  if (isAlias(node)) return toPlain(targetOf(count(node, state, depth), state), state, depth + 1);
+  if (!isScalar(node) && !isMap(node) && !isSeq(node)) return null;
+  count(node, state, depth);
+  if (node.anchor !== undefined) state.anchors.set(node.anchor, node);
+  if (isScalar(node)) return plainScalar(node.value);
+  state.ancestors.add(node);
+  const plain = isSeq(node)
+    ? node.items.map((item) => toPlain(item, state, depth + 1))
+    : toRecord(node, state, depth);
+  state.ancestors.delete(node);
+  return plain;
+}
+
+/**
+ * Returns the node that an alias refers to, which is the last preceding node with that anchor. The target is resolved
+ * and cached when the alias is first visited in source order, so later visits during expansion reuse it.
+ */
+function targetOf(alias: Alias, { anchors, targets, ancestors }: ExpansionState): unknown {
+  const target = targets.get(alias) ?? anchors.get(alias.source);
+  if (target === undefined)
+    throw new ExpansionError(
+      alias,
+      `the alias *${alias.source} must refer to an anchor that is defined before it`,
+    );
+  if (ancestors.has(target)) throw new ExpansionError(alias, `the alias *${alias.source} contains itself`);
+  targets.set(alias, target);
+  return target;
+}
+
+/** Converts infinities and NaN to strings. They are invalid in a scenario, and validation rejects them in this form. */
+function plainScalar(value: unknown): unknown {
+  if (typeof value !== "number" || Number.isFinite(value)) return value;
+  return Number.isNaN(value) ? ".nan" : value > 0 ? ".inf" : "-.inf";
+}
+
+type MapNode = Extract<Node, { items: { key: unknown; value: unknown }[] }>;
+
+function toRecord(node: MapNode, state: ExpansionState, depth: number): Record<string, unknown> {
+  const record: Record<string, unknown> = {};
+  for (const { key, value } of node.items) {
+    const name = isScalar(key) ? String(key.value) : undefined;
+    if (name === undefined) throw new ExpansionError(isNode(key) ? key : node, "a key must be a scalar");
+    if (Object.hasOwn(record, name)) state.duplicateKeys.push(key as Scalar);
+    const plain = toPlain(value, state, depth + 1);
+    Object.defineProperty(record, name, {
+      value: plain,
+      enumerable: true,
+      configurable: true,
+      writable: true,
+    });
+  }
+  return record;
+}
+
+function isNode(value: unknown): value is Node {
+  return typeof value === "object" && value !== null && "range" in value;
+}
+
+function count<N extends Node>(node: N, state: ExpansionState, depth: number): N {
+  state.nodes++;
+  if (state.nodes > MAX_YAML_NODES)
+    throw new ExpansionError(node, `the document expands to more than ${MAX_YAML_NODES} values`);
+  if (depth > MAX_DEPTH)
+    throw new ExpansionError(node, `the document is nested more than ${MAX_DEPTH} levels deep`);
+  return node;
 }

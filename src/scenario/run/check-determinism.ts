@@ -2,8 +2,7 @@ import { Cluster } from "../../runtime/index.ts";
 import type { Trace } from "../../kernel/index.ts";
 import { isDone } from "../evaluate/evaluate-run.ts";
 import { findExceededLimit, nextLimitCheck } from "./limits.ts";
-import { compileUntil, WALL_TIME } from "./run.ts";
-import { toInternalError } from "./internal-error.ts";
+import { compileUntil, toInternalError, WALL_TIME } from "./run.ts";
 import type { Scenario } from "../scenario.ts";
 
 export interface DeterminismOptions {

@@ -1,6 +1,6 @@
 import { hashValue } from "../../base/index.ts";
 import type { PlannedFault } from "../../runtime/index.ts";
-import { samplingOf, trackedGaugesOf } from "../compile/requested-metrics.ts";
+import { samplingOf, trackedGaugesOf } from "../compile/recording.ts";
 import { planOf, enabledFaults } from "../compile/plan.ts";
 import type { Scenario } from "../scenario.ts";
 

@@ -1,5 +1,5 @@
-import { recordOf } from "../../base/index.ts";
-import { Cluster, type Checkpoint, type PlannedFault, type ClusterSpec } from "../../runtime/index.ts";
+import { recordOf, shellQuote } from "../../base/index.ts";
+import { Cluster, type Checkpoint, type ClusterSpec, type PlannedFault } from "../../runtime/index.ts";
 import { Trace, type TraceLevel } from "../../kernel/index.ts";
 import type { Coverage, Recovery } from "../../metrics/index.ts";
 import { findExceededLimit, nextLimitCheck } from "./limits.ts";
@@ -10,15 +10,20 @@ import { compile, withPlan } from "../compile/compile.ts";
 import { ENGINE } from "../engine.ts";
 import { evaluateRun, type EvaluateOptions, type RunReport } from "../evaluate/evaluate-run.ts";
 import { findSkippedFaults, type SkippedFault } from "../evaluate/skipped-faults.ts";
-import { requiresRecovery, requiresSamples, samplingOf } from "../compile/requested-metrics.ts";
+import {
+  countingOnly,
+  needsHistory,
+  requiresRecovery,
+  requiresSamples,
+  samplingOf,
+} from "../compile/recording.ts";
 import { copyOf } from "../metrics/recovery/follow-up.ts";
 import { isPlanEmpty } from "../compile/plan.ts";
-import { countingOnly, needsHistory } from "../compile/recording.ts";
-import { toInternalError } from "./internal-error.ts";
 import { worstVerdict, type Scenario, type Verdict } from "../scenario.ts";
 import type { Outcomes } from "../metrics/operation-metrics.ts";
 import type { Discards } from "../metrics/recovery/recovery-evidence.ts";
 import type { Summary } from "../evaluate/summary.ts";
+import { withoutOverridden } from "../settings/setting-conflicts.ts";
 
 export interface RunOptions {
   /** Default: the scenario's seed. */
@@ -300,4 +305,45 @@ class ScenarioRun implements Run {
       throw toInternalError(error, this.scenario, this.seed, this.cluster);
     }
   }
+}
+
+/** A bug in the simulator or in a program that aborted a run, with the information needed to reproduce it. */
+export class InternalError extends Error {
+  override readonly name = "InternalError";
+  readonly seed: string;
+  /** Index of the event whose handler threw. */
+  readonly event: number;
+  readonly timeUs: number;
+  /** Shell command that reproduces the error. */
+  readonly replay: string;
+
+  constructor(cause: unknown, seed: string, event: number, timeUs: number, replay: string) {
+    const causeMessage = cause instanceof Error ? cause.message : String(cause);
+    super(`${causeMessage}\n  in event ${event} at ${timeUs} µs, seed ${seed}\n  replay: ${replay}`, {
+      cause,
+    });
+    this.seed = seed;
+    this.event = event;
+    this.timeUs = timeUs;
+    this.replay = replay;
+  }
+}
+
+/** Wraps an error thrown during a run with the current event, time and seed. */
+export function toInternalError(
+  error: unknown,
+  scenario: Scenario,
+  seed: string,
+  cluster: Cluster,
+): InternalError {
+  if (error instanceof InternalError) return error;
+  return new InternalError(error, seed, cluster.events - 1, cluster.nowUs, replayCommand(scenario, seed));
+}
+
+/** Returns the command that runs the scenario with the given seed. */
+export function replayCommand(scenario: Pick<Scenario, "file" | "set" | "params">, seed: string): string {
+  const settings = withoutOverridden(scenario.set, scenario.params, ["seed"])
+    .map(([path, value]) => ` --set ${shellQuote(`${path}=${value}`)}`)
+    .join("");
+  return `npx lightcone run ${shellQuote(scenario.file)} --seed ${shellQuote(seed)}${settings}`;
 }

@@ -1,7 +1,6 @@
 import { OBJECT_LEVELS, TRANSACTION_LEVELS } from "../../checkers/index.ts";
-import { CONVERGENCE } from "../evaluate/checks.ts";
+import { CONVERGENCE, DELIVERY_CHECKS } from "../evaluate/checks.ts";
 import { CONVERGENCE_DESCRIPTION } from "../evaluate/convergence-description.ts";
-import { DELIVERY_CHECKS } from "../evaluate/delivery-checks.ts";
 import { programs } from "../programs.ts";
 
 /** Returns the name and description of every history check and program invariant, for the reference. */

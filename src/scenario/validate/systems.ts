@@ -1,7 +1,6 @@
 import type { Program, SystemCall } from "../../runtime/index.ts";
 import { optionProblem } from "./nodes.ts";
 import { missing } from "../parse/schema-diagnostics.ts";
-import { checkPolicies } from "./policies.ts";
 import { programServesClients } from "./program.ts";
 import { workloadChecksOf } from "../evaluate/checks.ts";
 import { hasPath, type Path } from "../parse/source-location.ts";
@@ -238,4 +237,38 @@ function callsOf({ name, optionsAt, settings }: System): CallEdge[] {
     path: [...optionsAt, ...at],
     optionsAt,
   }));
+}
+
+/** Client settings that a policy supersedes, mapped to the equivalent policy key. */
+const POLICY_EQUIVALENTS = {
+  timeout: "policy.timeout",
+  deadline: "policy.deadline",
+  backoff: "policy.retry.initialBackoff",
+  retry: "policy.retry",
+};
+
+/**
+ * Reports client settings, such as `timeout`, that are superseded by the clients' `policy`. Per-client overrides are
+ * checked too.
+ */
+function checkPolicies({ groups }: Nodes, { data }: ScenarioData): Diagnostic[] {
+  return groups
+    .filter(({ path }) => hasPath(data, [...path, "policy"]))
+    .flatMap(({ workload, path }) => {
+      const { overrides = {} } = workload as { readonly overrides?: object };
+      const overridePaths = Object.keys(overrides).map((client): Path => [...path, "overrides", client]);
+      return [path, ...overridePaths].flatMap((parentPath) => findSupersededSettings(parentPath, data));
+    });
+}
+
+function findSupersededSettings(parentPath: ClientGroup["path"], data: unknown): Diagnostic[] {
+  return Object.entries(POLICY_EQUIVALENTS)
+    .filter(([key]) => hasPath(data, [...parentPath, key]))
+    .map(([key, instead]) => ({
+      path: [...parentPath, key],
+      atKey: true,
+      problem: `"${key}" cannot be combined with "policy"`,
+      found: key,
+      accepted: [instead],
+    }));
 }

@@ -3,13 +3,13 @@ import { hasTimeout, retryBackoffUs, type CallPolicy } from "../../rpc/index.ts"
 import { NEVER_APPLIES, type Ineffective, type Usage } from "../../runtime/index.ts";
 import { optionsIn } from "../validate/nodes.ts";
 import type { FaultEntry } from "../schema/fault-schema.ts";
-import { requestedMetrics } from "../compile/requested-metrics.ts";
+import { requestedMetrics } from "../compile/recording.ts";
 import { formatPath, valueAtPath, type Path } from "../parse/source-location.ts";
 import { programs } from "../programs.ts";
 import { sparesOf, type ClientGroup, type System } from "../topology/systems.ts";
-import { isSequential, maxInFlight } from "./max-in-flight.ts";
-import { findOverridden } from "./overridden-links.ts";
 import {
+  isSequential,
+  maxInFlight,
   mergedTenants,
   priorityOf,
   tenantOf,
@@ -18,6 +18,7 @@ import {
   whyIgnored,
   type Flow,
 } from "./request-flow.ts";
+import { findOverridden } from "./overridden-links.ts";
 import {
   isService,
   isSystem,

@@ -24,9 +24,17 @@ import {
   type NodeDescription,
   type Program,
 } from "../../runtime/index.ts";
-import { respond } from "../respond.ts";
+import { respond } from "../requests.ts";
 import { slabInsert, slabRemove } from "../slab.ts";
-import { purge } from "./entries.ts";
+import {
+  callerOf,
+  createCache,
+  purge,
+  type CacheState,
+  type CrashLosses,
+  type PendingRequest,
+  type Task,
+} from "./state.ts";
 import { cacheMeasures, countCrashLosses, measureCache, measureDownCache } from "./measures.ts";
 import {
   cacheCalls,
@@ -36,14 +44,6 @@ import {
   type CacheOptions,
 } from "./options.ts";
 import { onFetched, onRead } from "./reads.ts";
-import {
-  callerOf,
-  createCache,
-  type PendingRequest,
-  type CacheState,
-  type CrashLosses,
-  type Task,
-} from "./state.ts";
 import { onWrite, onWriteBehind, onWritten, onFlushResult } from "./writes.ts";
 
 /**

@@ -1,13 +1,18 @@
 import { evict, isFull, type EvictionPolicy } from "./policy.ts";
 import {
   addToQueue,
+  allocateSlot,
   createQueue,
+  findSlot,
+  keyAt,
   newerSlot,
+  NONE,
   olderSlot,
   removeFromQueue,
+  type CacheKey,
   type SlotQueue,
-} from "./slot-queue.ts";
-import { findSlot, keyAt, NONE, allocateSlot, type CacheKey, type Slots } from "./slots.ts";
+  type Slots,
+} from "./slots.ts";
 
 /**
  * The LFU state: one queue of cache slots, ordered by access count and then by recency. Slots with the same count form

@@ -1,6 +1,15 @@
 import { evict, isFull, type EvictionPolicy, type Replacement, type EvictionContext } from "./policy.ts";
-import { addToQueue, createQueue, newerSlot, removeFromQueue, type SlotQueue } from "./slot-queue.ts";
-import { findSlot, NONE, allocateSlot, type CacheKey } from "./slots.ts";
+import {
+  addToQueue,
+  allocateSlot,
+  createQueue,
+  findSlot,
+  newerSlot,
+  NONE,
+  removeFromQueue,
+  type CacheKey,
+  type SlotQueue,
+} from "./slots.ts";
 
 type Segments = readonly [hot: SlotQueue, warm: SlotQueue, cold: SlotQueue];
 type Cache = Replacement<CacheKey, Segments>;

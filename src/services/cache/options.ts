@@ -12,7 +12,7 @@ import {
   type SystemCall,
   type Usage,
 } from "../../runtime/index.ts";
-import { POLICY_NAMES, type PolicyName } from "./policies.ts";
+import { POLICY_NAMES, type PolicyName } from "./replacement.ts";
 
 export const WRITE_POLICIES = ["invalidate", "write-through", "write-behind", "write-around"] as const;
 

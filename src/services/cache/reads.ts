@@ -1,9 +1,18 @@
 import { addCallLatency, callDownstream, LATENCY_COMPONENT, type CallResult } from "../../rpc/index.ts";
 import type { Context } from "../../runtime/index.ts";
-import { respond, type ServiceResponse } from "../respond.ts";
+import { respond, type ServiceResponse } from "../requests.ts";
 import { slabInsert } from "../slab.ts";
-import { startTtl, storeEntry, lifetimeOption, accessEntry } from "./entries.ts";
-import { cacheLatency, type PendingRequest, type CacheState, type Entry, type Task } from "./state.ts";
+import {
+  accessEntry,
+  cacheLatency,
+  lifetimeOption,
+  startTtl,
+  storeEntry,
+  type CacheState,
+  type Entry,
+  type PendingRequest,
+  type Task,
+} from "./state.ts";
 
 type Fetch = Extract<Task, { kind: "fetch" }>;
 

@@ -1,10 +1,16 @@
 import { addCallLatency, callDownstream, RETRY_CONTEXT, type CallResult } from "../../rpc/index.ts";
 import type { ClientRequest, Context, Value } from "../../runtime/index.ts";
-import { respond } from "../respond.ts";
+import { respond } from "../requests.ts";
 import { slabInsert } from "../slab.ts";
-import { deleteEntry, storeEntry } from "./entries.ts";
+import {
+  cacheLatency,
+  deleteEntry,
+  storeEntry,
+  type CacheState,
+  type PendingRequest,
+  type Task,
+} from "./state.ts";
 import { requestContextOf } from "./reads.ts";
-import { cacheLatency, type PendingRequest, type CacheState, type Task } from "./state.ts";
 
 export function onWrite(state: CacheState, caller: PendingRequest, ctx: Context): void {
   const { request } = caller;

@@ -2,9 +2,10 @@ import { countLeading, hashText } from "../../base/index.ts";
 import type { Context } from "../../runtime/index.ts";
 import type { BalancerOptions } from "./options.ts";
 import type { Server, Servers } from "./servers.ts";
+import type { BalancerState, Pending } from "./state.ts";
 
 /** A backend index, `none` if no backend is in rotation, or `full` if all are at their connection limit. */
-export type Choice = number | "none" | "full";
+type Choice = number | "none" | "full";
 
 /**
  * The inputs to a backend's slow-start weight. Passed as data, because allocating a closure on every request is
@@ -175,4 +176,89 @@ function effectiveWeight(
 ): number {
   if (slowStart === 0) return weight;
   return weight * Math.min(1, Math.max(0.01, (nowUs - inRotationSinceUs) / slowStart));
+}
+
+/** Selects the backend for a request with the configured algorithm. */
+export function chooseBackend(state: BalancerState, pending: Pending, ctx: Context): Choice {
+  const { servers, options } = state;
+  const { key } = pending.request;
+  const shard = shardFor(state, pending, ctx);
+  if (shard === undefined && pending.failedBackends.length === 0) return choose(servers, options, key, ctx);
+  const rotation = shard ?? servers;
+  const candidates = { ...servers, alive: candidatesFor(state, pending, ctx), turn: rotation.turn };
+  // As in HAProxy's redispatch, a retry returns to the backend where it just failed only if no other is available.
+  const avoided = options.algorithm === "hash" ? undefined : pending.failedBackends.at(-1);
+  if (
+    avoided !== undefined &&
+    candidates.alive.some((server) => server !== avoided && !isFull(state, server))
+  )
+    candidates.alive = candidates.alive.filter((server) => server !== avoided);
+  const chosen = choose(candidates, options, key, ctx);
+  rotation.turn = candidates.turn;
+  return chosen;
+}
+
+/**
+ * Returns the backends eligible for a request: those in rotation that are in its tenant's shard. With
+ * `retries.to: another`, excludes the backends at which the request has failed.
+ */
+export function candidatesFor(state: BalancerState, pending: Pending, ctx: Context): number[] {
+  const shardBackends = shardFor(state, pending, ctx)?.backends;
+  const except = state.options.retries.to === "another" ? pending.failedBackends : [];
+  return state.servers.alive.filter(
+    (index) => shardBackends?.includes(index) !== false && !except.includes(index),
+  );
+}
+
+export function isFull({ servers, options: { connections } }: BalancerState, server: number): boolean {
+  return connections !== undefined && servers.all[server]!.inFlight >= connections.max;
+}
+
+function shardFor(
+  { shards, servers, options }: BalancerState,
+  { client, request }: Pending,
+  ctx: Context,
+): Shard | undefined {
+  if (options.shuffleShardSize === undefined) return undefined;
+  // Hash the name, because node ids change when systems are added.
+  return shardOf(shards, request.tenant ?? ctx.nameOf(client!), options.shuffleShardSize, servers.all);
+}
+
+/**
+ * A tenant's shuffle shard: a small subset of backends derived from its name. Two tenants rarely share all of their
+ * backends, so a tenant that overloads its own has little effect on others.
+ *
+ * Source: MacCárthaigh 2014, "Shuffle sharding: massive and magical fault isolation", AWS Architecture Blog.
+ */
+interface Shard {
+  /** The indices of the shard's backends. */
+  readonly backends: readonly number[];
+  /** The shard's round-robin position. */
+  turn: number;
+}
+
+interface Weighted {
+  readonly weight: number;
+}
+
+/** Shards by tenant. */
+export type Shards = Map<string, Shard>;
+
+export function shardOf(shards: Shards, tenant: string, size: number, nodes: readonly Weighted[]): Shard {
+  let shard = shards.get(tenant);
+  if (shard === undefined)
+    shards.set(tenant, (shard = { backends: selectBackends(tenant, size, nodes), turn: 0 }));
+  return shard;
+}
+
+/**
+ * Returns the backends with the smallest hashes for the tenant, so that every subset is equally likely. Excludes
+ * backends with weight 0.
+ */
+function selectBackends(tenant: string, size: number, nodes: readonly Weighted[]): readonly number[] {
+  const hashes = nodes.map((_, index) => hashText(`${index} ${tenant}`));
+  return Array.from(hashes.keys())
+    .filter((index) => nodes[index]!.weight > 0)
+    .sort((a, b) => hashes[a]! - hashes[b]! || a - b)
+    .slice(0, size);
 }

@@ -12,7 +12,7 @@ import {
   type Program,
 } from "../../runtime/index.ts";
 import { burstInUse } from "../rate-limit.ts";
-import { runHealthChecks, drain, healthCountdowns, onEjectionEnd } from "./health.ts";
+import { drain, healthCountdowns, onEjectionEnd, runHealthChecks, type Server } from "./servers.ts";
 import {
   admit,
   onCancel,
@@ -31,7 +31,6 @@ import {
   resolveBalancerOptions,
   type BalancerConfig,
 } from "./schema.ts";
-import type { Server } from "./servers.ts";
 import { createBalancer, EVIDENCE, type BalancerState } from "./state.ts";
 
 /** A load balancer. It distributes requests across the nodes of one system and relays their responses. */

@@ -19,15 +19,12 @@ import {
   sessionAt,
   LATENCY_COMPONENT,
 } from "../../rpc/index.ts";
-import { respond } from "../respond.ts";
-import { attemptKey } from "../attempt-key.ts";
-import { deadlineOf } from "../deadline.ts";
+import { attemptKey, deadlineOf, respond } from "../requests.ts";
 import { checkRate } from "../rate-limit.ts";
-import { candidatesFor, chooseBackend, isFull } from "./candidates.ts";
-import { onHealthCheckResult, onFailure } from "./health.ts";
+import { candidatesFor, chooseBackend, isFull } from "./choose.ts";
+import { onHealthCheckResult, onFailure } from "./servers.ts";
 import type { Failure } from "./options.ts";
-import { addPending, changeWaiting, removePending, recordLatency } from "./pending.ts";
-import type { BalancerState } from "./state.ts";
+import { addPending, changeWaiting, recordLatency, removePending, type BalancerState } from "./state.ts";
 
 /**
  * Probes (health checks and heartbeats) use different session numbers than client requests, so that even a late

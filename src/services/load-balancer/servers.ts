@@ -1,6 +1,7 @@
 import { hashText } from "../../base/index.ts";
-import type { NodeId } from "../../runtime/index.ts";
-import type { BalancerOptions } from "./options.ts";
+import type { Context, Countdown, NodeId } from "../../runtime/index.ts";
+import type { BalancerOptions, Failure } from "./options.ts";
+import type { BalancerState } from "./state.ts";
 
 /** A load balancer's backends and selection state. Plain data. A backend is identified by its index in `all`. */
 export interface Servers {
@@ -80,7 +81,7 @@ export function createServers(
 }
 
 /** Recomputes the backends in rotation. Must be called whenever one leaves or returns. */
-export function updateRotation(servers: Servers): void {
+function updateRotation(servers: Servers): void {
   const { all } = servers;
   servers.alive = Array.from(all.keys()).filter((index) => isInRotation(all[index]!));
   const [first] = servers.alive;
@@ -89,4 +90,124 @@ export function updateRotation(servers: Servers): void {
 
 function isInRotation({ weight, isDown, isDraining, ejectedUntilUs }: Server): boolean {
   return weight > 0 && !isDown && !isDraining && ejectedUntilUs === 0;
+}
+
+/** Sends a health check to every backend and schedules the next round. */
+export function runHealthChecks(
+  state: BalancerState,
+  ctx: Context,
+  send: (state: BalancerState, server: number, ctx: Context) => void,
+): void {
+  for (const index of state.servers.all.keys()) send(state, index, ctx);
+  ctx.setTimer("check", state.options.healthCheck!.interval);
+}
+
+/**
+ * Records a health check result. Enough consecutive failures mark the backend down, and enough consecutive passes mark
+ * it up.
+ */
+export function onHealthCheckResult(
+  state: BalancerState,
+  index: number,
+  isPassed: boolean,
+  ctx: Context,
+): void {
+  const { servers, options, triggered } = state;
+  const server = servers.all[index]!;
+  const { unhealthyThreshold, healthyThreshold } = options.healthCheck!;
+  server.streak = isPassed ? Math.max(0, server.streak) + 1 : Math.min(0, server.streak) - 1;
+  const changes = server.isDown ? server.streak >= healthyThreshold : -server.streak >= unhealthyThreshold;
+  if (server.isDown && isPassed) triggered["healthCheck.healthyThreshold"] = true;
+  if (!changes) return;
+  triggered[server.isDown ? "slowStart" : "healthCheck"] = true;
+  server.isDown = !server.isDown;
+  if (server.isDown) state.ejections++;
+  server.inRotationSinceUs = ctx.monotonicTime();
+  updateRotation(servers);
+  ctx.annotate(
+    "health",
+    `${ctx.nameOf(server.node)} ${server.isDown ? "is marked unhealthy" : "is back in rotation"}`,
+  );
+}
+
+/**
+ * Records a failed client request for passive health checking. A sole backend is never ejected, because there is no
+ * alternative.
+ */
+export function onFailure(state: BalancerState, index: number, failure: Failure, ctx: Context): void {
+  const { servers, options, triggered } = state;
+  const { passiveHealthCheck } = options;
+  const server = servers.all[index]!;
+  if (passiveHealthCheck === undefined || !passiveHealthCheck.on.includes(failure)) return;
+  if (server.ejectedUntilUs > 0 || servers.all.length === 1) return;
+  const nowUs = ctx.monotonicTime();
+  server.failures.push(nowUs);
+  if (nowUs - server.failures[0]! > passiveHealthCheck.window) triggered["passiveHealthCheck.window"] = true;
+  while (
+    server.failures.length > passiveHealthCheck.maxFailures ||
+    nowUs - server.failures[0]! > passiveHealthCheck.window
+  )
+    server.failures.shift();
+  if (server.failures.length < passiveHealthCheck.maxFailures) return;
+  triggered.passiveHealthCheck = true;
+  state.ejections++;
+  server.failures = [];
+  server.ejectedUntilUs = nowUs + passiveHealthCheck.ejectionDuration;
+  updateRotation(servers);
+  ctx.setTimer("return", passiveHealthCheck.ejectionDuration, index);
+  ctx.annotate("health", `${ctx.nameOf(server.node)} is ejected`);
+}
+
+/** Returns an ejected backend to rotation. */
+export function onEjectionEnd({ servers, triggered }: BalancerState, index: number, ctx: Context): void {
+  const server = servers.all[index]!;
+  triggered.slowStart = true;
+  server.ejectedUntilUs = 0;
+  server.inRotationSinceUs = ctx.monotonicTime();
+  updateRotation(servers);
+  ctx.annotate("health", `${ctx.nameOf(server.node)} is back in rotation`);
+}
+
+/** Stops or resumes sending new requests to a backend. If that has no effect, returns the reason. */
+export function drain(
+  { servers, triggered }: BalancerState,
+  node: NodeId | undefined,
+  isDraining: boolean,
+  ctx: Context,
+): string | undefined {
+  const server = servers.all.find((one) => one.node === node);
+  if (server === undefined) return "the command's `target` must be a backend of this load balancer";
+  if (server.isDraining === isDraining)
+    return `${ctx.nameOf(server.node)} is ${isDraining ? "already" : "not"} draining`;
+  server.isDraining = isDraining;
+  if (!isDraining) {
+    triggered.slowStart = true;
+    server.inRotationSinceUs = ctx.monotonicTime();
+  }
+  updateRotation(servers);
+  ctx.annotate("health", `${ctx.nameOf(server.node)} ${isDraining ? "is draining" : "is back in rotation"}`);
+  return undefined;
+}
+
+/**
+ * Returns, for each backend, its progress toward passive ejection, toward the next active health check transition, and
+ * toward the end of slow start.
+ */
+export function healthCountdowns({ servers, options }: BalancerState, nowUs: number): Countdown[] {
+  const { passiveHealthCheck, healthCheck, slowStart } = options;
+  return servers.all.flatMap(({ failures, streak, isDown, inRotationSinceUs }) => [
+    {
+      name: "ejection threshold",
+      remaining: (passiveHealthCheck?.maxFailures ?? 0) - failures.length,
+      windowUs: passiveHealthCheck?.window ?? 0,
+    },
+    {
+      name: "health check threshold",
+      elapsedUs: Math.max(0, isDown ? streak : -streak) * (healthCheck?.interval ?? 0),
+    },
+    {
+      name: "end of the slow start",
+      elapsedUs: !isDown && nowUs - inRotationSinceUs < slowStart ? nowUs - inRotationSinceUs : 0,
+    },
+  ]);
 }

@@ -1,9 +1,14 @@
 import { createRequest, sessionSlot, sessionAt } from "../../rpc/index.ts";
 import type { ClientReply, ClientRequest, Context, Cooldown, NodeId } from "../../runtime/index.ts";
-import { isFinalResponse } from "../respond.ts";
+import { isFinalResponse } from "../requests.ts";
 import { slabInsert, slabSize } from "../slab.ts";
-import { HEARTBEAT_INTERVAL_US, suspect, expireAllDeliveries } from "./consumers.ts";
-import { suspectStore, findLeader } from "./failover.ts";
+import {
+  expireAllDeliveries,
+  findLeader,
+  HEARTBEAT_INTERVAL_US,
+  suspect,
+  suspectStore,
+} from "./consumers.ts";
 import { endDelivery, expire, requeueOrDeadLetter } from "./failures.ts";
 import { nextConsumer, takeSlot } from "./free-slots.ts";
 import { requeueMessage, remove, removeWaiting, takeReady } from "./messages.ts";

@@ -2,7 +2,7 @@ import { createFifo, dequeue, enqueue, popFromHeap, pushOnHeap, type Fifo } from
 import { recordArrival } from "../../rpc/index.ts";
 import type { Context, Durable, Operation } from "../../runtime/index.ts";
 import { slabInsert, slabSize, slabRemove } from "../slab.ts";
-import type { RequeuePosition } from "./preset-fields.ts";
+import type { RequeuePosition } from "./presets.ts";
 import type { Message, QueueState } from "./state.ts";
 
 /**

@@ -8,8 +8,12 @@ import {
   type OptionProblem,
   type SystemCall,
 } from "../../runtime/index.ts";
-import { queuePresetSchema } from "./presets.ts";
-import { queuePresetFields, type RequeueByCause, type RequeuePosition } from "./preset-fields.ts";
+import {
+  queuePresetFields,
+  queuePresetSchema,
+  type RequeueByCause,
+  type RequeuePosition,
+} from "./presets.ts";
 
 /** Queue options with presets and defaults resolved. Times are in microseconds. */
 export interface QueueOptions {

@@ -1,5 +1,5 @@
 import type { ClientRequest, Context, NodeId } from "../../runtime/index.ts";
-import { respond, type ServiceResponse } from "../respond.ts";
+import { respond, type ServiceResponse } from "../requests.ts";
 import type { ServiceState } from "./state.ts";
 
 /**

@@ -15,7 +15,7 @@ import {
   type Usage,
 } from "../../runtime/index.ts";
 import { callPolicy, rateLimitSchema, type CallPolicy, type RateLimit } from "../../rpc/index.ts";
-import type { Weights } from "../tenant.ts";
+import type { Weights } from "../requests.ts";
 import { adaptiveLimitSchema, type AdaptiveLimitPolicy } from "./adaptive-limit.ts";
 import { callList, type CallStep } from "./call-list.ts";
 import { shedding, type Shedding } from "./shedding.ts";

@@ -16,22 +16,18 @@ import {
   type Context,
   type NodeId,
 } from "../../runtime/index.ts";
-import { attemptKey } from "../attempt-key.ts";
-import type { ServiceResponse } from "../respond.ts";
-import { deadlineOf } from "../deadline.ts";
+import { attemptKey, deadlineOf, type ServiceResponse } from "../requests.ts";
 import { changeOccupancy } from "../occupancy.ts";
 import { slabInsert, slabRemove } from "../slab.ts";
 import { checkRate } from "../rate-limit.ts";
 import { updateAdaptiveLimit } from "./adaptive-limit.ts";
-import { shouldShed, onEmptyQueue } from "./codel.ts";
+import { onEmptyQueue, shouldShed, trackCpuBacklog, type Shedding } from "./shedding.ts";
 import type { CallStep, DownstreamCall } from "./call-list.ts";
-import { remainingWaitUs, waitOf, type Job } from "./jobs.ts";
+import { beginWork, remainingWaitUs, stopWork, waitOf, type Job } from "./work.ts";
 import type { ServiceOptions } from "./options.ts";
 import { handleDuplicate, reply } from "./deduplication.ts";
-import { trackCpuBacklog, type Shedding } from "./shedding.ts";
 import { countsOf, inFlightCount, inFlightLimit, type ServiceState } from "./state.ts";
 import { joinQueue, leaveQueue, takeNext } from "./waiting-queue.ts";
-import { beginWork, stopWork } from "./work.ts";
 
 const DONE: ServiceResponse = { outcome: "ok", isStateless: true };
 const REJECTED: ServiceResponse = { outcome: "fail", error: "rejected" };

@@ -28,7 +28,14 @@ import {
   type PendingUpdate,
   type Program,
 } from "../../runtime/index.ts";
-import { remainingWaitUs, type Job } from "./jobs.ts";
+import {
+  enableProcessorSharing,
+  onPause,
+  remainingWaitUs,
+  resampleServiceTimes,
+  startProcess,
+  type Job,
+} from "./work.ts";
 import { measureService, serviceMeasures } from "./measures.ts";
 import {
   ineffectiveServiceOptions,
@@ -41,7 +48,6 @@ import {
 import { needsProcessorSharing, takeCompleted } from "./processor-sharing.ts";
 import { fillFreeSlots, onCallEnded, onCancel, onQueueTimeout, onRequest, onWorkDone } from "./requests.ts";
 import { createService, type ServiceState } from "./state.ts";
-import { enableProcessorSharing, onPause, resampleServiceTimes, startProcess } from "./work.ts";
 import { meanValue, quantileValue } from "../../base/index.ts";
 import { changeOccupancy } from "../occupancy.ts";
 import { reorderQueue, waitingHandles } from "./waiting-queue.ts";

@@ -5,12 +5,11 @@ import { createOccupancy, type Occupancy } from "../occupancy.ts";
 import { createSlab } from "../slab.ts";
 import type { RateLimiter } from "../rate-limit.ts";
 import { createAdaptiveLimit, type AdaptiveLimit } from "./adaptive-limit.ts";
-import { createCodel, type Codel } from "./codel.ts";
-import type { Jobs } from "./jobs.ts";
+import { createCodel, type Codel, type CpuBacklog } from "./shedding.ts";
+import type { Jobs } from "./work.ts";
 import type { ServiceOptions } from "./options.ts";
 import { createProcessorSharing, needsProcessorSharing, type ProcessorSharing } from "./processor-sharing.ts";
 import type { LastRequest } from "./deduplication.ts";
-import type { CpuBacklog } from "./shedding.ts";
 import { createQueue, type WaitingQueue } from "./waiting-queue.ts";
 
 export interface ServiceState {

@@ -1,6 +1,5 @@
 import { queueUntilSynced, type Context } from "../../runtime/index.ts";
-import type { ConsumerGroup } from "./consumer-group.ts";
-import { cells } from "./persisted-group.ts";
+import { cells, type ConsumerGroup } from "./consumer-group.ts";
 import { syncToken, type StreamState } from "./state.ts";
 
 /** Schedules a partition's offset for the next commit, or commits it now if `commitInterval` is 0. */

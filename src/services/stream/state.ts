@@ -1,9 +1,15 @@
 import { PersistentMap, valueAt, valuesOf, type AppendList } from "../../base/index.ts";
 import { initialCallId } from "../../rpc/index.ts";
 import type { ClientRequest, Context, Durable, NodeId, SyncedSteps } from "../../runtime/index.ts";
-import { addUnconfirmed, countUnsettled, createGroup, settle, type ConsumerGroup } from "./consumer-group.ts";
+import {
+  addUnconfirmed,
+  countUnsettled,
+  createGroup,
+  loadPersistedGroup,
+  settle,
+  type ConsumerGroup,
+} from "./consumer-group.ts";
 import type { StreamOptions } from "./options.ts";
-import { loadPersistedGroup } from "./persisted-group.ts";
 import { fileOf, firstRetained, openLog, type PartitionLog, type LogRecord } from "./partition-log.ts";
 
 /** A producer waiting for a sync, or undefined for a write that needs no acknowledgment. */

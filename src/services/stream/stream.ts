@@ -1,34 +1,94 @@
 import {
   CLIENT_MESSAGES,
   createProgramEntry,
+  isLoad,
+  isProbe,
+  isRetry,
   NEVER_APPLIES,
+  queueUntilSynced,
+  takeSynced,
   type ClientReply,
   type ClientRequest,
   type Context,
   type NodeDescription,
+  type NodeId,
   type NodeNames,
   type PendingUpdate,
   type Program,
 } from "../../runtime/index.ts";
-import { MAX_DOWNSTREAM_SYSTEMS } from "../../rpc/index.ts";
+import { MAX_DOWNSTREAM_SYSTEMS, recordArrival } from "../../rpc/index.ts";
 import { onPoll, onReply, onRetry, replay } from "./responses.ts";
 import { setCommitTimer } from "./commits.ts";
 import { measureStream, streamMeasures, undeliveredOf } from "./measures.ts";
-import { HEARTBEAT_US, leave, openSessions, requestCommits, sendHeartbeats } from "./members.ts";
+import {
+  assignPartitions,
+  HEARTBEAT_US,
+  leave,
+  onRebalanced,
+  openSessions,
+  requestCommits,
+  sendHeartbeats,
+} from "./members.ts";
 import { streamCalls, streamOptions, streamProblems, type StreamOptions } from "./options.ts";
-import { onRequest, onSynced } from "./produce.ts";
-import { valuesOf } from "../../base/index.ts";
-import { assignPartitions, onRebalanced } from "./rebalance.ts";
+import { hashText, valuesOf } from "../../base/index.ts";
 import {
   countFrom,
   countLost,
   createStream,
   retainedOffsets,
   saveAccounting,
+  syncToken,
   type StreamAccounting,
   type StreamState,
 } from "./state.ts";
 import type { ConsumerGroup } from "./consumer-group.ts";
+import { respond } from "../requests.ts";
+import { deliver } from "./deliveries.ts";
+import { addMessage } from "./partition-log.ts";
+
+/**
+ * Handles a producer's request. Every write is a message, and a duplicate is acknowledged without being appended again.
+ */
+export function onRequest(state: StreamState, client: NodeId, request: ClientRequest, ctx: Context): void {
+  const { f, session, id } = request;
+  if (isLoad(request)) state.arrived++;
+  if (isRetry(request)) state.repeated++;
+  if (isProbe(request) || f === "read") {
+    respond(client, request, f === "read" ? UNSUPPORTED : { outcome: "ok" }, ctx);
+    return;
+  }
+  if (id > (state.lastIdBySession.get(session) ?? 0)) append(state, request, ctx);
+  const { durable } = state.options;
+  if (!durable) respond(client, request, { outcome: "ok" }, ctx);
+  queueUntilSynced(state, durable ? { client, request } : undefined, ctx, syncToken);
+}
+
+const UNSUPPORTED = { outcome: "fail", error: "unsupported" } as const;
+
+function append(
+  state: StreamState,
+  { session, id, f, key, value, operationId }: ClientRequest,
+  ctx: Context,
+): void {
+  const { options, lastIdBySession, logs, groups } = state;
+  const partition = hashText(key) % options.partitions;
+  const message = { session, id, f, key, value, operationId, atUs: ctx.monotonicTime() };
+  lastIdBySession.set(session, id);
+  state.appended++;
+  addMessage(logs[partition]!, partition, message, options.retention, ctx);
+  for (const group of groups) {
+    const isFull = group.inFlight.get(partition)?.length === group.options.maxPollRecords;
+    const waiting = logs[partition]!.messages.length - 1 - group.next[partition]!;
+    recordArrival(group.saturation, isFull ? waiting : 0);
+    deliver(state, group, partition, ctx);
+  }
+}
+
+/** Acknowledges the messages that a completed sync has made durable. */
+export function onSynced(state: StreamState, _token: number, ctx: Context): void {
+  for (const waiting of takeSynced(state, ctx, syncToken))
+    if (waiting !== undefined) respond(waiting.client, waiting.request, { outcome: "ok" }, ctx);
+}
 
 const MAX_LISTED_PARTITIONS = 16;
 

@@ -1,6 +1,6 @@
 import { countLeading, percentile } from "../../base/index.ts";
 import type { Progress, RunInfo, ViolationInfo } from "../api.ts";
-import { Columns } from "./trace/columns.ts";
+import { Columns, Samples } from "./trace/columns.ts";
 import { EventClasses } from "./trace/event-classes.ts";
 import type { FaultSpans } from "./trace/active-faults.ts";
 import { FlightIndex } from "./trace/flight-index.ts";
@@ -10,7 +10,6 @@ import { LaneIndex } from "./trace/lane-index.ts";
 import { KeyEventIndex } from "./key-events/key-events.ts";
 import { NodeHistory } from "./trace/node-history.ts";
 import { Operations } from "./trace/operations.ts";
-import { Samples } from "./trace/samples.ts";
 import { BackendHealthHistory } from "./trace/backend-health.ts";
 
 /** The trace data in one engine response. */

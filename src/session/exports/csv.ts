@@ -3,8 +3,7 @@ import { EventKind } from "../../runtime/index.ts";
 import { NO_CAUSE } from "../../kernel/index.ts";
 import { formatTraceEvent, formatMessagePayload } from "../event-labels.ts";
 import { nodeName, type ExportInput } from "./export-input.ts";
-import { kindName, pendingKindName } from "./kind-name.ts";
-import { isMessage } from "./record-lists.ts";
+import { isMessage, kindName, pendingKindName } from "./record-lists.ts";
 
 export const CSV_HEADER = "event,time_us,kind,node,from,what,cause,text";
 

@@ -1,7 +1,6 @@
 export * from "./export-run.ts";
 export * from "./export-input.ts";
 export * from "./format.ts";
-export { isRunFile, readRunFile } from "./read-run-file.ts";
+export { isRunFile, readRunFile, savedRunSchema } from "./read-run-file.ts";
 export { isTraceTruncated, readTraceFile } from "./read-trace-file.ts";
-export { savedRunSchema } from "./saved-run-schema.ts";
 export { jepsenOmission } from "./jepsen.ts";

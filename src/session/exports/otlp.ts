@@ -1,14 +1,12 @@
-import { createDigest, formatDigest, mixString } from "../../base/index.ts";
-import { EventKind, isDrop, type PendingMessage } from "../../runtime/index.ts";
-import { toCanonicalJson } from "../../history/index.ts";
+import { createDigest, formatDigest, mixString, valuesOf } from "../../base/index.ts";
+import { EventKind, isDrop, type PendingMessage, type RecordedEntry } from "../../runtime/index.ts";
+import { toCanonicalJson, toOperations, type Operation } from "../../history/index.ts";
 import { NO_CAUSE, NO_NODE } from "../../kernel/index.ts";
 import { formatTraceEvent } from "../event-labels.ts";
 import { EMBEDDED_RUN_KEY } from "./embedded-run.ts";
 import { savedRunOf, type ExportInput } from "./export-input.ts";
-import { lastingFaults } from "./fault-spans.ts";
-import { kindName, pendingKindName } from "./kind-name.ts";
-import { traceOperations, type OperationTraces, type TracedOperation } from "./operation-traces.ts";
-import { groupRecords, isMessage, type RecordLists } from "./record-lists.ts";
+import { lastingFaults } from "./trace-event.ts";
+import { groupRecords, isMessage, kindName, pendingKindName, type RecordLists } from "./record-lists.ts";
 
 /** Unix time in seconds for virtual time 0 (2000-01-01T00:00:00Z). In OTLP, a timestamp of 0 means "unknown". */
 const EPOCH_SECONDS = 946_684_800;
@@ -288,4 +286,71 @@ function operationSpanId(invokeEvent: number): string {
 
 function hex(value: number, digits: number): string {
   return value.toString(16).padStart(digits, "0");
+}
+
+/** A client operation with the trace events at which it started and completed. */
+interface TracedOperation extends Operation {
+  readonly node: number;
+  readonly invokeEvent: number;
+  /** Infinity if the operation never completed. */
+  readonly completeEvent: number;
+}
+
+/**
+ * Groups the simulator's event records into distributed traces (in the OpenTelemetry sense).
+ *
+ * - An event that starts a client operation is the root of a trace.
+ * - A trace propagates through messages and disk completions.
+ * - A timer or disconnect starts a new trace. Otherwise, all heartbeats of a leader would belong to the first request
+ *   that the leader handled.
+ * - As an exception, a client's timer or disconnect stays in the trace while the client's operation is open, because it
+ *   is that operation's timeout or retry.
+ */
+interface OperationTraces {
+  readonly operations: readonly TracedOperation[];
+  /** For each record, the root record of its trace. */
+  readonly root: Uint32Array;
+  /**
+   * For each record, the index of the nearest message record in its chain of causes, which may be the record itself. If
+   * its trace has no such message, the index of the trace's root record.
+   */
+  readonly parent: Uint32Array;
+}
+
+function traceOperations(exportInput: ExportInput): OperationTraces {
+  const { trace } = exportInput;
+  const operations = tracedOperations(exportInput);
+  const operationByInvokeEvent = new Map(operations.map((operation) => [operation.invokeEvent, operation]));
+  const root = new Uint32Array(trace.length);
+  const parent = new Uint32Array(trace.length);
+  for (let index = 0; index < trace.length; index++) {
+    const cause = trace.cause(index);
+    const inheritsTrace =
+      !operationByInvokeEvent.has(index) &&
+      cause !== NO_CAUSE &&
+      propagatesTrace(exportInput, index, operationByInvokeEvent.get(root[cause]!));
+    root[index] = inheritsTrace ? root[cause]! : index;
+    parent[index] = inheritsTrace && !isMessage(trace.kind(index)) ? parent[cause]! : index;
+  }
+  return { operations, root, parent };
+}
+
+function propagatesTrace(
+  { trace }: ExportInput,
+  index: number,
+  operation: TracedOperation | undefined,
+): boolean {
+  const kind = trace.kind(index);
+  if (kind !== EventKind.timer && kind !== EventKind.disconnect)
+    return kind !== EventKind.fault && kind !== EventKind.start;
+  return operation !== undefined && operation.node === trace.node(index) && index <= operation.completeEvent;
+}
+
+function tracedOperations({ cluster }: ExportInput): TracedOperation[] {
+  const entries: readonly RecordedEntry[] = valuesOf(cluster.history);
+  return toOperations(entries).map((operation) => {
+    const { node, event } = entries[operation.invokeEntry]!;
+    const completeEvent = entries[operation.completeEntry]?.event ?? Infinity;
+    return { ...operation, node, invokeEvent: event, completeEvent };
+  });
 }

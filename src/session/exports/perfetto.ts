@@ -3,10 +3,8 @@ import { NO_CAUSE } from "../../kernel/index.ts";
 import { formatMessagePayload, formatTraceEvent } from "../event-labels.ts";
 import { EMBEDDED_RUN_KEY } from "./embedded-run.ts";
 import { savedRunOf, type ExportInput } from "./export-input.ts";
-import { faultSlices } from "./fault-spans.ts";
-import { kindName, pendingKindName } from "./kind-name.ts";
-import { isMessage, messagesByCause, type RecordLists } from "./record-lists.ts";
-import { LANE, line, processOf, type SliceLine } from "./trace-event.ts";
+import { faultSlices, LANE, line, processOf, type SliceLine } from "./trace-event.ts";
+import { isMessage, kindName, messagesByCause, pendingKindName, type RecordLists } from "./record-lists.ts";
 import { valuesOf } from "../../base/index.ts";
 import { toCanonicalJson, toOperations, type Operation } from "../../history/index.ts";
 

@@ -1,4 +1,4 @@
-import { EventKind, isDrop } from "../../runtime/index.ts";
+import { EventKind, isDrop, type PendingMessage } from "../../runtime/index.ts";
 import { NO_CAUSE, type Trace } from "../../kernel/index.ts";
 
 /** Record indexes by group, in trace order. Uses 4 bytes per record and per group. */
@@ -38,4 +38,16 @@ export function groupRecords(trace: Trace, groups: number, groupOf: (index: numb
     count: (group) => ends[group + 1]! - ends[group]!,
     at: (group, position) => records[ends[group]! + position]!,
   };
+}
+
+const NAMES = new Map<number, string>(Object.entries(EventKind).map(([name, kind]) => [kind, name]));
+
+/** Returns the name of an event kind, such as `deliver` or `dropLoss`. */
+export function kindName(kind: number): string {
+  return NAMES.get(kind) ?? String(kind);
+}
+
+/** Returns the state of a message that has no event yet: in flight, or queued at a busy or paused node. */
+export function pendingKindName({ isQueued }: PendingMessage): string {
+  return isQueued ? "queued" : "inFlight";
 }

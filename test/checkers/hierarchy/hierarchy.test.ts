@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { findNamedModel, MAP_MODELS } from "../../../src/checkers/hierarchy/hierarchy.ts";
+import { findNamedModel, MAP_MODELS } from "../../../src/checkers/hierarchy.ts";
 import { modelNameForUrl } from "../../../src/ui/views/consistency-map/model-url.ts";
 
 test("looks up a name in the run's model family first, then in the other", () => {

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { weakerThan, type LevelResult } from "../../../src/checkers/index.ts";
-import { mapLevelsOf } from "../../../src/checkers/hierarchy/hierarchy.ts";
 import {
+  mapLevelsOf,
   nextLevelToCheck,
   strongestHeld,
   withImpliedResults,
   type Results,
-} from "../../../src/checkers/hierarchy/verdicts.ts";
+} from "../../../src/checkers/hierarchy.ts";
 
 const families = ["objects", "transactions"] as const;
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { formatAppendable, encodeAppendable } from "../../../src/checkers/models/appendable-encoding.ts";
+import { formatAppendable, encodeAppendable } from "../../../src/checkers/models/kv.ts";
 import type { Value } from "../../../src/history/index.ts";
 
 const values: Value[] = [

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { toFaults } from "../../../src/checkers/report/faults.ts";
+import { toFaults } from "../../../src/checkers/report/history-summaries.ts";
 import type { FaultEntry } from "../../../src/history/index.ts";
 
 /** Returns two entries per name, as Jepsen logs them, on consecutive lines starting at 1. */

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { validateHistoryForModel, findModel } from "../../../src/checkers/index.ts";
 import { readHistory, toOperations } from "../../../src/history/index.ts";
-import { guessModel } from "../../../src/checkers/report/guess-model.ts";
+import { guessModel } from "../../../src/checkers/report/check-options.ts";
 
 it.each([
   ["register", ["write", 1], ["read", 1]],

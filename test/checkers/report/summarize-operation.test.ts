@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { Operation, Value } from "../../../src/history/index.ts";
-import { summarizeOperation } from "../../../src/checkers/report/summarize-operation.ts";
+import { summarizeOperation } from "../../../src/checkers/report/locate-operation.ts";
 
 function transaction(...steps: readonly Value[]): Operation {
   const places = { index: 0, process: 0, invokeEntry: 0, completeEntry: 1 };

@@ -7,7 +7,7 @@ import { Redis } from "ioredis";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { withCancellation } from "../../../src/cli/cancellation.ts";
 import { connectRedisExecutor } from "../../../src/cli/redis/executor.ts";
-import { VersionMismatchMonitor } from "../../../src/cli/redis/presence.ts";
+import { VersionMismatchMonitor } from "../../../src/cli/redis/connect.ts";
 import { planSweep, runJobs, scenarioJobs, type SweepSource } from "../../../src/experiments/index.ts";
 import { ENGINE } from "../../../src/scenario/index.ts";
 import { findRedis, programs } from "../../setup/programs.ts";

@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from "vitest";
-import { RedisWatchdog } from "../../../src/cli/redis/watchdog.ts";
+import { RedisWatchdog } from "../../../src/cli/redis/connect.ts";
 
 afterEach(() => {
   vi.useRealTimers();

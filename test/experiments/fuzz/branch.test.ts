@@ -1,9 +1,8 @@
 import { expect, it } from "vitest";
-import { runReactiveTrial } from "../../../src/experiments/fuzz/campaign.ts";
+import { BranchPoints, runReactiveTrial } from "../../../src/experiments/fuzz/campaign.ts";
 import { kindsFor } from "../../../src/experiments/fuzz/draw-faults.ts";
 import { branchTrial, drawCampaign, drawTrial } from "../../../src/experiments/fuzz/draw-trial.ts";
 import { FuzzRandom } from "../../../src/experiments/fuzz/random.ts";
-import { BranchPoints } from "../../../src/experiments/fuzz/branch-points.ts";
 import { fuzzTargetOf, TrialRunner } from "../../../src/experiments/index.ts";
 import { open } from "../../scenario/open.ts";
 import { isThorough } from "../../thorough.ts";

@@ -5,7 +5,7 @@ import {
   PROGRESS,
   PROGRESS_CLAIM,
   progressBy,
-} from "../../../src/experiments/fuzz/properties.ts";
+} from "../../../src/experiments/fuzz/run-trial.ts";
 import { confirmStuck, waitsLongEnough } from "../../../src/experiments/fuzz/stuck.ts";
 import { parseScenario } from "../../../src/scenario/index.ts";
 

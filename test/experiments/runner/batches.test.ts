@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { Batches, type Batch } from "../../../src/experiments/runner/batches.ts";
+import { Batches, type Batch } from "../../../src/experiments/runner/run-experiment.ts";
 
 const rowsOf = ({ from, until }: Batch, most = Infinity): number[] =>
   Array.from({ length: Math.min(most, until - from) }, (_, index) => from + index);

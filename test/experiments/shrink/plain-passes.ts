@@ -1,5 +1,4 @@
-import { shrinkList } from "../../../src/experiments/shrink/primitives.ts";
-import type { Pass } from "../../../src/experiments/shrink/shrink.ts";
+import { shrinkList, type Pass } from "../../../src/experiments/shrink/shrink.ts";
 
 /** A number or an arbitrarily nested list of numbers. */
 export type Plain = number | readonly Plain[];

@@ -1,7 +1,6 @@
 import { expect, it } from "vitest";
 import { formatScenarioYaml, knownFailure, reduce, TrialRunner } from "../../../src/experiments/index.ts";
-import { isSmaller } from "../../../src/experiments/shrink/measure.ts";
-import { shrinkScenario } from "../../../src/experiments/shrink/shrink-scenario.ts";
+import { isSmaller, shrinkScenario } from "../../../src/experiments/shrink/scenario-passes.ts";
 import { toSketch } from "../../../src/experiments/shrink/sketch.ts";
 import { open, resultOf } from "../../scenario/open.ts";
 import { isThorough } from "../../thorough.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { ratioInterval, type RatioSample } from "../../../src/experiments/statistics/ratio.ts";
+import { ratioInterval, type RatioSample } from "../../../src/experiments/statistics/confidence-intervals.ts";
 
 const ones = (count: number): RatioSample[] => Array.from({ length: count }, () => [1, 1]);
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
-import type { ClocksState } from "../../../src/protocols/clocks/state.ts";
+import type { ClocksState } from "../../../src/protocols/clocks/clock.ts";
 import { createRun, parseScenario, type Run } from "../../../src/scenario/index.ts";
 
 const skewed = "{ n2: { offset: 40ms }, n3: { offset: -25ms, drift: 20000ppm } }";

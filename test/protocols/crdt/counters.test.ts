@@ -1,11 +1,14 @@
 import { expect, it } from "vitest";
-import { addTo, EMPTY_G_COUNTER, mergeGCounters, totalOf } from "../../../src/protocols/crdt/g-counter.ts";
 import {
+  addTo,
   balanceOf,
   changeBy,
+  EMPTY_G_COUNTER,
   EMPTY_PN_COUNTER,
+  mergeGCounters,
   mergePnCounters,
-} from "../../../src/protocols/crdt/pn-counter.ts";
+  totalOf,
+} from "../../../src/protocols/crdt/counters.ts";
 
 it("a G-counter is the sum of the increments at all replicas (specification 6)", () => {
   const one = addTo(addTo(EMPTY_G_COUNTER, { node: 0, amount: 2 }), { node: 0, amount: 3 });

@@ -1,8 +1,7 @@
 import fc from "fast-check";
 import type { ClientRequest, Value } from "../../../src/runtime/index.ts";
-import type { DataType } from "../../../src/protocols/multi-leader/data-type.ts";
-import { DATA_TYPES, type DataName } from "../../../src/protocols/multi-leader/data-types.ts";
-import { includes } from "../../../src/protocols/timestamps/vector.ts";
+import { DATA_TYPES, type DataName, type DataType } from "../../../src/protocols/multi-leader/data-types.ts";
+import { includes } from "../../../src/protocols/timestamps.ts";
 
 /** A step in a replicated history: a local update, or a full sync from one replica to another. */
 export type Step =

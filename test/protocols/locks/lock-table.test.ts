@@ -7,7 +7,7 @@ import {
   release,
   type LockMode,
   type LockTable,
-} from "../../../src/protocols/locks/lock-table.ts";
+} from "../../../src/protocols/lock-table.ts";
 
 function ask(
   table: LockTable,

@@ -1,12 +1,15 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { toCanonicalJson } from "../../../src/runtime/index.ts";
-import { dataTypeOf, type Bug } from "../../../src/protocols/multi-leader/bugs.ts";
-import type { DataType } from "../../../src/protocols/multi-leader/data-type.ts";
-import type { DataName } from "../../../src/protocols/multi-leader/data-types.ts";
+import {
+  dataTypeOf,
+  multiLeaderOptions,
+  multiLeaderProblems,
+  type Bug,
+} from "../../../src/protocols/multi-leader/options.ts";
+import type { DataName, DataType } from "../../../src/protocols/multi-leader/data-types.ts";
 import { deliverAll, Replicas, stepsOf } from "../crdt/replicas.ts";
 import { contentsOf, runStore } from "../store-cluster.ts";
-import { multiLeaderOptions, multiLeaderProblems } from "../../../src/protocols/multi-leader/options.ts";
 
 const luck = fc.array(fc.nat(100), { minLength: 1, maxLength: 24 });
 

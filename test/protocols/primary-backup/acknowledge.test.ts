@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { createRun } from "../../../src/scenario/index.ts";
-import { acknowledge } from "../../../src/protocols/primary-backup/acknowledge.ts";
+import { acknowledge } from "../../../src/protocols/primary-backup/replication.ts";
 import type { PrimaryBackupState } from "../../../src/protocols/primary-backup/state.ts";
 import { open } from "../../scenario/open.ts";
 

@@ -2,12 +2,13 @@ import { describe, expect, it } from "vitest";
 import type { ClientRequest, Value } from "../../../src/runtime/index.ts";
 import {
   createKeyValue,
+  createSessionStore,
   describeRequest,
   execute,
+  executeOnce,
   requestErrorOf,
   type Outcome,
-} from "../../../src/protocols/state-machines/key-value.ts";
-import { createSessionStore, executeOnce } from "../../../src/protocols/state-machines/sessions.ts";
+} from "../../../src/protocols/state-machine.ts";
 
 function request(f: string, value: Value = null, id = 1, session = 1): ClientRequest {
   return { kind: "Request", session, id, f, key: "x", value };

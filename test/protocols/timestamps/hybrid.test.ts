@@ -6,7 +6,7 @@ import {
   receiveHybrid,
   tickHybrid,
   type HybridStamp,
-} from "../../../src/protocols/timestamps/hybrid.ts";
+} from "../../../src/protocols/timestamps.ts";
 import {
   executions,
   forEachOrderedPair,

@@ -5,7 +5,7 @@ import {
   receiveLamport,
   tickLamport,
   type LamportStamp,
-} from "../../../src/protocols/timestamps/lamport.ts";
+} from "../../../src/protocols/timestamps.ts";
 import { executions, forEachOrderedPair, stampsOf, type Execution } from "./random-execution.ts";
 
 function lamportStamps(execution: Execution): LamportStamp[] {

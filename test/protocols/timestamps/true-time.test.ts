@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { hasPassed, isAhead, trueTimeNow } from "../../../src/protocols/timestamps/true-time.ts";
+import { hasPassed, isAhead, trueTimeNow } from "../../../src/protocols/timestamps.ts";
 
 const times = fc.record({
   trueUs: fc.integer({ min: 0, max: 10_000 }),

@@ -7,7 +7,7 @@ import {
   increment,
   merge,
   type VectorClock,
-} from "../../../src/protocols/timestamps/vector.ts";
+} from "../../../src/protocols/timestamps.ts";
 import { executions, happensBefore, stampsOf, type Execution } from "./random-execution.ts";
 
 const clocks = fc.array(fc.nat(3), { maxLength: 4 });

@@ -3,8 +3,7 @@ import { ExponentialBackoff, fullJitterGenerator, halfJitterGenerator, noJitterG
 import { backOff } from "exponential-backoff";
 import { describe, expect, it, vi } from "vitest";
 import { callPolicy } from "../../../src/rpc/index.ts";
-import { tryChargeRetry, retryCostOf, recordSuccess } from "../../../src/rpc/policy/budget.ts";
-import { retryBackoffUs } from "../../../src/rpc/policy/retry.ts";
+import { recordSuccess, retryBackoffUs, retryCostOf, tryChargeRetry } from "../../../src/rpc/policy/retry.ts";
 import { SeededRandom, useLibraryClock } from "./library-clock.ts";
 
 type Written = Parameters<typeof callPolicy.parse>[0];

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Value } from "../../../src/history/index.ts";
-import { findDifference } from "../../../src/scenario/evaluate/difference.ts";
+import { findDifference } from "../../../src/scenario/evaluate/convergence.ts";
 
 /**
  * Describes the difference between n1 and n2 if they store these values for x. An undefined value means that the key is

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { createRun } from "../../../src/scenario/index.ts";
-import { storesOf } from "../../../src/scenario/topology/called-stores.ts";
+import { storesOf } from "../../../src/scenario/topology/published-stores.ts";
 import { keyNames } from "../../../src/scenario/evaluate/store-histories.ts";
 import { open } from "../open.ts";
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { migrateScenarioName } from "../../../src/scenario/migrate/v1-scenarios.ts";
 import { lineOf } from "../../../src/scenario/compile/fault-lines.ts";
-import { parseFaultYaml } from "../../../src/scenario/edit/append-fault.ts";
+import { parseFaultYaml } from "../../../src/scenario/edit/edit-faults.ts";
 import { migrateSource, parseScenario, type Scenario } from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
 

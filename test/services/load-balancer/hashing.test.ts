@@ -1,8 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { choose } from "../../../src/services/load-balancer/choose.ts";
+import { choose, shardOf } from "../../../src/services/load-balancer/choose.ts";
 import { balancerOptions, resolveBalancerOptions } from "../../../src/services/load-balancer/schema.ts";
 import { createServers, type Servers } from "../../../src/services/load-balancer/servers.ts";
-import { shardOf } from "../../../src/services/load-balancer/shards.ts";
 import { runOf } from "../harness.ts";
 import { problemsOf } from "../validation-errors.ts";
 

@@ -2,8 +2,11 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { createRun, type Run } from "../../../src/scenario/index.ts";
 import { BALANCING_ALGORITHMS } from "../../../src/services/load-balancer/options.ts";
-import { BALANCER_PRESETS } from "../../../src/services/load-balancer/presets.ts";
-import { balancerOptions, resolveBalancerOptions } from "../../../src/services/load-balancer/schema.ts";
+import {
+  BALANCER_PRESETS,
+  balancerOptions,
+  resolveBalancerOptions,
+} from "../../../src/services/load-balancer/schema.ts";
 import { open } from "../../scenario/open.ts";
 import { collectResponses, runOf, WITH_CONNECTIONS } from "../harness.ts";
 import { problemsOf } from "../validation-errors.ts";

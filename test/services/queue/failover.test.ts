@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { Context, HeartbeatReply, NodeId } from "../../../src/runtime/index.ts";
 import { createRun } from "../../../src/scenario/index.ts";
-import { findLeader, onStoreHeartbeat } from "../../../src/services/queue/failover.ts";
+import { findLeader, onStoreHeartbeat } from "../../../src/services/queue/consumers.ts";
 import type { QueueState } from "../../../src/services/queue/state.ts";
 import { open } from "../../scenario/open.ts";
 

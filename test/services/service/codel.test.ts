@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { valuesOf } from "../../../src/base/index.ts";
-import { createCodel, shouldShed, onEmptyQueue } from "../../../src/services/service/codel.ts";
+import { createCodel, shouldShed, onEmptyQueue } from "../../../src/services/service/shedding.ts";
 import { SeededRandom } from "../../rpc/policy/library-clock.ts";
 import { runOf } from "../harness.ts";
 

@@ -1,7 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { RunBins } from "../../../src/session/analysis/run-bins.ts";
-import { binOf, timeBins } from "../../../src/session/analysis/time-bins.ts";
+import { binOf, RunBins, timeBins } from "../../../src/session/analysis/run-bins.ts";
 import { isolatedBins } from "../../../src/ui/views/common/isolated-bins.ts";
 import { EventKind, isDrop, isMessage } from "../../../src/runtime/index.ts";
 import { NO_CAUSE } from "../../../src/kernel/index.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { lastingFaults } from "../../../src/session/exports/fault-spans.ts";
+import { lastingFaults } from "../../../src/session/exports/trace-event.ts";
 import { createExportInput } from "./export-input.ts";
 
 const document = (nodes: string): string => `lightcone: 2

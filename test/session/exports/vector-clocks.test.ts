@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { EventKind, isDrop } from "../../../src/runtime/index.ts";
 import { NO_CAUSE, NO_NODE, Trace } from "../../../src/kernel/index.ts";
-import { VectorClocks } from "../../../src/session/exports/vector-clocks.ts";
+import { VectorClocks } from "../../../src/session/exports/export-run.ts";
 
 const NODES = 4;
 

@@ -1,9 +1,9 @@
 import type { Operation } from "../../../history/index.ts";
-import { NO_WRITER, type Inference } from "../inference.ts";
+import { INITIAL, NO_WRITER, type Inference, type Version } from "../inference.ts";
 import { ListFindings } from "./list-findings.ts";
-import { NONE, ListOrders } from "./list-order.ts";
-import { ListReads } from "./list-reads.ts";
-import { ListVersions } from "./list-versions.ts";
+import { ListOrders, NONE } from "./list-order.ts";
+import { ListReads, type ExternalReadSlots } from "./list-reads.ts";
+import { withItem } from "../../../base/index.ts";
 
 /**
  * Infers the direct dependencies in a history of list-append transactions. If `includeIndeterminate` is false, every
@@ -41,4 +41,139 @@ export function inferLists(operations: readonly Operation[], includeIndeterminat
     shownBy: longest.map(({ shownBy }) => (shownBy === NONE ? undefined : numbers[shownBy]!)),
     hasRepeatedWrites: orders.hasRepeatedAppends,
   };
+}
+
+/** An empty array shared by all versions and transactions that have no entries. */
+const NO_TRANSACTIONS: number[] = [];
+const NO_VERSIONS: Version[] = [];
+
+type Joined = Pick<Inference, "versions" | "reads" | "writes">;
+
+/**
+ * The versions of every key, with their readers and next writers. Versions are generated one key at a time during
+ * iteration, because building a graph needs them only once. They are stored only if `joined` is accessed.
+ */
+class ListVersions implements Iterable<Version> {
+  readonly #orders: ListOrders;
+  /** Each operation's index among the committed transactions. */
+  readonly #numbers: Int32Array;
+  readonly #reads: ExternalReadSlots;
+  /** For each list version (a slot of `ListOrders`), the offset in `#readers` at which its readers start. */
+  readonly #readersFrom: Int32Array;
+  readonly #readers: Int32Array;
+  #joined: Joined | undefined;
+
+  constructor(orders: ListOrders, numbers: Int32Array, reads: ExternalReadSlots) {
+    this.#orders = orders;
+    this.#numbers = numbers;
+    this.#reads = reads;
+    const count = orders.starts.at(-1)!;
+    const { starts, slots } = reads;
+    this.#readersFrom = new Int32Array(count + 1);
+    const total = starts.at(-1)!;
+    for (let at = 0; at < total; at++) this.#readersFrom[slots[at]! + 1]!++;
+    for (let slot = 0; slot < count; slot++) this.#readersFrom[slot + 1]! += this.#readersFrom[slot]!;
+    const next = this.#readersFrom.slice();
+    this.#readers = new Int32Array(total);
+    for (let operation = 0; operation < numbers.length; operation++)
+      for (let at = starts[operation]!; at < starts[operation + 1]!; at++)
+        this.#readers[next[slots[at]!]!++] = numbers[operation]!;
+  }
+
+  *[Symbol.iterator](): Generator<Version> {
+    for (let key = 0; key < this.#orders.appends.keys.length; key++)
+      for (const version of this.#versionsOf(key, this.#slotsOf(key))) yield version;
+  }
+
+  get joined(): Joined {
+    this.#joined ??= this.#join();
+    return this.#joined;
+  }
+
+  /**
+   * Returns the key's slots in `ListOrders` that represent real versions: the empty list and the appends that were read
+   * or committed.
+   */
+  #slotsOf(key: number): readonly number[] {
+    const { starts } = this.#orders;
+    const end = this.#orders.endOfRead(key);
+    const slots = [starts[key]!];
+    for (let slot = starts[key]! + 1; slot < starts[key + 1]!; slot++) {
+      const append = this.#orders.appendAt(slot);
+      if (append === NONE || this.#orders.slotOf(append) !== slot) continue;
+      if (slot < end || this.#writerOf(slot) >= 0) slots.push(slot);
+    }
+    return slots;
+  }
+
+  /** Builds a key's versions from last to first, because each needs the writer of the next. */
+  #versionsOf(key: number, slots: readonly number[]): readonly Version[] {
+    const start = this.#orders.starts[key]!;
+    const end = this.#orders.endOfRead(key);
+    const unread = slots.filter((slot) => slot >= end).map((slot) => this.#writerOf(slot));
+    let later = unread.length < 2 ? unread : [...new Set(unread)];
+    const versions: Version[] = [];
+    for (let at = slots.length - 1; at >= 0; at--) {
+      const versionSlot = slots[at]!;
+      const isRead = versionSlot < end;
+      const writer = this.#writerOf(versionSlot);
+      versions.push({
+        key,
+        value:
+          versionSlot === start ? null : this.#orders.appends.values[this.#orders.appendAt(versionSlot)]!,
+        writer,
+        position: isRead ? versionSlot - start - 1 : undefined,
+        readers: this.#readersOf(versionSlot),
+        later: isRead ? later : NO_TRANSACTIONS,
+      });
+      if (isRead && writer >= 0) later = [writer];
+    }
+    return versions.reverse();
+  }
+
+  #writerOf(slot: number): number {
+    const append = this.#orders.appendAt(slot);
+    return append === NONE ? INITIAL : this.#numbers[this.#orders.operationOf(append)]!;
+  }
+
+  #readersOf(slot: number): number[] {
+    const end = this.#readersFrom[slot + 1]!;
+    let at = this.#readersFrom[slot]!;
+    if (at === end) return NO_TRANSACTIONS;
+    const readers = [this.#readers[at]!];
+    while (++at < end) readers.push(this.#readers[at]!);
+    return readers;
+  }
+
+  #join(): Joined {
+    const versions: Version[] = [];
+    const bySlot: (Version | undefined)[] = [];
+    const count = this.#numbers.reduce((max, number) => Math.max(max, number), -1) + 1;
+    const writes = Array.from({ length: count }, () => NO_VERSIONS);
+    for (let key = 0; key < this.#orders.appends.keys.length; key++) {
+      const slots = this.#slotsOf(key);
+      for (const [at, version] of this.#versionsOf(key, slots).entries()) {
+        const slot = slots[at]!;
+        const { writer } = version;
+        versions.push(version);
+        while (bySlot.length < slot) bySlot.push(undefined);
+        bySlot.push(version);
+        if (writer >= 0 && this.#orders.isLast(this.#orders.appendAt(slot)))
+          writes[writer] = withItem(writes[writer]!, version);
+      }
+    }
+    return { versions, writes, reads: this.#joinReads(bySlot, count) };
+  }
+
+  #joinReads(bySlot: readonly (Version | undefined)[], count: number): Version[][] {
+    const { starts, slots } = this.#reads;
+    const reads = Array.from({ length: count }, () => NO_VERSIONS);
+    for (const [operation, number] of this.#numbers.entries()) {
+      for (let at = starts[operation]!; at < starts[operation + 1]!; at++) {
+        const version = bySlot[slots[at]!];
+        if (version !== undefined) reads[number] = withItem(reads[number]!, version);
+      }
+    }
+    return reads;
+  }
 }

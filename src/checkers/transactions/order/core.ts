@@ -1,8 +1,9 @@
 import type { Budget } from "../../budget.ts";
-import type { Inference } from "../inference.ts";
+import type { Inference, Version } from "../inference.ts";
 import { findOrder } from "./find-order.ts";
 import type { OrderForm } from "./problem.ts";
-import { restrict } from "./restrict.ts";
+import type { CycleCase, ExplainedDependency } from "../explain.ts";
+import { KIND } from "../graph.ts";
 
 /** The step limit for testing whether a subset is still unsatisfiable. Subsets that need more are skipped. */
 const MAX_SUBSET_STEPS = 100_000;
@@ -64,4 +65,77 @@ function shrink(
     } else size = Math.ceil(size / 2);
   }
   return [...needed, ...open].sort((a, b) => a - b);
+}
+
+/** The maximum history size for which pairs of writers are searched. */
+const MAX_TRANSACTIONS = 60;
+
+/**
+ * Finds two writers of a key such that either order of them produces a cycle. Used when the known dependencies alone
+ * have no cycle. `findCycle` searches a copy of the history with the assumed write order added.
+ */
+export function findEitherOrder(
+  inference: Inference,
+  findCycle: (assumed: Inference) => readonly ExplainedDependency[] | undefined,
+  budget: Budget,
+): readonly CycleCase[] | undefined {
+  if (inference.transactions.length > MAX_TRANSACTIONS) return undefined;
+  const assume = (before: Version, after: Version, isFirst: boolean): CycleCase | undefined => {
+    const cycle = findCycle(assumeOrder(inference, before, after));
+    if (cycle === undefined) return undefined;
+    const isAssumed = ({ from, to, kind }: ExplainedDependency): boolean =>
+      from === before.writer && to === after.writer && kind === KIND.ww;
+    return {
+      assumed: (names) =>
+        `${isFirst ? formatEither(before, after, names) : ""}If ${names(before.writer)} did`,
+      cycle: cycle.map((edge) => (isAssumed(edge) ? { ...edge, formatReason: () => "by assumption" } : edge)),
+    };
+  };
+  const formatEither = (one: Version, other: Version, names: (transaction: number) => string): string =>
+    `Whichever of ${names(one.writer)} and ${names(other.writer)} wrote ${inference.keys[one.key]!} first, there is a cycle. `;
+  const versions = inference.writes.flat();
+  for (const [index, one] of versions.entries()) {
+    for (const other of versions.slice(index + 1)) {
+      if (budget.exceeded !== undefined) return undefined;
+      if (other.key !== one.key) continue;
+      const first = assume(one, other, true);
+      const second = first === undefined ? undefined : assume(other, one, false);
+      if (first !== undefined && second !== undefined) return [first, second];
+    }
+  }
+  return undefined;
+}
+
+function assumeOrder(inference: Inference, before: Version, after: Version): Inference {
+  const copy = restrict(inference, [...inference.transactions.keys()]);
+  copy.writes[before.writer]!.find(({ key }) => key === before.key)!.later.push(after.writer);
+  return copy;
+}
+
+/** Restricts an inference to the given transactions. Reads from removed transactions are dropped. */
+export function restrict(inference: Inference, retained: readonly number[]): Inference {
+  const numbers = new Map(retained.map((one, number) => [one, number]));
+  const renumber = (items: readonly number[]): number[] => items.flatMap((one) => numbers.get(one) ?? []);
+  const versions = new Map<Version, Version>();
+  const retain = (version: Version): void => {
+    const writer = version.writer < 0 ? version.writer : numbers.get(version.writer);
+    if (writer === undefined || versions.has(version)) return;
+    const { readers, later } = version;
+    versions.set(version, { ...version, writer, readers: renumber(readers), later: renumber(later) });
+  };
+  for (const version of inference.versions) if (version.writer < 0) retain(version);
+  for (const one of retained) for (const version of inference.writes[one]!) retain(version);
+  for (const one of retained) for (const version of inference.reads[one]!) retain(version);
+  const pick = (items: readonly Version[]): Version[] =>
+    items.flatMap((version) => versions.get(version) ?? []);
+  const all = Array.from(versions.values());
+  return {
+    ...inference,
+    transactions: retained.map((one) => inference.transactions[one]!),
+    versions: all,
+    links: all,
+    reads: retained.map((one) => pick(inference.reads[one]!)),
+    writes: retained.map((one) => pick(inference.writes[one]!)),
+    shownBy: inference.shownBy.map((one) => (one === undefined ? undefined : numbers.get(one))),
+  };
 }

@@ -1,11 +1,10 @@
 import type { Budget } from "../../budget.ts";
-import { Graph } from "../graph.ts";
-import type { Inference } from "../inference.ts";
-import { findEvidence } from "./evidence.ts";
+import { findComponents, Graph, KIND, type EdgeList } from "../graph.ts";
+import { INITIAL, type Inference } from "../inference.ts";
 import { guessOrder } from "./guess.ts";
 import { PolygraphSearch } from "./polygraph-search.ts";
 import { createProblem, type OrderForm, type OrderProblem } from "./problem.ts";
-import { Pruning } from "./prune.ts";
+import { Pruning, type InferredOrder } from "./prune.ts";
 
 /** The search steps per transaction before the first round of pruning. */
 const SEARCH_STEPS = 50;
@@ -73,4 +72,123 @@ function search(
   const outcome = budget.run(work, steps);
   budget.release(work);
   return { outcome: outcome === "impossible" ? work.conflictingTransactions : outcome, order: work.order };
+}
+
+/** The maximum number of inferences to trace back. */
+const MAX_TRACED_INFERENCES = 2000;
+/**
+ * If a block (a chain of consecutive writes to one key) has more writers than this, the evidence includes only its
+ * first and last writer.
+ */
+const MAX_BLOCK_WRITERS = 100;
+
+/** Returns the transactions involved in the contradiction by which pruning proved that no order exists. */
+function findEvidence(inference: Inference, problem: OrderProblem, pruning: Pruning): readonly number[] {
+  return new Evidence(inference, problem, pruning).find();
+}
+
+class Evidence {
+  readonly #inference: Inference;
+  readonly #problem: OrderProblem;
+  readonly #pruning: Pruning;
+  /** The number of edges before the first inference. */
+  readonly #first: number;
+  readonly #transactions = new Set<number>();
+  readonly #incoming: Int32Array;
+  readonly #before: Int32Array;
+
+  constructor(inference: Inference, problem: OrderProblem, pruning: Pruning) {
+    this.#inference = inference;
+    this.#problem = problem;
+    this.#pruning = pruning;
+    this.#first = problem.known.length - pruning.inferredOrders.length;
+    [this.#incoming, this.#before] = linkIncoming(problem.nodes, problem.known);
+  }
+
+  find(): readonly number[] {
+    const { contradiction, inferredOrders } = this.#pruning;
+    const queue = new Set(contradiction);
+    const follow = (edges: readonly number[]): void => {
+      for (const edge of edges) if (edge >= this.#first) queue.add(inferredOrders[edge - this.#first]!);
+    };
+    if (contradiction === undefined) follow(this.#findCycle());
+    for (const inferredOrder of queue) {
+      if (queue.size > MAX_TRACED_INFERENCES) break;
+      follow(this.#findPath(inferredOrder));
+    }
+    this.#transactions.delete(INITIAL);
+    return [...this.#transactions].sort((a, b) => a - b);
+  }
+
+  #findCycle(): readonly number[] {
+    const { nodes, known } = this.#problem;
+    const { of, cyclic } = findComponents(new Graph(nodes, known), KIND.gate);
+    const [start] = cyclic.reduce((a, b) => (b.length < a.length ? b : a)) as [number];
+    let edge = this.#incoming[start]!;
+    while (of[known.from(edge)] !== of[start]) edge = this.#before[edge]!;
+    this.#addOverwritten(this.#transactionOf(known.from(edge)), this.#transactionOf(start));
+    return [edge, ...(this.#search(start, known.from(edge), known.length) ?? [])];
+  }
+
+  /**
+   * Returns the path that justifies an inferred order. Together with this path, the opposite order would form a cycle.
+   */
+  #findPath({ before, after, edges }: InferredOrder): readonly number[] {
+    for (const { writers } of [before, after])
+      for (const writer of writers.length > MAX_BLOCK_WRITERS ? [writers[0]!, writers.at(-1)!] : writers)
+        this.#transactions.add(writer);
+    return (
+      this.#search(before.end, after.gate, edges) ??
+      (before.begin === before.end ? undefined : this.#search(before.begin, after.last, edges)) ??
+      []
+    );
+  }
+
+  /** Returns a shortest path, searching backward from `to` and using only the first `edges` edges. */
+  #search(from: number, to: number, edges: number): readonly number[] | undefined {
+    const { known } = this.#problem;
+    const via = new Map<number, number>([[to, -1]]);
+    for (const node of via.keys()) {
+      if (node === from) break;
+      for (let edge = this.#incoming[node]!; edge >= 0; edge = this.#before[edge]!)
+        if (edge < edges && !via.has(known.from(edge))) via.set(known.from(edge), edge);
+    }
+    if (!via.has(from)) return undefined;
+    const path: number[] = [];
+    for (let node = from; ; node = known.to(path.at(-1)!)) {
+      this.#transactions.add(this.#transactionOf(node));
+      if (node === to) return path;
+      path.push(via.get(node)!);
+      this.#addOverwritten(this.#transactionOf(node), this.#transactionOf(known.to(path.at(-1)!)));
+    }
+  }
+
+  /** Adds the writers of the versions that `reader` read and `writer` overwrote. */
+  #addOverwritten(reader: number, writer: number): void {
+    const { reads, writes } = this.#inference;
+    for (const version of reads[reader] ?? [])
+      if (writes[writer]?.some(({ key }) => key === version.key) === true)
+        this.#transactions.add(version.writer);
+  }
+
+  #transactionOf(node: number): number {
+    const { form, gateWriters } = this.#problem;
+    const { nodes, isSplit } = form.layout;
+    if (node >= nodes) return gateWriters[node - nodes]!;
+    return isSplit ? node >> 1 : node;
+  }
+}
+
+/**
+ * Builds linked lists of incoming edges: the last edge into each node and, for each edge, the previous one with the
+ * same target.
+ */
+function linkIncoming(nodes: number, edges: EdgeList): [last: Int32Array, before: Int32Array] {
+  const last = new Int32Array(nodes).fill(-1);
+  const before = new Int32Array(edges.length);
+  for (let edge = 0; edge < edges.length; edge++) {
+    before[edge] = last[edges.to(edge)]!;
+    last[edges.to(edge)] = edge;
+  }
+  return [last, before];
 }

@@ -1,5 +1,5 @@
 import { visitTimeOrder, type NodeLayout, type TimeOrder } from "../dependencies.ts";
-import { EdgeList, KIND } from "../edge-list.ts";
+import { EdgeList, KIND } from "../graph.ts";
 import { INITIAL, type Inference, type Version } from "../inference.ts";
 
 /** The constraints on the order being searched for. */

@@ -1,5 +1,6 @@
 import type { Command } from "commander";
 import { writeFileSync } from "node:fs";
+import wrapAnsi from "wrap-ansi";
 import { pluralize, shorten, type InputError, type Result } from "../../../base/index.ts";
 import { levelsOf, modelNames, parseInitial } from "../../../checkers/index.ts";
 import {
@@ -11,18 +12,16 @@ import {
   type HistoryCheckOptions,
 } from "../../../checkers/report/index.ts";
 import { ENGINE } from "../../../scenario/index.ts";
-import { parseStalenessBound } from "./check-staleness.ts";
-import { describeCheck } from "./describe-check.ts";
+import { describeCheck, parseStalenessBound } from "./describe-check.ts";
 import { GRACE_MS, isStopped, STOP_REASON_TEXT } from "../../cancellation.ts";
 import { EXIT, exitCodeOf, worstExitCode, type ExitCode } from "../../exit-code.ts";
 import { readHistoryStream } from "../../input/history-input.ts";
 import { parseDurationFlag } from "../../options/limits.ts";
-import { openPipe } from "../../input/pipes.ts";
+import { openPipe } from "../../files.ts";
 import { printInputErrors, printJson, printLine, verdictMark } from "../../output/print.ts";
 import { Progress } from "../../output/progress.ts";
 import type { CheckResult } from "../../tasks/check.ts";
 import { withTaskThread } from "../../tasks/thread.ts";
-import { wrap } from "../../output/wrap.ts";
 import { fileProblem } from "../../io-error.ts";
 
 const VERDICTS: Readonly<Record<Comparison["verdict"], string>> = {
@@ -320,4 +319,26 @@ async function writeReportFile(
     const problem = fileProblem(error as NodeJS.ErrnoException, "written");
     return printInputErrors([{ file, line: 0, column: 0, problem }], json);
   }
+}
+
+/** Minimum line width, used for narrower terminals. */
+const MIN_WIDTH = 40;
+
+/**
+ * Wraps long lines at spaces. Continuation lines are indented by two more columns. A word that is longer than a line is
+ * not broken, so that it can be copied.
+ */
+export function wrap(text: string, width: number): string {
+  const maxWidth = Math.max(width, MIN_WIDTH);
+  return text
+    .split("\n")
+    .map((line) => (line.length <= maxWidth ? line : wrapLine(line, maxWidth)))
+    .join("\n");
+}
+
+function wrapLine(line: string, width: number): string {
+  const indent = /^ */.exec(line)![0];
+  const hangingIndent = `${indent}  `;
+  const wrapped = wrapAnsi(line.trimStart(), width - hangingIndent.length);
+  return indent + wrapped.replaceAll("\n", `\n${hangingIndent}`);
 }

@@ -15,14 +15,13 @@ import {
 import { startUp } from "../../cancellation.ts";
 import { EXIT, type ExitCode } from "../../exit-code.ts";
 import { describeFuzz } from "./format-fuzz.ts";
-import { parseTimeLimit } from "../../options/experiment-options.ts";
+import { addExecutorOptions, parseTimeLimit, type ExecutorFlags } from "../../options/experiment-options.ts";
 import { openScenario } from "../../input/open-scenario.ts";
 import { integerParser } from "../../options/precision-options.ts";
 import { printInputErrors, printJson, printLine } from "../../output/print.ts";
 import { executeExperiment } from "../../execution/run-experiment.ts";
 import { settingsOption, type Settings } from "../../options/settings.ts";
 import { AtomicFile } from "../../output/atomic-file.ts";
-import { addExecutorOptions, type ExecutorFlags } from "../../options/executor-options.ts";
 import { jsonOption, scenarioArgument } from "../../options/common.ts";
 import { withEngineComment, type Invoked } from "../../results/result-record.ts";
 

@@ -23,8 +23,7 @@ import {
   formatStoppedRuns,
   formatUnattainable,
 } from "../../output/format-interval.ts";
-import type { ExecutorFlags } from "../../options/executor-options.ts";
-import { parseTimeLimit } from "../../options/experiment-options.ts";
+import { parseTimeLimit, type ExecutorFlags } from "../../options/experiment-options.ts";
 import {
   formatCondition,
   printInputErrors,
@@ -33,7 +32,7 @@ import {
   formatThousands,
 } from "../../output/print.ts";
 import type { Settings } from "../../options/settings.ts";
-import { readSource } from "../../input/sweep-source.ts";
+import { readSource } from "../../input/open-scenario.ts";
 import { explainExitCode } from "../sweep/format-sweep.ts";
 import type { Invoked } from "../../results/result-record.ts";
 import { formatTable, formatField } from "../../output/format-table.ts";

@@ -35,9 +35,9 @@ import { abridge, formatWarnings } from "../../output/abridge.ts";
 import { formatViolationCauses } from "./causes.ts";
 import { STOP_REASON_TEXT, withCancellation, type Cancellation } from "../../cancellation.ts";
 import { checkHeap } from "../../heap-limit.ts";
-import { advanceSlice } from "../../output/interrupted-run.ts";
+import { advanceSlice } from "../../output/write-export.ts";
 import { EXIT, exitCodeOf, worstExitCode, type ExitCode } from "../../exit-code.ts";
-import { metricOption } from "../../options/metric-option.ts";
+import { jsonOption, metricOption, unusedFlags } from "../../options/common.ts";
 import {
   checkMark,
   formatSummary,
@@ -54,9 +54,7 @@ import { confidenceOption, parsePrecision, integerParser } from "../../options/p
 import { repeatRun } from "./repeat.ts";
 import { warnOnFingerprintMismatch } from "../../input/saved-fingerprint.ts";
 import { checkTraceFile, writeTrace } from "./trace-file.ts";
-import { unusedFlags } from "../../options/unused-flags.ts";
-import { addExecutorOptions, type ExecutorFlags } from "../../options/executor-options.ts";
-import { jsonOption } from "../../options/common.ts";
+import { addExecutorOptions, type ExecutorFlags } from "../../options/experiment-options.ts";
 import { formatTable, formatField } from "../../output/format-table.ts";
 import { formatMetric, formatWallTime } from "../../output/format-number.ts";
 

@@ -1,30 +1,41 @@
 import { Option, type Command } from "commander";
-import type { InputError } from "../../../base/index.ts";
+import { formatPercent, toPercent, type InputError } from "../../../base/index.ts";
 import {
   asMetricErrors,
   CONFIDENCE,
+  detectedPairs,
+  fixedDurationUs,
   parseCombination,
+  rankFactors,
   resultRecordOf,
   Sensitivity,
+  sensitivityNotes,
   withMetrics,
+  type Estimate,
   type Factor,
   type SensitivityPlan,
   type SensitivityResult,
 } from "../../../experiments/index.ts";
-import { unitOfMetric } from "../../../scenario/index.ts";
-import { executeRuns } from "../../execution/run-experiment.ts";
-import { startUp } from "../../cancellation.ts";
+import { unitOfMetric, type Scenario } from "../../../scenario/index.ts";
+import { executeRuns, type ExperimentOutcome } from "../../execution/run-experiment.ts";
+import { startUp, STOP_REASON_TEXT } from "../../cancellation.ts";
 import { EXIT, type ExitCode } from "../../exit-code.ts";
-import { factorsFor, factorsOption, parseTimeLimit } from "../../options/experiment-options.ts";
-import { metricOption } from "../../options/metric-option.ts";
+import {
+  addExecutorOptions,
+  factorsFor,
+  factorsOption,
+  parseTimeLimit,
+  type ExecutorFlags,
+} from "../../options/experiment-options.ts";
+import { jsonOption, metricOption, scenarioArgument, timeLimitOption } from "../../options/common.ts";
 import { confidenceOption, integerParser } from "../../options/precision-options.ts";
-import { printInputErrors, printJson, printLine } from "../../output/print.ts";
-import { describeSensitivity } from "./format-sensitivity.ts";
+import { formatThousands, printInputErrors, printJson, printLine } from "../../output/print.ts";
 import { settingsOption, type Settings } from "../../options/settings.ts";
-import { readSource } from "../../input/sweep-source.ts";
-import { addExecutorOptions, type ExecutorFlags } from "../../options/executor-options.ts";
-import { jsonOption, scenarioArgument, timeLimitOption } from "../../options/common.ts";
+import { readSource } from "../../input/open-scenario.ts";
 import type { Invoked } from "../../results/result-record.ts";
+import { durationLines, formatEstimateCells } from "../../output/format-interval.ts";
+import { formatField, formatTable } from "../../output/format-table.ts";
+import { formatMetric, formatWallTime } from "../../output/format-number.ts";
 
 interface SensitivityOptions extends Invoked, ExecutorFlags {
   readonly vary: readonly Factor[];
@@ -123,3 +134,82 @@ const NO_METRIC_ERROR: InputError = {
   problem: "the scenario names no metrics",
   accepted: ['--metric "latency p99"'],
 };
+
+function describeSensitivity(
+  scenario: Scenario,
+  plan: SensitivityPlan,
+  result: SensitivityResult,
+  { ended, wallMs }: ExperimentOutcome,
+): string {
+  return [
+    scenario.title,
+    "",
+    formatField(
+      "runs",
+      `${formatThousands(result.runs)} in ${formatWallTime(wallMs)}; each trajectory and sample has its own seeds`,
+    ),
+    ...durationLines(
+      fixedDurationUs(
+        scenario,
+        plan.factors.map(({ path }) => path),
+      ),
+    ),
+    ...(ended === undefined
+      ? []
+      : [formatField("status", `stopped early: ${STOP_REASON_TEXT[ended]}; the results are partial`)]),
+    ...Object.keys(result.metrics).flatMap((metric) => describeMetric(metric, plan, result)),
+  ].join("\n");
+}
+
+function describeMetric(
+  metric: string,
+  { factors, confidence }: SensitivityPlan,
+  result: SensitivityResult,
+): string[] {
+  const format = (value: number): string => formatMetric(metric, value);
+  const ranked = rankFactors(factors, result, metric, format);
+  const effects = ranked.map(({ name, size, finding }) => [
+    name,
+    ...(size === undefined ? ["–", ""] : formatEstimateCells(metric, size)),
+    finding,
+  ]);
+  const sobolRows = ranked.flatMap(({ name, effect, firstOrder, total }) =>
+    firstOrder && total
+      ? [
+          [
+            name,
+            ...sobolCells(firstOrder),
+            ...sobolCells(total),
+            effect.verdict === "not-detected" ? "not detected" : "",
+          ],
+        ]
+      : [],
+  );
+  const pairs = detectedPairs(factors, result, metric).map(({ name, index }) => [
+    name,
+    "",
+    "",
+    ...sobolCells(index),
+  ]);
+  const notes = sensitivityNotes(factors, result, metric, format);
+  const section = (heading: string, rows: readonly (readonly string[])[]): string[] => [
+    "",
+    `${metric}: ${heading}, ${formatPercent(confidence)} intervals`,
+    ...formatTable(rows).map((line) => `  ${line}`),
+  ];
+  return [
+    ...section("largest change over the values of each setting (Morris screening)", effects),
+    ...(sobolRows.length === 0
+      ? []
+      : section("share of its variance (Sobol indices)", [
+          ["", "first order", "", "total"],
+          ...sobolRows,
+          ...pairs,
+        ])),
+    ...(notes.length === 0 ? [] : ["", ...notes.map((note) => `  ${note}`)]),
+  ];
+}
+
+function sobolCells({ value, low, high }: Estimate): string[] {
+  return [formatPercent(value, 0), `${toPercent(low, 0, Math.floor)} to ${toPercent(high, 0, Math.ceil)}%`];
+}

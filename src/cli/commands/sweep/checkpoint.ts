@@ -2,12 +2,18 @@ import { existsSync, renameSync, rmSync } from "node:fs";
 import { pluralize, err, ok, type InputError, type Result } from "../../../base/index.ts";
 import { ROWS_PER_BATCH, type ReadySweep, type SweepRow } from "../../../experiments/index.ts";
 import { STOP_REASON_TEXT, Cancellation } from "../../cancellation.ts";
-import { markPartial, checkPartialOverwrite, unmarkPartial } from "../../output/partial-result.ts";
-import { isHeaderTruncated, isWrittenToEnd, RowsReader, RowsWriter } from "../../results/rows-file.ts";
-import { differencesOf, recordOf, type RowsHeader } from "../../results/rows-header.ts";
+import { AtomicFile, checkPartialOverwrite, markPartial, unmarkPartial } from "../../output/atomic-file.ts";
+import {
+  differencesOf,
+  isHeaderTruncated,
+  isWrittenToEnd,
+  recordOf,
+  RowsReader,
+  RowsWriter,
+  type RowsHeader,
+} from "../../results/rows-file.ts";
 import { writeTable } from "../../results/write-table.ts";
 import { IoError, toWriteError } from "../../io-error.ts";
-import { AtomicFile } from "../../output/atomic-file.ts";
 
 /**
  * Stores the rows of a running sweep in `NAME.resume`, next to its output file. The rows survive any interruption, and

@@ -1,11 +1,15 @@
-import { pluralize, formatPercent } from "../../../base/index.ts";
+import { formatPercent, pluralize } from "../../../base/index.ts";
 import {
   CONFIDENCE,
   isPassingSelfCheck,
+  quantitiesOf,
+  unitsOf,
   type CellResult,
   type MeanDifference,
-  type ReadySweep,
   type ProportionOfRuns,
+  type ReadySweep,
+  type ResultRecord,
+  type SweepColumns,
   type SweepQuestion,
 } from "../../../experiments/index.ts";
 import { DEADLINE_ADVICE, isBooleanMetric, isFractionMetric } from "../../../scenario/index.ts";
@@ -13,28 +17,29 @@ import type { ExperimentOutcome } from "../../execution/run-experiment.ts";
 import { STOP_REASON_TEXT } from "../../cancellation.ts";
 import {
   durationLines,
-  formatPrecision,
   formatIntervalBounds,
   formatMetricCells,
+  formatPrecision,
   formatProportionCells,
   formatStoppedRuns,
   formatUnattainable,
 } from "../../output/format-interval.ts";
-import { formatThousands } from "../../output/print.ts";
-import { formatTable, formatField } from "../../output/format-table.ts";
+import { formatThousands, printJson, printLine } from "../../output/print.ts";
+import { formatField, formatTable } from "../../output/format-table.ts";
 import {
+  displayUnitOf,
   formatEstimateValue,
   formatMetric,
   formatWallTime,
-  displayUnitOf,
 } from "../../output/format-number.ts";
+import { EXIT, worstExitCode, type ExitCode } from "../../exit-code.ts";
 
 /** The outcome of a sweep. `wallMs` is absent when the result was merged from shards. */
-export type SweepOutcome = Pick<ExperimentOutcome, "code" | "ended" | "skippedFaultRuns"> &
+type SweepOutcome = Pick<ExperimentOutcome, "code" | "ended" | "skippedFaultRuns"> &
   Partial<Pick<ExperimentOutcome, "wallMs">>;
 
 /** Formats a sweep result as one table of means per metric, with one row per parameter combination. */
-export function describeSweep(
+function describeSweep(
   { title, untilUs }: Pick<ReadySweep, "title" | "untilUs">,
   options: SweepQuestion,
   all: readonly CellResult[],
@@ -261,4 +266,49 @@ function partitionByPassRate(
     if (!isPassingSelfCheck(name, passRates)) groups[kind].push(name);
   }
   return groups;
+}
+
+/** Prints the sweep result as text or JSON, unless its rows were already printed, and returns the exit code. */
+export function reportSweep(
+  { title, untilUs, violations, cells, columns }: ReadySweep,
+  question: SweepQuestion,
+  record: ResultRecord,
+  outcome: SweepOutcome,
+  format: { readonly json?: boolean; readonly rows?: boolean },
+): ExitCode {
+  const results = cells.result();
+  if (format.rows !== true && format.json === true)
+    printJson({
+      title,
+      ...record,
+      ...toJson(question, columns, results, outcome),
+    });
+  else if (format.rows !== true)
+    printLine(describeSweep({ title, untilUs }, question, results, outcome), false);
+  for (const line of explainExitCode(violations, results))
+    printLine(line, format.rows === true || format.json === true);
+  const isComplete = outcome.ended === undefined && results.every(({ isPrecise }) => isPrecise !== false);
+  return worstExitCode(outcome.code, isComplete ? EXIT.valid : EXIT.unknown);
+}
+
+function toJson(
+  { vary, baseline }: SweepQuestion,
+  columns: SweepColumns,
+  cells: readonly CellResult[],
+  { ended, wallMs, skippedFaultRuns }: SweepOutcome,
+): object {
+  return {
+    vary: Object.fromEntries(vary),
+    ...(baseline === undefined ? {} : { baseline: Object.fromEntries([baseline]) }),
+    units: unitsOf(columns),
+    stoppedEarly: cells.reduce((sum, cell) => sum + cell.stoppedEarly, 0),
+    skippedFaultRuns,
+    cells: cells.map(({ set, ...cell }) => ({
+      parameters: Object.fromEntries(set),
+      quantities: quantitiesOf(columns, set),
+      ...cell,
+    })),
+    ...(ended === undefined ? {} : { ended }),
+    wallMs,
+  };
 }

@@ -3,14 +3,12 @@ import { readySweep, ROWS_PER_BATCH, RunWarnings, type SweepRow } from "../../..
 import { formatWarnings } from "../../output/abridge.ts";
 import { STOP_REASON_TEXT, pollSignals, withCancellation, type Cancellation } from "../../cancellation.ts";
 import { EXIT, exitCodeOf, worstExitCode, type ExitCode } from "../../exit-code.ts";
-import { takeRows } from "../../results/known-rows.ts";
+import { checkTableName, RowSink, takeRows, writeTable } from "../../results/write-table.ts";
 import { printInputErrors, printJson, printLine } from "../../output/print.ts";
-import { reportSweep } from "./report-sweep.ts";
-import { RowSink } from "../../results/row-sink.ts";
+import { reportSweep } from "./format-sweep.ts";
 import { ShardFiles } from "../../results/shard-files.ts";
-import { checkTableName, writeTable } from "../../results/write-table.ts";
 import { jsonOption } from "../../options/common.ts";
-import { recordOf } from "../../results/rows-header.ts";
+import { recordOf } from "../../results/rows-file.ts";
 
 interface MergeOptions {
   readonly out?: string;

@@ -14,22 +14,29 @@ import { startUp } from "../../cancellation.ts";
 import { EXIT, type ExitCode } from "../../exit-code.ts";
 import { createLessonReader } from "../../files.ts";
 import { parseDurationFlag } from "../../options/limits.ts";
-import { metricOption } from "../../options/metric-option.ts";
+import {
+  jsonOption,
+  metricOption,
+  scenarioArgument,
+  timeLimitOption,
+  unusedFlags,
+} from "../../options/common.ts";
 import { confidenceOption, parsePrecision, integerParser } from "../../options/precision-options.ts";
 import { printInputErrors, printJson, printLine } from "../../output/print.ts";
 import { SweepCheckpoint } from "./checkpoint.ts";
-import { reportSweep } from "./report-sweep.ts";
-import { DamagedRowsError } from "../../results/rows-file.ts";
-import { createRowsHeader, recordOf } from "../../results/rows-header.ts";
-import { RowSink } from "../../results/row-sink.ts";
+import { reportSweep } from "./format-sweep.ts";
+import { createRowsHeader, DamagedRowsError, recordOf } from "../../results/rows-file.ts";
+import { checkTableName, RowSink } from "../../results/write-table.ts";
 import { parseSetting, settingsOption } from "../../options/settings.ts";
-import { shardOption } from "../../options/shard-option.ts";
-import { readSource } from "../../input/sweep-source.ts";
-import { unusedFlags } from "../../options/unused-flags.ts";
-import { parseVaryFlags, sampleOption, varyOption, type VariedText } from "../../options/vary-option.ts";
-import { checkTableName } from "../../results/write-table.ts";
-import { addExecutorOptions, type ExecutorFlags } from "../../options/executor-options.ts";
-import { jsonOption, scenarioArgument, timeLimitOption } from "../../options/common.ts";
+import {
+  parseVaryFlags,
+  sampleOption,
+  shardOption,
+  varyOption,
+  type VariedText,
+} from "../../options/sweep-options.ts";
+import { readSource } from "../../input/open-scenario.ts";
+import { addExecutorOptions, type ExecutorFlags } from "../../options/experiment-options.ts";
 import type { Invoked } from "../../results/result-record.ts";
 
 export function defineSweep(command: Command, exit: (code: ExitCode) => void): void {

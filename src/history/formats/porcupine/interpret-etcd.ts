@@ -1,7 +1,6 @@
 import { toKeyString, type Value } from "../../value.ts";
-import { errorOf, keyOf, textOf, toFields, toList, writtenBy, type Fields } from "./etcd-request.ts";
 import type { CallInterpretation, RecordedCall } from "./recorded-call.ts";
-import { addToGroup } from "../../../base/index.ts";
+import { addToGroup, isRecord } from "../../../base/index.ts";
 
 /** A call and one operation derived from it. A call may yield several key-value operations, or none. */
 export interface InterpretedCall {
@@ -233,4 +232,44 @@ function readEtcdHistory(calls: readonly RecordedCall[]): EtcdHistory {
 
 function revisionName(revision: number, key: string): string {
   return `${revision} ${key}`;
+}
+
+type Fields = { readonly [name: string]: Value | undefined };
+
+/** Returns whether the input is a request from etcd's robustness tests (tests/robustness/model/types.go). */
+export function isEtcdRequest(input: Value): boolean {
+  const { Type: type } = toFields(input);
+  return typeof type === "string" && ("Txn" in toFields(input) || "Range" in toFields(input));
+}
+
+/** Returns the key of a transaction step, or the first key of a range. */
+function keyOf({ Type: type, Put: put, Delete: deleted, Range: range }: Fields): Value | undefined {
+  if (type === "put-operation") return toFields(put).Key;
+  return type === "delete-operation" ? toFields(deleted).Key : toFields(range).Start;
+}
+
+/** Returns the value that a step writes, or null for a deletion. */
+function writtenBy({ Type: type, Put: put }: Fields): Value {
+  return type === "put-operation" ? textOf(toFields(put).Value) : null;
+}
+
+/** Returns a value's text, or its hash if the value was too long to be recorded. */
+function textOf(value: Value | undefined): Value {
+  const { Value: text, Hash: hash } = toFields(value);
+  return typeof text === "string" && text !== "" ? text : (hash ?? "");
+}
+
+function errorOf(output: Value | undefined): string | undefined {
+  if (output === undefined) return "never returned";
+  const { Error: error, ClientError: clientError } = toFields(output);
+  const text = error ?? clientError;
+  return typeof text === "string" && text !== "" ? text : undefined;
+}
+
+function toFields(value: Value | undefined): Fields {
+  return isRecord(value) ? value : {};
+}
+
+function toList(value: Value | undefined): readonly Value[] {
+  return Array.isArray(value) ? (value as readonly Value[]) : [];
 }

@@ -1,5 +1,4 @@
-import { operationName } from "../../normalize/operation-names.ts";
-import { normalizeTransactionSteps } from "../../normalize/normalize-steps.ts";
+import { normalizeTransactionSteps, operationName } from "../../normalize/normalize-steps.ts";
 import { TRANSACTION } from "../../transaction.ts";
 import { entryTypeOf } from "../../normalize/aliases.ts";
 import { toKeyString, toCanonicalJson, type Value } from "../../value.ts";

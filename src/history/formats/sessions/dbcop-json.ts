@@ -1,5 +1,5 @@
 import { parseJsonValue, type Cursor } from "../json-syntax.ts";
-import { walkArray, walkObject } from "../json-walk.ts";
+import { walkArray, walkObject } from "../json-text.ts";
 import { createSourceLocator, HistorySyntaxError } from "../source.ts";
 import type { MicroOperation } from "../../transaction.ts";
 import { toCanonicalJson, type Value } from "../../value.ts";

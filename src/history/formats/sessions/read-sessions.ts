@@ -7,11 +7,15 @@ import {
   syntaxErrorToInputError,
 } from "../source.ts";
 import type { Value } from "../../value.ts";
-import { isBracketedLine, parseBracketedSessions } from "./bracketed-sessions.ts";
+import {
+  isBracketedLine,
+  isReadWriteLine,
+  parseBracketedSessions,
+  parseReadWriteLines,
+} from "./text-sessions.ts";
 import { isCobraLog, readCobraLog } from "./cobra-log.ts";
 import { isDbcopBinary, readDbcopBinary } from "./dbcop-binary.ts";
 import { isDbcopJson, parseDbcopJson } from "./dbcop-json.ts";
-import { isReadWriteLine, parseReadWriteLines } from "./read-write-lines.ts";
 import {
   toEntries,
   withInitialZero,
@@ -19,7 +23,7 @@ import {
   type SessionHistory,
   type SessionTransaction,
 } from "./session-history.ts";
-import { decimalValue } from "../number-text.ts";
+import { decimalValue } from "../json-syntax.ts";
 import type { MicroOperation } from "../../transaction.ts";
 
 const STEP = /^\s*([rw])[ \t]+(-?\d+)[ \t]+(-?\d+)\s*$/;

@@ -1,11 +1,15 @@
 import type { Node } from "../../../runtime/index.ts";
 import type { Operation } from "../../../history/index.ts";
-import { findMissing, traceUpdates, type StoreTrace } from "../../evaluate/missing-updates.ts";
-import { acknowledgedAt } from "../../evaluate/pending-updates.ts";
+import {
+  acknowledgedAt,
+  findMissing,
+  traceUpdates,
+  type StoreTrace,
+} from "../../evaluate/missing-updates.ts";
 import { publishedTo } from "../../topology/published-stores.ts";
 import { entrySystemLookup, updatedEntrySystems } from "../../evaluate/store-histories.ts";
 import { describeSplitBrain, receiptsFromLog, receiptsFromTimestamps } from "../../evaluate/store-logs.ts";
-import { writtenStores } from "../../topology/request-paths.ts";
+import { writtenStores } from "../../topology/call-graph.ts";
 import { reachableStores, calledReplicas, dataReplicasOf } from "../../topology/stores.ts";
 import {
   describeDownStore,

@@ -1,5 +1,5 @@
 import type { Node } from "../../../runtime/index.ts";
-import { hasUnstoredWrites } from "../../topology/request-paths.ts";
+import { hasUnstoredWrites } from "../../topology/call-graph.ts";
 import type { Metric, RunView } from "../metric.ts";
 
 /** Describes a store among `replicas` that has no running node at the end of the run, if any. */

@@ -1,6 +1,8 @@
 import type { Columns } from "../trace/columns.ts";
 import { isDrop } from "../../../runtime/index.ts";
 import { NO_CAUSE } from "../../../kernel/index.ts";
+import type { EventClasses } from "../trace/event-classes.ts";
+import type { RunData } from "../run-data.ts";
 
 /**
  * The light cone of an event: its causal past and future.
@@ -117,4 +119,36 @@ function raise(past: Int32Array, node: number, record: number): boolean {
 
 function lowest(past: Int32Array): number {
   return past.reduce((low, bound) => Math.min(low, bound), Infinity);
+}
+
+/**
+ * Counts the node events up to `seenEvent` that happen before, happen after, or are concurrent with `cone.event`. Does
+ * not scan the trace. Dropped messages and `cone.event` itself are excluded.
+ */
+export function coneCounts(
+  cone: LightCone,
+  { classes, columns }: RunData,
+  seenEvent: number,
+): { readonly past: number; readonly future: number; readonly concurrent: number } {
+  const end = seenEvent + 1;
+  let past = 0;
+  let future = 0;
+  let all = 0;
+  for (let node = 0; node < cone.past.length; node++) {
+    const nodeEvents = eventsBefore(classes, node, end);
+    past += eventsBefore(classes, node, Math.min(end, cone.past[node]! + 1));
+    future += nodeEvents - eventsBefore(classes, node, Math.min(end, cone.future[node]!));
+    all += nodeEvents;
+  }
+  const isCounted =
+    cone.event < end &&
+    !isDrop(columns.kind[cone.event]!) &&
+    cone.past[columns.node[cone.event]!] === cone.event;
+  const own = isCounted ? 1 : 0;
+  return { past: past - own, future: future - own, concurrent: all - past - future + own };
+}
+
+function eventsBefore(classes: EventClasses, node: number, end: number): number {
+  const isWanted = Uint8Array.from(classes.list, (one) => (one.node === node && !isDrop(one.kind) ? 1 : 0));
+  return classes.countWanted(isWanted, end);
 }

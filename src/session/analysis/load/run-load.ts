@@ -1,14 +1,12 @@
 import { sum, addToGroup, countLeading, mean, percentile } from "../../../base/index.ts";
 import { strictestSlo } from "../../../metrics/index.ts";
 import type { RunInfo } from "../../api.ts";
-import type { NodeStatus } from "../trace/node-history.ts";
+import { phaseAt, type NodeStatus } from "../trace/node-history.ts";
 import type { RunData } from "../run-data.ts";
-import { Samples } from "../trace/samples.ts";
-import { Alerts } from "./alerts.ts";
+import { Samples } from "../trace/columns.ts";
+import { Alerts, GroupSeries } from "./alerts.ts";
 import { callGraphOf, type CallGroup } from "./call-graph.ts";
-import { GroupSeries } from "./group-series.ts";
 import { Latencies } from "./latencies.ts";
-import { phaseAt } from "../trace/phase-at.ts";
 
 /** Window over which rates are averaged. */
 export const RATE_WINDOW_US = 3_000_000;

@@ -1,5 +1,6 @@
 import { countLeading } from "../../../base/index.ts";
 import type { TraceColumns } from "../../../kernel/index.ts";
+import type { SampleRows } from "../../api.ts";
 
 /**
  * An append-only copy of the trace, in columnar form. Callers may hold this object, but not its arrays, which are
@@ -73,4 +74,29 @@ export class Columns {
 export function copyIntoLarger<T extends { set(from: T): void }>(from: T, to: T): T {
   to.set(from);
   return to;
+}
+
+/** Counts the elements of the sorted array `events` that are less than `event`. */
+export function rank(events: readonly number[], event: number): number {
+  return countLeading(events.length, (index) => events[index]! < event);
+}
+
+/** Time series of node metrics computed so far, with one row per sample and one column per measure. */
+export class Samples {
+  length = 0;
+  timesUs = new Float64Array(0);
+  values = new Float64Array(0);
+
+  append({ timesUs, values }: SampleRows): void {
+    if (timesUs.length === 0) return;
+    const width = values.length / timesUs.length;
+    const length = this.length + timesUs.length;
+    if (length > this.timesUs.length) {
+      this.timesUs = copyIntoLarger(this.timesUs, new Float64Array(length * 2));
+      this.values = copyIntoLarger(this.values, new Float64Array(length * 2 * width));
+    }
+    this.timesUs.set(timesUs, this.length);
+    this.values.set(values, this.length * width);
+    this.length = length;
+  }
 }

@@ -1,7 +1,6 @@
-import type { Columns } from "./columns.ts";
+import { rank, type Columns } from "./columns.ts";
 import { isDrop, isMessage } from "../../../runtime/index.ts";
 import { NO_CAUSE } from "../../../kernel/index.ts";
-import { rank } from "./rank.ts";
 
 /** Message counts by outcome on one directed link, up to a given event. */
 export interface LinkCounts {

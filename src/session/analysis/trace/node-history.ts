@@ -1,5 +1,6 @@
-import { countLeading } from "../../../base/index.ts";
+import { countLeading, isLeadingRole } from "../../../base/index.ts";
 import type { Note } from "../../../runtime/index.ts";
+import type { RunData } from "../run-data.ts";
 
 export type NodeStatus = "up" | "down" | "paused";
 
@@ -60,3 +61,12 @@ export class NodeHistory {
 function firstWord(text: string): string {
   return text.split(/[\s,;:]/, 1)[0] ?? "";
 }
+
+/** Returns a node's phase at a time, including changes at exactly that time, or undefined before its first phase. */
+export function phaseAt({ nodes }: RunData, node: number, timeUs: number): NodePhase | undefined {
+  const phases = nodes.phases(node);
+  return phases[countLeading(phases.length, (index) => phases[index]!.timeUs <= timeUs) - 1];
+}
+
+export const isActiveLeader = (phase: NodePhase | undefined): boolean =>
+  phase !== undefined && phase.status === "up" && isLeadingRole(phase.role);

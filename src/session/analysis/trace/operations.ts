@@ -1,7 +1,7 @@
 import { countLeading } from "../../../base/index.ts";
 import { formatTransactionSteps, TRANSACTION, type Value } from "../../../history/index.ts";
 import type { RecordedEntry } from "../../../runtime/index.ts";
-import { rank } from "./rank.ts";
+import { rank } from "./columns.ts";
 
 /** Outcomes of finished operations. */
 type FinalOutcome = "ok" | "fail" | "info";

@@ -4,7 +4,7 @@ import { renderSVG } from "uqr";
 import { pluralize } from "../../../base/index.ts";
 import { PageHead } from "../../views/header/page-head.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
-import { isFile } from "../../shared/navigation/is-file.ts";
+import { isFile } from "../../shared/navigation/url.ts";
 import { encodeAnswers } from "./submission-code.ts";
 import {
   questionKey,
@@ -14,7 +14,7 @@ import {
   type GivenAnswer,
 } from "../../run/state/answers-store.ts";
 import { ExportButtons } from "./export-buttons.tsx";
-import { resolveAnswer } from "./resolve-answer.ts";
+import { resolveAnswer } from "./answer-records.ts";
 import "./answers.css";
 
 /** Shows a student's predictions and the options for submitting them. No data leaves the browser. */

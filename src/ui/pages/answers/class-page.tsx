@@ -3,10 +3,16 @@ import { useEffect, useState, type FormEvent, type ReactNode } from "react";
 import { pluralize } from "../../../base/index.ts";
 import { PageHead } from "../../views/header/page-head.tsx";
 import { questionKey } from "../../run/state/answers-store.ts";
-import { clearSubmissions, importSubmissions, useClass, type ImportResult } from "./class-store.ts";
+import {
+  clearSubmissions,
+  importSubmissions,
+  tallyAnswers,
+  useClass,
+  type ImportResult,
+  type Tally,
+} from "./class-store.ts";
 import { ExportButtons } from "./export-buttons.tsx";
-import { resolveAnswer } from "./resolve-answer.ts";
-import { tallyAnswers, type Tally } from "./tally.ts";
+import { resolveAnswer } from "./answer-records.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import "./answers.css";
 

@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
 import type { Answers } from "../../run/state/answers-store.ts";
-import { toCsv, toJson } from "./export-answers.ts";
+import { toCsv, toJson } from "./answer-records.ts";
 
 export function ExportButtons({ all }: { readonly all: readonly Answers[] }): ReactNode {
   return (

@@ -4,9 +4,9 @@ import { shownScenarios } from "../../shared/catalog/scenarios.ts";
 import { PageHead } from "../../views/header/page-head.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { DownloadButton } from "../../shared/components/download-button.tsx";
-import { isFile } from "../../shared/navigation/is-file.ts";
+import { isFile } from "../../shared/navigation/url.ts";
 import { toAbsoluteUrl } from "../../views/share/use-shared.ts";
-import { saveCourse } from "../../views/courses/saved-courses.ts";
+import { saveCourse } from "../../views/courses/course-storage.ts";
 import {
   parseCourseFile,
   unpackCourse,

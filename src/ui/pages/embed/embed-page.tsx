@@ -9,7 +9,7 @@ import { Logo } from "../../shared/components/logo.tsx";
 import { useVisit } from "../../shared/navigation/url.ts";
 import { useRouteError } from "../../shared/navigation/route-error-store.ts";
 import { isRunRoute, parseRoute, type RunRoute } from "../../shared/navigation/route.ts";
-import { useOpenRoute } from "../open-run/use-open-route.ts";
+import { useOpenRoute } from "../open-run/open-route.ts";
 import { TopologyView } from "../../views/topology/topology-view.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import { useKeys } from "../../views/playback/keys.ts";

@@ -11,10 +11,16 @@ import {
   questionHash,
   type FindUrlParams,
 } from "../../shared/navigation/route.ts";
-import { callerOf, historyLines, operationLines, toPageWitness } from "./found-witness.ts";
-import { formatExamQuestion, inlineModelTitle } from "./question-text.ts";
+import {
+  callerOf,
+  formatExamQuestion,
+  HistoryExplanation,
+  historyLines,
+  inlineModelTitle,
+  operationLines,
+  toPageWitness,
+} from "./history-explanation.tsx";
 import { useSearch, type Search } from "./use-search.ts";
-import { HistoryExplanation } from "./history-explanation.tsx";
 import "../../views/consistency-map/map.css";
 import "./find.css";
 

@@ -1,13 +1,26 @@
-import { useState, type ReactNode } from "react";
-import { pluralize, shellQuote } from "../../../base/index.ts";
-import type { FuzzResult } from "../../../experiments/index.ts";
+import { useEffect, useRef, useState, type ReactNode } from "react";
+import { formatInputError, formatTime, pluralize, shellQuote } from "../../../base/index.ts";
+import {
+  formatScenarioYaml,
+  FUZZ_JOBS,
+  Fuzzer,
+  runExperiment,
+  type Failure,
+  type FuzzedScenario,
+  type FuzzResult,
+  type FuzzTarget,
+} from "../../../experiments/index.ts";
 import { formatInteger } from "../../shared/format/time.ts";
 import { PageHead } from "../../views/header/page-head.tsx";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { goTo } from "../../shared/navigation/url.ts";
-import { parseFuzzUrl } from "../../views/experiments/fuzz-url.ts";
-import { FailureList } from "./failure-list.tsx";
-import { checkedProperties, SEARCH_MS, useFailures, type FailureSearch } from "./use-fuzz.ts";
+import { parseFuzzUrl } from "../../views/experiments/experiment-urls.ts";
+import { DEFAULT_SAVED_VIEW } from "../../run/link/link-state.ts";
+import { linkHash } from "../../run/link/write-link.ts";
+import { DownloadButton } from "../../shared/components/download-button.tsx";
+import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
+import { startWorkerPool } from "../../run/worker-pool/worker-pool.ts";
+import { loadRunSource, type RunSource, type ScenarioRef } from "../../run/worker-pool/run-source.ts";
 import "../threshold/threshold.css";
 import "./fuzz.css";
 
@@ -149,4 +162,151 @@ function CoverageStats({
       </dl>
     </>
   );
+}
+
+interface Props {
+  readonly failures: readonly Failure[];
+  readonly engine: string;
+}
+
+/** Lists each failure with its shrunk scenario. */
+function FailureList({ failures, engine }: Props): ReactNode {
+  return (
+    <ol className="failure-list">
+      {failures.map((failure) => (
+        <li key={failure.properties.join()}>
+          <h3>
+            <VerdictMark verdict="invalid" /> {failure.properties.join(", ")}
+          </h3>
+          <p>{failure.why}</p>
+          <pre className="mono">{formatScenarioYaml(failure.data)}</pre>
+          <p className="failure-actions">
+            <button
+              type="button"
+              className="outline"
+              onClick={() => void failureHash(failure, engine).then(goTo)}
+            >
+              Open at {formatTime(failure.atUs)}
+            </button>
+            <DownloadButton text={formatScenarioYaml(failure.data)} fileName="failure.yaml">
+              Download the scenario
+            </DownloadButton>
+          </p>
+        </li>
+      ))}
+    </ol>
+  );
+}
+
+/** Returns a URL fragment that opens the failing run at the time of the violation. */
+function failureHash({ data, atUs }: Failure, engine: string): Promise<string> {
+  const { seed } = data;
+  const run = {
+    lightcone: "run",
+    version: 1,
+    engine,
+    file: "failure.yaml",
+    text: formatScenarioYaml(data),
+    seed: typeof seed === "string" || typeof seed === "number" ? String(seed) : "1",
+    set: [],
+    branches: [],
+    shown: 0,
+  } as const;
+  return linkHash(
+    { run, position: { timeUs: atUs, selection: { kind: "none" }, view: DEFAULT_SAVED_VIEW } },
+    undefined,
+  );
+}
+
+/** Wall-clock duration of a search. */
+const SEARCH_MS = 60_000;
+
+interface FailureSearch {
+  readonly phase: "running" | "done" | "failed";
+  readonly from?: RunSource;
+  readonly document?: FuzzedScenario;
+  readonly found?: FuzzResult;
+  /** Elapsed wall-clock time. */
+  readonly elapsedMs: number;
+  readonly error?: string;
+}
+
+const INITIAL_SEARCH: FailureSearch = { phase: "running", elapsedMs: 0 };
+
+/**
+ * The last search that found a failure. It is cached so that the results are still there when the user opens a failure
+ * and then navigates back.
+ */
+let cachedSearch: { readonly of: string; readonly round: number; readonly search: FailureSearch } | undefined;
+
+interface Failures extends FailureSearch {
+  /** Sequence number of the search, also used as its seed. */
+  readonly round: number;
+  readonly stop: () => void;
+  /** Starts the next search. */
+  readonly searchAgain: () => void;
+}
+
+/** Lists the properties that the fuzzer checks in every run, for display. */
+function checkedProperties({ requiredChecks, workload }: FuzzTarget): readonly string[] {
+  return workload === undefined
+    ? requiredChecks
+    : [...requiredChecks, "operations succeed again after all faults end"];
+}
+
+/** Fuzzes the scenario identified by the URL for one minute, with the same runs as `lightcone fuzz --keep-going`. */
+function useFailures(urlParams: ScenarioRef): Failures {
+  const of = JSON.stringify(urlParams);
+  const [cached] = useState(() => (cachedSearch?.of === of ? cachedSearch : undefined));
+  const [round, setRound] = useState(cached?.round ?? 1);
+  const [search, setSearch] = useState(cached?.search ?? INITIAL_SEARCH);
+  const stop = useRef<() => void>(() => undefined);
+  useEffect(() => {
+    if ((search.found?.failures.length ?? 0) > 0)
+      cachedSearch = { of, round, search: { ...search, phase: "done" } };
+  }, [of, round, search]);
+  useEffect(() => {
+    if (round === cached?.round) return;
+    const pool = startWorkerPool();
+    const startMs = performance.now();
+    let isStopped = false;
+    const update = (patch: Partial<FailureSearch>): void => {
+      if (!isStopped)
+        setSearch((before) => ({ ...before, ...patch, elapsedMs: performance.now() - startMs }));
+    };
+    const end = (phase: FailureSearch["phase"], error?: string): void => {
+      update({ phase, ...(error === undefined ? {} : { error }) });
+      isStopped = true;
+      clearInterval(progressTimer);
+      pool.stop();
+    };
+    const progressTimer = setInterval(() => {
+      if (performance.now() - startMs > SEARCH_MS) end("done");
+      else update({});
+    }, 500);
+    stop.current = () => end("done");
+    const run = async (): Promise<void> => {
+      const from = await loadRunSource(urlParams);
+      if (!from.ok) throw new Error(from.error);
+      update({ from: from.value });
+      const read = await pool.call((api) => api.readFuzzTarget(from.value.source));
+      if (!read.ok) throw new Error(read.error.map(formatInputError).join("\n"));
+      update({ document: read.value });
+      if (checkedProperties(read.value.target).length === 0) return end("done");
+      const fuzzer = new Fuzzer({ target: read.value.target, seed: String(round), keepsGoing: true });
+      await runExperiment(fuzzer, pool.executor(FUZZ_JOBS), {
+        signal: pool.signal,
+        onProgress: () => update({ found: fuzzer.result() }),
+      });
+    };
+    run().catch((error: unknown) => end("failed", error instanceof Error ? error.message : String(error)));
+    return () => end("done");
+    // The URL is not a dependency, because the page is remounted whenever the URL changes.
+    // oxlint-disable-next-line react/exhaustive-deps
+  }, [round]);
+  const searchAgain = (): void => {
+    setSearch(INITIAL_SEARCH);
+    setRound(round + 1);
+  };
+  return { ...search, round, stop: () => stop.current(), searchAgain };
 }

@@ -1,7 +1,7 @@
 import { CheckIcon } from "lucide-react";
 import type { ReactNode } from "react";
 import { stepOf, type Course, type CourseStep } from "../../views/courses/courses.ts";
-import { useCompletedLessons } from "../../views/courses/progress.ts";
+import { useCompletedLessons } from "../../views/courses/course-storage.ts";
 import "./gallery.css";
 import "../../views/courses/courses.css";
 

@@ -2,18 +2,17 @@ import { CheckIcon, PlayIcon } from "lucide-react";
 import { Suspense, useEffect, useLayoutEffect, useState, type ReactNode } from "react";
 import { formatTime, parseDuration, pluralize } from "../../../base/index.ts";
 import { ThemeToggles } from "../../shared/components/theme-toggles.tsx";
-import { DropFile } from "../../views/file-import/drop-file.tsx";
-import { OpenFile } from "../../views/file-import/open-file.tsx";
+import { DropFile, OpenFile } from "../../views/file-import/open-file.tsx";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { Logo } from "../../shared/components/logo.tsx";
 import { ExerciseList } from "../../views/exercises/exercise-list.tsx";
 import { CourseSection } from "./course-section.tsx";
-import { deleteCourse, useSavedCourses } from "../../views/courses/saved-courses.ts";
+import { deleteCourse, useCompletedLessons, useSavedCourses } from "../../views/courses/course-storage.ts";
 import { START_COURSE } from "../../views/courses/courses.ts";
-import { useCompletedLessons } from "../../views/courses/progress.ts";
 import { runHash } from "../../shared/navigation/route.ts";
 import { Preview } from "../../views/scenario-list/preview.tsx";
 import {
+  describeTopic,
   entryOf,
   groupByTopic,
   knownBad,
@@ -23,7 +22,6 @@ import {
 } from "../../views/scenario-list/entries.ts";
 import { firstScenario } from "../../shared/catalog/scenarios.ts";
 import { findPairs } from "./pairs.ts";
-import { describeTopic } from "../../views/scenario-list/topics.ts";
 import "./gallery.css";
 
 // Saved runs are loaded after the gallery has rendered.

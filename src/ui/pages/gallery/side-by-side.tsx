@@ -2,8 +2,7 @@ import type { ReactNode } from "react";
 import { DEFAULT_SAVED_VIEW } from "../../run/link/link-state.ts";
 import { linkHash } from "../../run/link/write-link.ts";
 import { goTo } from "../../shared/navigation/url.ts";
-import { PAIR, pairRun } from "./pair-run.ts";
-import { findPairs, type Pair } from "./pairs.ts";
+import { findPairs, PAIR, pairRun, type Pair } from "./pairs.ts";
 import { scenarioFile } from "../../shared/catalog/scenarios.ts";
 
 /** Lists predefined comparisons. Each opens two synchronized runs at the time when they differ. */

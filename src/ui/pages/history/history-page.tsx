@@ -1,10 +1,9 @@
 import { useEffect, useState, type ReactNode } from "react";
-import { DropFile } from "../../views/file-import/drop-file.tsx";
+import { DropFile, OpenFile } from "../../views/file-import/open-file.tsx";
 import { PageHead } from "../../views/header/page-head.tsx";
-import { ChooseHistory } from "./choose-history.tsx";
 import { readHistoryLink, type LinkedHistory } from "./history-link.ts";
 import { CheckResultPage } from "./check-result-page.tsx";
-import { openedHistory } from "../../views/file-import/opened-history.ts";
+import { openedHistory, openHistory } from "../../views/file-import/opened-history.ts";
 import "./history.css";
 
 /**
@@ -44,5 +43,63 @@ export function HistoryPage({ packed }: { readonly packed: string }): ReactNode 
         )}
       </main>
     </>
+  );
+}
+
+/** A register history in which the second read is stale. */
+const EXAMPLE = [
+  '{"process":"alice","type":"invoke","f":"write","value":1,"time":1000000}',
+  '{"process":"alice","type":"ok","f":"write","value":1,"time":4000000}',
+  '{"process":"alice","type":"invoke","f":"write","value":2,"time":6000000}',
+  '{"process":"bob","type":"invoke","f":"read","value":null,"time":7000000}',
+  '{"process":"bob","type":"ok","f":"read","value":2,"time":9000000}',
+  '{"process":"alice","type":"ok","f":"write","value":2,"time":10000000}',
+  '{"process":"carol","type":"invoke","f":"read","value":null,"time":11000000}',
+  '{"process":"carol","type":"ok","f":"read","value":1,"time":13000000}',
+].join("\n");
+
+/** Lets the user open or paste a history. `problem` is the error from the previous attempt. */
+function ChooseHistory({ problem }: { readonly problem: string | undefined }): ReactNode {
+  const [text, setText] = useState("");
+  const checkText = (name: string, content: string): void =>
+    openHistory({ name, content: new Blob([content]) });
+  return (
+    <div className="choose-history">
+      <h1>Check a recorded history</h1>
+      <p className="read">
+        Drop a history that your test recorded to see which consistency levels hold. For each violation, the
+        page shows the operations that prove it and the results that would have been valid. Nothing leaves
+        this browser.
+      </p>
+      {problem !== undefined && <p role="alert">{problem}</p>}
+      <p className="choose-actions">
+        <OpenFile className="primary" />
+        <button type="button" className="outline" onClick={() => checkText("example.jsonl", EXAMPLE)}>
+          Try an example
+        </button>
+      </p>
+      <label>
+        Or paste it
+        <textarea
+          rows={8}
+          spellCheck={false}
+          placeholder={EXAMPLE.split("\n").slice(0, 2).join("\n")}
+          value={text}
+          onChange={(event) => setText(event.currentTarget.value)}
+        />
+      </label>
+      <button
+        type="button"
+        className="outline"
+        disabled={text.trim() === ""}
+        onClick={() => checkText("pasted history", text)}
+      >
+        Check
+      </button>
+      <p className="second">
+        Formats: Jepsen, Elle, Maelstrom, Knossos, porcupine, PolySI, Plume, AWDIT, dbcop, Cobra, and JSON
+        lines as above. The format is detected from the content.
+      </p>
+    </div>
   );
 }

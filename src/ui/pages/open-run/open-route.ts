@@ -1,22 +1,33 @@
-import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
+import { useEffect } from "react";
+import { historyEntryState, isEmbedded } from "../../shared/navigation/url.ts";
 import { sendToEngine } from "../../run/engine/connection.ts";
-import { openRun, openSaved, showErrors } from "../../run/engine/run-controller.ts";
-import { readPrediction, type GalleryHead, type Prediction } from "../../shared/catalog/scenarios.ts";
-import { showOpeningLine, beginRun } from "../../views/lesson/begin-run.ts";
+import { closeRun, openRun, openSaved, showErrors } from "../../run/engine/run-controller.ts";
+import {
+  findScenario,
+  galleryText,
+  readPrediction,
+  scenarioFile,
+  scenarioName,
+  type GalleryHead,
+  type Prediction,
+} from "../../shared/catalog/scenarios.ts";
+import { beginRun, showOpeningLine } from "../../views/lesson/begin-run.ts";
 import { beginLesson, commitPrediction } from "../../run/state/lesson-store.ts";
-import { DEFAULT_SAVED_VIEW, type RunPosition } from "../../run/link/link-state.ts";
-import { fromReadable, specifiesPosition, classOptionsOf, versionOf } from "../../run/link/readable.ts";
+import { DEFAULT_SAVED_VIEW, type LinkState, type RunPosition } from "../../run/link/link-state.ts";
+import { classOptionsOf, fromReadable, specifiesPosition, versionOf } from "../../run/link/readable.ts";
 import { dismiss, notify } from "../../shared/notice/notice-store.ts";
 import { noFilter, setFilter } from "../../run/state/filter-store.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import { select } from "../../run/state/selection-store.ts";
 import { setView } from "../../run/state/view-store.ts";
 import { prefersReducedMotion } from "../../shared/theme/theme-store.ts";
-import { historyEntryState } from "../../shared/navigation/url.ts";
-import { setRunOrigin, defaultSelection, type OpenRequest } from "../../run/link/run-origin.ts";
-import { resolveRoute } from "./resolve-route.ts";
+import { defaultSelection, setRunOrigin, type OpenRequest } from "../../run/link/run-origin.ts";
 import { setRouteError } from "../../shared/navigation/route-error-store.ts";
-import type { RunRoute } from "../../shared/navigation/route.ts";
+import type { RunRoute, RunUrlParams } from "../../shared/navigation/route.ts";
+import { err, ok, type InputError, type Result } from "../../../base/index.ts";
+import { openedFile } from "../../views/file-import/opened-file.ts";
+import type { DecodedLink } from "../../run/link/read-link.ts";
+import { pause } from "../../run/state/player.ts";
 
 /**
  * Opens the run that a route names.
@@ -28,7 +39,7 @@ import type { RunRoute } from "../../shared/navigation/route.ts";
  *
  * @returns False if no run was opened or the user navigated away.
  */
-export async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<boolean> {
+async function openRoute(route: RunRoute, isCanceled: () => boolean): Promise<boolean> {
   // Load the engine in parallel with the scenario. Also load the scenario parser, unless this is an unmodified gallery
   // scenario, which does not need parsing.
   void sendToEngine((api) =>
@@ -179,4 +190,108 @@ function showNotices({ notice, urlParams }: OpenRequest): void {
       ? info?.notice
       : `This link was created with engine ${urlParams.v}. This page uses engine ${currentVersion}, so the run may differ.`;
   if (engineNotice !== undefined) notify({ subject: "engine", text: engineNotice });
+}
+
+/**
+ * Resolves a route to the run to open. The error is a message if the run does not exist or the URL is malformed, or a
+ * list of errors with source locations if a file is invalid.
+ */
+async function resolveRoute(route: RunRoute): Promise<Result<OpenRequest, string | readonly InputError[]>> {
+  switch (route.page) {
+    case "run":
+      return fromGallery(route);
+    case "file":
+      return fromOpenedFile();
+    case "build": {
+      const { START, START_FILE } = await import("../../views/build/start.ts");
+      return ok({
+        run: { source: { file: START_FILE, text: START } },
+        entry: undefined,
+        lesson: undefined,
+      });
+    }
+    case "link": {
+      const { readLink } = await import("../../run/link/read-link.ts");
+      return fromLinkState(await readLink(route.packed, galleryText));
+    }
+    case "saved": {
+      const { loadStoredRun } = await import("../../run/saved-runs/load-stored-run.ts");
+      return fromLinkState(await loadStoredRun(route.id), route.id);
+    }
+    case "exercise":
+      return (await import("../../views/exercises/open-exercise.ts")).resolveExercise(route.id);
+  }
+}
+
+async function fromGallery(route: RunUrlParams): Promise<Result<OpenRequest, string>> {
+  const file = await scenarioFile(route.name);
+  if (file === undefined) return err(`There is no scenario "${route.name}"`);
+  const { seed, set } = route;
+  const settings = { ...(seed === undefined ? {} : { seed }), ...(set === undefined ? {} : { set }) };
+  return ok({
+    run: { source: { ...file, ...settings } },
+    urlParams: route,
+    entry: findScenario(route.name),
+    lesson: undefined,
+  });
+}
+
+async function fromOpenedFile(): Promise<Result<OpenRequest, string | readonly InputError[]>> {
+  const opened = openedFile();
+  if (opened === undefined) return err("The file is no longer loaded. Open it again");
+  const { file, text, lesson } = opened;
+  const { readFile } = await import("../../run/link/run-file.ts");
+  const read = readFile(text, file);
+  if (read === undefined) return ok({ run: { source: { file, text } }, entry: undefined, lesson });
+  return read.ok ? ok({ lesson, ...fromSavedRun(read.value) }) : read;
+}
+
+function fromLinkState(read: Result<DecodedLink, string>, savedId?: string): Result<OpenRequest, string> {
+  if (!read.ok) return read;
+  const { state, notice } = read.value;
+  return ok({
+    lesson: undefined,
+    ...fromSavedRun(state),
+    ...(notice === undefined ? {} : { notice }),
+    ...(savedId === undefined ? {} : { savedId }),
+  });
+}
+
+function fromSavedRun({
+  run,
+  ...rest
+}: Partial<LinkState> & Pick<LinkState, "run">): Omit<OpenRequest, "lesson"> {
+  return { ...rest, run: { saved: run }, entry: findScenario(scenarioName(run.file) ?? "") };
+}
+
+/**
+ * Opens the run for a route and keeps the URL in sync, except in an embedded frame, whose URL belongs to the host page.
+ * Stops the engine on unmount.
+ */
+export function useOpenRoute(route: RunRoute, visit: number): void {
+  useEffect(() => {
+    let isCanceled = false;
+    let stopSync = (): void => {};
+    void openRoute(route, () => isCanceled).then(async (isOpen) => {
+      if (!isOpen || isEmbedded) return;
+      // If this module fails to load, the UI still works but the URL is not updated.
+      const syncModule = await import("./sync-url.ts").catch(() => undefined);
+      if (!isCanceled && syncModule !== undefined) stopSync = syncModule.syncUrl();
+      if (route.page === "run" && route.isFirst) void offerUnsaved();
+    });
+    return () => {
+      isCanceled = true;
+      stopSync();
+      pause();
+    };
+    // `visit` increments on every navigation, so `route` cannot change without it.
+    // oxlint-disable-next-line react/exhaustive-deps
+  }, [visit]);
+  useEffect(() => closeRun, []);
+}
+
+/** Offers to restore an autosaved run. A user who arrives without a run URL may have closed a tab by accident. */
+async function offerUnsaved(): Promise<void> {
+  const offer = await import("../../run/saved-runs/offer-unsaved.ts").catch(() => undefined);
+  await offer?.offerUnsaved();
 }

@@ -1,6 +1,6 @@
 import { firstScenario } from "../../shared/catalog/scenarios.ts";
 import { useLesson } from "../../run/state/lesson-store.ts";
-import { autosaveRun } from "../../run/saved-runs/autosave.ts";
+import { autosaveRun } from "../../run/saved-runs/stored-runs.ts";
 import { useBookmarks } from "../../run/state/bookmarks-store.ts";
 import {
   historyEntryState,

@@ -14,7 +14,7 @@ import { Logo } from "../../shared/components/logo.tsx";
 import { Popover } from "../../shared/components/popover.tsx";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { ThemeToggles } from "../../shared/components/theme-toggles.tsx";
-import { useIsNarrow } from "../../shared/browser/use-media.ts";
+import { useIsNarrow, useIsTall } from "../../shared/browser/use-media.ts";
 import { openSweep } from "../../views/experiments/open-experiment.ts";
 import { closeMap, openMap } from "../../views/consistency-map/open-map.ts";
 import { hasLesson, useLesson } from "../../run/state/lesson-store.ts";
@@ -22,7 +22,6 @@ import { goTo } from "../../shared/navigation/url.ts";
 import { ShareButton } from "../../views/share/share-button.tsx";
 import { useCompared, useRun } from "../../run/state/run-store.ts";
 import { useFingerprint } from "./use-fingerprint.ts";
-import { useIsDiagramOpen } from "./use-diagram-open.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
 import { useOpenFile } from "../../views/file-import/open-file.tsx";
@@ -227,4 +226,13 @@ function DiagramToggle(): ReactNode {
       <span className="button-label">Diagram</span>
     </button>
   );
+}
+
+/**
+ * Returns whether the views below the topology view are shown in projector mode. Defaults to true if the window is tall
+ * enough.
+ */
+export function useIsDiagramOpen(): boolean {
+  const isTall = useIsTall();
+  return useView((state) => state.isDiagramOpen) ?? isTall;
 }

@@ -1,9 +1,8 @@
 import { Suspense, useEffect, type ReactNode } from "react";
 import { InputErrors } from "./input-errors-on-demand.tsx";
 import { BuildPanel } from "../../views/build/on-demand.ts";
-import { RunHeader } from "./run-header.tsx";
-import { useIsDiagramOpen } from "./use-diagram-open.ts";
-import { DropFile } from "../../views/file-import/drop-file.tsx";
+import { RunHeader, useIsDiagramOpen } from "./run-header.tsx";
+import { DropFile } from "../../views/file-import/open-file.tsx";
 import { CompareChooser, prefetchDiagram, Topologies } from "../../views/compare/on-demand.tsx";
 import { FaultMenu, loadMenus, PartitionDialog } from "../../views/inject/on-demand.ts";
 import { useFaultMenu } from "../../views/inject/fault-menu-store.ts";
@@ -17,7 +16,7 @@ import { announce, clearAnnouncement } from "../../shared/components/announcer.t
 import { onDemand, onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import { useIsNarrow, useIsPhone } from "../../shared/browser/use-media.ts";
 import type { RunRoute } from "../../shared/navigation/route.ts";
-import { useOpenRoute } from "../open-run/use-open-route.ts";
+import { useOpenRoute } from "../open-run/open-route.ts";
 import { useShare } from "../../views/share/share-store.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { AWAITING_PREDICTION_TEXT } from "../../views/playback/play-actions.ts";

@@ -1,4 +1,4 @@
-import { useCallback, type ReactNode } from "react";
+import { useCallback, useId, type ReactNode } from "react";
 import { pluralize } from "../../../base/index.ts";
 import {
   isPassingSelfCheck,
@@ -10,18 +10,20 @@ import { formatCoverage } from "../../../metrics/index.ts";
 import { formatInteger } from "../../shared/format/time.ts";
 import { Curve } from "./charts/curve.tsx";
 import { HeatMaps } from "./charts/heat-maps.tsx";
-import { isPartial, getCellEstimate, worstCell, type Measure } from "./measure.ts";
-import { MeasureChoice } from "./measure-choice.tsx";
 import {
+  formatCellEstimate,
+  formatCombination,
+  getCellEstimate,
+  isPartial,
   isProportionMeasure,
   measureTitle,
-  formatCombination,
   shortPaths,
-  formatCellEstimate,
-} from "./measure-labels.ts";
+  worstCell,
+  type Measure,
+} from "./measure.ts";
 import { RunTable } from "./run-table.tsx";
 import { Scatters } from "./sample/scatter.tsx";
-import type { SweepUrl } from "../../views/experiments/sweep-url.ts";
+import type { SweepUrl } from "../../views/experiments/experiment-urls.ts";
 import type { SweepRuns } from "./sweep-runs.ts";
 import { isNumericAxis } from "./charts/layout.ts";
 import { TradeOff } from "./charts/trade-off.tsx";
@@ -29,7 +31,7 @@ import { toValuesForm } from "./form/values-form.ts";
 import type { SweepScenario } from "./use-sweep-scenario.ts";
 import { Warnings } from "./warnings.tsx";
 
-interface Props {
+interface ResultsProps {
   readonly document: SweepScenario;
   readonly vary: Variations;
   readonly runs: SweepRuns;
@@ -48,7 +50,7 @@ export function Results({
   isIdle,
   urlParams,
   onViewChange,
-}: Props): ReactNode {
+}: ResultsProps): ReactNode {
   const select = useCallback((cell: number) => onViewChange({ cell }), [onViewChange]);
   const { units } = prepared;
   const summaries = runs.points.map((_, index) => runs.summaryOf(index));
@@ -139,7 +141,7 @@ function LowestCoverage({
   runs,
   summaries,
   measure,
-}: Pick<Props, "runs"> & {
+}: Pick<ResultsProps, "runs"> & {
   readonly summaries: readonly CellSummary[];
   readonly measure: Measure;
 }): ReactNode {
@@ -160,4 +162,69 @@ function LowestCoverage({
 function curveTitle(vary: Variations, runs: SweepRuns, selected: number): string {
   const [name] = shortPaths(vary.map(([path]) => path));
   return `With ${formatCombination(runs.points[selected]!.slice(1))}, by ${name!}`;
+}
+
+interface MeasureChoiceProps {
+  readonly results: readonly Measure[];
+  readonly measure: Measure;
+  readonly against: Measure | undefined;
+  /** Whether there is more than one combination to compare. */
+  readonly hasSeveral: boolean;
+  readonly onViewChange: (news: Pick<SweepUrl, "show" | "against">) => void;
+}
+
+/** Selects the measure to plot and, optionally, a second measure for a trade-off chart. */
+function MeasureChoice({
+  results,
+  measure,
+  against,
+  hasSeveral,
+  onViewChange,
+}: MeasureChoiceProps): ReactNode {
+  const id = useId();
+  const others = results.filter(({ name }) => name !== measure.name);
+  return (
+    <p className="sweep-choice">
+      <label htmlFor={id}>Show</label>
+      <select
+        id={id}
+        value={measure.name}
+        onChange={(event) => onViewChange({ show: event.currentTarget.value })}
+      >
+        <Measures results={results} />
+      </select>
+      {hasSeveral && others.length > 0 && (
+        <>
+          <label htmlFor={`${id}-against`}>weighed against</label>
+          <select
+            id={`${id}-against`}
+            value={against?.name ?? ""}
+            onChange={(event) => onViewChange({ against: event.currentTarget.value })}
+          >
+            <option value="">nothing</option>
+            <Measures results={others} />
+          </select>
+        </>
+      )}
+    </p>
+  );
+}
+
+const GROUPS = [
+  ["metric", "Metrics"],
+  ["check", "Checks"],
+  ["claim", "Claims"],
+] as const;
+
+function Measures({ results }: Pick<MeasureChoiceProps, "results">): ReactNode {
+  return GROUPS.map(([kind, title]) => {
+    const members = results.filter((one) => one.kind === kind);
+    return members.length === 0 ? null : (
+      <optgroup key={kind} label={title}>
+        {members.map(({ name }) => (
+          <option key={name}>{name}</option>
+        ))}
+      </optgroup>
+    );
+  });
 }

@@ -6,8 +6,8 @@ import {
   type SweepFormInfo,
   type SweepSource,
 } from "../../../experiments/index.ts";
-import { toFactorTexts } from "./sensitivity/factor-text.ts";
-import type { SweepUrl } from "../../views/experiments/sweep-url.ts";
+import { toFactorTexts } from "./form/values-form.ts";
+import type { SweepUrl } from "../../views/experiments/experiment-urls.ts";
 
 type SweepInput = Pick<SweepUrl, "vary" | "sample" | "metrics" | "seeds">;
 

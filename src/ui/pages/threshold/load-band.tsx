@@ -3,7 +3,7 @@ import { UNKNOWN_CAPACITY, type Capacity, type LoadSearchPlan } from "../../../e
 import { formatInteger } from "../../shared/format/time.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
 import { formatRateBound, formatRequestRate } from "./threshold-labels.ts";
-import { loadZones } from "./load-zones.ts";
+import { loadZones } from "./chart-data.ts";
 import type { ThresholdSearchState } from "./search-threshold.ts";
 
 /** Height of the load band (the load axis that `LoadBand` draws), including its labels. */

@@ -5,7 +5,7 @@ import type { LoadSearchPlan } from "../../../experiments/index.ts";
 import { useSize } from "../../shared/browser/use-size.ts";
 import { formatRateBound, formatTestedLoad } from "./threshold-labels.ts";
 import { BAND_HEIGHT, BandLegend, LoadBand, topOfBand } from "./load-band.tsx";
-import { columnsNear, columnPosition, runColumns, type RunColumn } from "./run-columns.ts";
+import { columnsNear, columnPosition, runColumns, type RunColumn } from "./chart-data.ts";
 import type { ThresholdSearchState, ThresholdRun } from "./search-threshold.ts";
 
 const MIN_COLUMN_WIDTH = 60;

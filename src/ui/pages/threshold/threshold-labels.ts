@@ -9,7 +9,7 @@ import {
   type Trials,
 } from "../../../experiments/index.ts";
 import { formatInteger } from "../../shared/format/time.ts";
-import type { ThresholdUrl } from "../../views/experiments/threshold-url.ts";
+import type { ThresholdUrl } from "../../views/experiments/experiment-urls.ts";
 
 /** A threshold result for display: a headline, details, and an optional follow-up search. */
 export interface ThresholdSummary {

@@ -1,10 +1,10 @@
 import { useEffect, useRef, useState } from "react";
-import type { LoadSearchPlan } from "../../../experiments/index.ts";
-import { startWorkerPool } from "../../run/worker-pool/worker-pool.ts";
-import type { ThresholdUrl } from "../../views/experiments/threshold-url.ts";
+import type { LoadSearchPlan, Mitigation, MitigationRun, MitigationSet } from "../../../experiments/index.ts";
+import { startWorkerPool, type WorkerPool } from "../../run/worker-pool/worker-pool.ts";
+import type { ThresholdUrl } from "../../views/experiments/experiment-urls.ts";
 import { loadRunSource, type RunSource } from "../../run/worker-pool/run-source.ts";
-import { searchThreshold, type ThresholdSearchState, type RowCache } from "./search-threshold.ts";
-import { runMitigations, type MitigationCache, type MitigationResults } from "./run-mitigations.ts";
+import { searchThreshold, type RowCache, type ThresholdSearchState } from "./search-threshold.ts";
+import { findScenario, readNext } from "../../shared/catalog/scenarios.ts";
 
 /** State of the threshold page. */
 export interface ThresholdPageState {
@@ -82,4 +82,56 @@ export function useThresholdSearch(
     // oxlint-disable-next-line react/exhaustive-deps
   }, [round]);
   return { ...pageState, cancel: () => end.current("canceled"), resume: () => setRound((one) => one + 1) };
+}
+
+/** Results of the mitigation runs, which all use the same seed. */
+export interface MitigationResults {
+  readonly mitigations: MitigationSet;
+  readonly seed: string;
+  readonly from: RunSource;
+  /** Completed runs, keyed by `Mitigation.description`. The baseline run without a mitigation has the key `NO_MITIGATION`. */
+  readonly runs: ReadonlyMap<string, MitigationRun>;
+}
+
+export const NO_MITIGATION = "";
+
+/** Cached mitigation runs, keyed by settings and seed. */
+type MitigationCache = Map<string, MitigationRun>;
+
+/**
+ * Runs each mitigation that is described in the scenario's lesson or in the next lesson, and a baseline without one.
+ */
+async function runMitigations(
+  pool: WorkerPool,
+  current: RunSource,
+  { of, seed: requestedSeed }: ThresholdUrl,
+  mitigationRuns: MitigationCache,
+  onProgress: (tried: MitigationResults) => void,
+): Promise<void> {
+  const head = findScenario(of);
+  const following = head && (await readNext(head));
+  const next = following && (await loadRunSource({ of: following.name }));
+  const nextSource = next?.ok === true ? next.value : undefined;
+  const mitigations = await pool.call((api) => api.findMitigations(current.source, nextSource?.source));
+  if (mitigations === undefined) return;
+  const { list, source, isFromNextLesson } = mitigations;
+  const seed = requestedSeed ?? mitigations.seed;
+  const from = isFromNextLesson ? nextSource! : current;
+  let runs: MitigationResults["runs"] = new Map();
+  onProgress({ mitigations, seed, from, runs });
+  const baseline: Mitigation = {
+    description: NO_MITIGATION,
+    set: [],
+    atUs: Math.min(...list.map(({ atUs }) => atUs)),
+  };
+  await Promise.all(
+    [baseline, ...list].map(async (mitigation) => {
+      const key = JSON.stringify([source.set, mitigation.set, seed]);
+      const run =
+        mitigationRuns.get(key) ?? (await pool.call((api) => api.runMitigation(source, mitigation, seed)));
+      mitigationRuns.set(key, run);
+      runs = new Map(runs).set(mitigation.description, run);
+      onProgress({ mitigations, seed, from, runs });
+    }),
+  );
 }

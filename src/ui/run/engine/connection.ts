@@ -1,5 +1,6 @@
-import type { SessionApi } from "../../../session/index.ts";
+import type { Frame, SessionApi } from "../../../session/index.ts";
 import { startEngine, type Engine } from "./engine.ts";
+import { runNow } from "../state/run-store.ts";
 
 /** The UI's single engine. It starts with the first request and stops when the run is closed. */
 let engine: Engine | undefined;
@@ -84,4 +85,10 @@ function fail(message: string): void {
   stopEngine();
   hasFailed = true;
   onFailure(message);
+}
+
+/** Fetches the exact state of the displayed branch just after any event, independently of the playhead. */
+export function frameAt(event: number): Promise<Frame | undefined> {
+  const branch = runNow().info?.branch;
+  return queryEngine((api) => api.frame({ event, ...(branch === undefined ? {} : { branch }) }));
 }

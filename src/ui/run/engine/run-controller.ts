@@ -1,4 +1,4 @@
-import type { InputError, Result } from "../../../base/index.ts";
+import { formatTime, type InputError, type Result } from "../../../base/index.ts";
 import type {
   AttemptInfo,
   AttemptsQuery,
@@ -8,8 +8,8 @@ import type {
   EventDetail,
   ExportedFile,
   ExportFormat,
-  FollowResult,
   FollowQuery,
+  FollowResult,
   RunInfo,
   SavedRun,
   ScenarioSource,
@@ -22,26 +22,25 @@ import { isHidden } from "../state/view-store.ts";
 import { notify } from "../../shared/notice/notice-store.ts";
 import { select, selectionNow } from "../state/selection-store.ts";
 import {
-  clearBranchCache,
   cacheBranchRun,
-  toBranchSnapshot,
+  clearBranchCache,
+  copyCommonPrefix,
   newRun,
   runOf,
-  copyCommonPrefix,
+  toBranchSnapshot,
   type BranchRun,
 } from "./branch-runs.ts";
 import {
-  queryEngine,
   currentGeneration,
   isCurrent,
   nextGeneration,
   onEngineFailure,
+  queryEngine,
   sendToEngine,
   stopEngine,
   whileOpening,
 } from "./connection.ts";
-import { offerMoreTime } from "./offer-more-time.ts";
-import { requestComparedFrame, requestFrame, inUse, pump, whileChanging } from "./pump.ts";
+import { inUse, pump, requestComparedFrame, requestFrame, whileChanging } from "./pump.ts";
 
 /** The UI side of the session. Opens and edits scenarios, switches branches, and updates the run stores. */
 
@@ -120,7 +119,7 @@ export async function edit(change: Change, showsErrors = true): Promise<readonly
   }
   const { untilUs = Infinity } = runNow().info ?? {};
   if (change.do === "inject" && change.atUs >= untilUs) {
-    offerMoreTime(untilUs, change, edit);
+    offerMoreTime(untilUs, change);
     return [];
   }
   const result = await whileChanging(() => queryEngine((api) => api.edit(change)));
@@ -213,7 +212,7 @@ async function beginComparison(branch: number): Promise<void> {
 }
 
 /** Returns the first event at which two branches differ, within the part simulated for both. */
-export function divergence(a: number, b: number): Promise<Divergence | undefined> {
+export function findDivergence(a: number, b: number): Promise<Divergence | undefined> {
   return queryEngine((api) => api.divergence(a, b));
 }
 
@@ -318,4 +317,22 @@ function dropLostSelection({ nodes }: RunInfo, keepRecords: number): void {
           ? now.event >= keepRecords
           : now.kind !== "none" && keepRecords === 0;
   if (isLost) select({ kind: "none" });
+}
+
+/**
+ * Offers to double the run's duration and then inject the fault, since a fault at the very end would have no effect.
+ */
+function offerMoreTime(untilUs: number, fault: Change): void {
+  const longerUs = 2 * untilUs;
+  notify({
+    subject: "end",
+    text: `The run ends here, at ${formatTime(untilUs)}. Go back to inject a fault, or`,
+    action: {
+      label: `let it run to ${formatTime(longerUs)}`,
+      run: () => {
+        const longer: Change = { do: "set", path: "run.until", value: `${longerUs / 1e6}s` };
+        void edit(longer).then((errors) => (errors.length === 0 ? edit(fault) : undefined));
+      },
+    },
+  });
 }

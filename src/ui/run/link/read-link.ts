@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { err, ok, isRecord, type Result } from "../../../base/index.ts";
 import { savedRunSchema } from "../../../session/index.ts";
-import { LINK_VERSION, shortHash } from "./link-json.ts";
+import { LINK_VERSION, shortHash } from "./write-link.ts";
 import type { LinkState } from "./link-state.ts";
 import { migrations, type JsonObject } from "./migrations.ts";
 import { unpack } from "./pack.ts";

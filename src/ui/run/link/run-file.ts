@@ -9,7 +9,7 @@ import {
   type RunInfo,
   type SavedRun,
 } from "../../../session/index.ts";
-import { toLinkJson } from "./link-json.ts";
+import { toLinkJson } from "./write-link.ts";
 import type { LinkState } from "./link-state.ts";
 import { positionSchema } from "./position-schema.ts";
 import { migratePageState } from "./migrations.ts";

@@ -1,6 +1,7 @@
-import { toLinkJson } from "./link-json.ts";
-import type { LinkState } from "./link-state.ts";
+import type { LinkState, RunPosition } from "./link-state.ts";
 import { pack } from "./pack.ts";
+import { hashValue } from "../../../base/index.ts";
+import type { SavedRun } from "../../../session/index.ts";
 
 /** Maximum link length. Email and chat clients truncate longer links, so a file is used instead. */
 export const MAX_LINK_LENGTH = 8_000;
@@ -8,4 +9,34 @@ export const MAX_LINK_LENGTH = 8_000;
 /** Packs the whole state into a URL fragment, without a length limit. */
 export async function linkHash(state: LinkState, galleryText: string | undefined): Promise<string> {
   return `#/x/${await pack(JSON.stringify(toLinkJson(state, galleryText)))}`;
+}
+
+/**
+ * The JSON payload of a link. A gallery scenario is referenced by name: `text` is omitted, and `textHash` detects
+ * whether the gallery's copy has changed since. See `read-link.ts` for decoding.
+ */
+export interface LinkJson {
+  readonly link: typeof LINK_VERSION;
+  readonly run: Omit<SavedRun, "text"> & { readonly text?: string; readonly textHash?: string };
+  readonly position: RunPosition;
+  readonly lesson?: string;
+}
+
+/** Increment this when the format changes, and add a migration to `migrations.ts`. */
+export const LINK_VERSION = 2;
+
+/** Builds a link payload. `galleryText` is the text of the gallery scenario with the run's file name, if any. */
+export function toLinkJson({ run, ...rest }: LinkState, galleryText: string | undefined): LinkJson {
+  const { text, ...named } = run;
+  const isGalleryScenario = text === galleryText;
+  return {
+    link: LINK_VERSION,
+    run: isGalleryScenario ? { ...named, textHash: shortHash(text) } : run,
+    ...rest,
+  };
+}
+
+/** Returns a hash that detects accidental changes to a scenario. It does not protect against forgery. */
+export function shortHash(text: string): string {
+  return hashValue(text).slice(0, 8);
 }

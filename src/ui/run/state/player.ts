@@ -1,9 +1,9 @@
-import { paceAt } from "./pace.ts";
-import { slowdownPoints } from "./slowdown-points.ts";
+import { paceAt, slowdownPoints } from "./pace.ts";
 import type { KeyEvent, RunData } from "../../../session/index.ts";
 import { playheadNow, startOfRun, usePlayhead, type Direction, type Playhead } from "./playhead-store.ts";
 import { runNow } from "./run-store.ts";
 import { useView } from "./view-store.ts";
+import { select, type Selection } from "./selection-store.ts";
 
 /**
  * Playback control. Playback advances over the simulated part of the run and waits for the engine when it catches up.
@@ -243,4 +243,11 @@ export function isAtGate(): boolean {
 function isAtEnd(): boolean {
   const { done, computedUs } = runNow();
   return done && playheadNow().timeUs >= computedUs;
+}
+
+/** Pauses playback, seeks to an event, and selects that event or the given selection. */
+export function goToEvent(event: number, selection: Selection = { kind: "event", event }): void {
+  pause();
+  seekEvent(event);
+  select(selection);
 }

@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import type { Verdict } from "../../../session/index.ts";
+import type { Conclusion, Verdict } from "../../../session/index.ts";
 import "./verdict-mark.css";
 
 type Marked = Verdict | "inapplicable";
@@ -57,3 +57,10 @@ const shapes: Record<Marked, ReactNode> = {
     </>
   ),
 };
+
+const MARKS = { ok: "valid", degraded: "inapplicable", failed: "invalid", unknown: "unknown" } as const;
+
+/** Shows a run's conclusion as an icon and a title. The title is meaningful without the icon. */
+export function ResultMark({ conclusion }: { readonly conclusion: Conclusion }): ReactNode {
+  return <VerdictMark verdict={MARKS[conclusion.status]} label={conclusion.title} />;
+}

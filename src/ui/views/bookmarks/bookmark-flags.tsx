@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import type { TimelineRows, TimeScale } from "../timeline/timeline-scale.ts";
-import { goToBookmark } from "./go-to-bookmark.ts";
+import { goToBookmark } from "./bookmark-actions.ts";
 import { useBookmarks } from "../../run/state/bookmarks-store.ts";
 
 /** Size of the touch target, in pixels. */

@@ -1,8 +1,7 @@
 import { XIcon } from "lucide-react";
 import type { ReactNode } from "react";
 import { formatSeconds } from "../../shared/format/time.ts";
-import { goToBookmark } from "./go-to-bookmark.ts";
-import { bookmarkAndAnnounce } from "./add-bookmark.ts";
+import { bookmarkAndAnnounce, goToBookmark } from "./bookmark-actions.ts";
 import { deleteBookmark, renameBookmark, useBookmarks } from "../../run/state/bookmarks-store.ts";
 import "./marks.css";
 

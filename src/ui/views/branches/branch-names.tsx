@@ -7,7 +7,7 @@ import { useRun } from "../../run/state/run-store.ts";
 import type { TimelineRows } from "../timeline/timeline-scale.ts";
 import { setBranchList, useBranchList } from "./branch-list-store.ts";
 import { BranchList } from "./on-demand.ts";
-import type { BranchRows } from "./use-branch-rows.ts";
+import type { BranchRows } from "./branch-tree.ts";
 import "./branches.css";
 
 /**

@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { applyBuilderEdit } from "./edits.ts";
+import { applyBuilderEdit, EditError } from "./edits.tsx";
 import {
   attemptsOf,
   defaultPolicyValue,
@@ -12,7 +12,6 @@ import {
   withPreset,
   withValue,
 } from "./policy.ts";
-import { EditError } from "./edit-error.tsx";
 import { componentsOf, mapAt, type Component, type Data } from "./systems.ts";
 import { ValueField } from "./value-field.tsx";
 import { formatTime } from "../../../base/index.ts";

@@ -6,10 +6,8 @@ import { VerdictShape } from "../../shared/components/verdict-mark.tsx";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 import { useSelection } from "../../run/state/selection-store.ts";
-import { applyBuilderEdit } from "./edits.ts";
-import { EditError } from "./edit-error.tsx";
-import { componentsOf } from "./systems.ts";
-import { describeTrial, trialOf, withoutTrial, withTrial } from "./trials.ts";
+import { applyBuilderEdit, EditError } from "./edits.tsx";
+import { componentsOf, describeTrial, trialOf, withoutTrial, withTrial } from "./systems.ts";
 
 /** Injects a short pause and shows whether the system recovers. The result is reevaluated after each edit. */
 export function Trial(): ReactNode {

@@ -1,4 +1,13 @@
-import { callsKey, componentsOf, withSettings, type Component, type Data } from "./systems.ts";
+import {
+  callsKey,
+  componentsOf,
+  mapAt,
+  sectionOf,
+  withSettings,
+  type Component,
+  type Data,
+  type Kind,
+} from "./systems.ts";
 
 /**
  * Edits the call graph of a scenario. A service may call several systems in sequence; clients and load balancers call
@@ -109,3 +118,134 @@ function replaceName(value: unknown, name: string, next: string): unknown {
 }
 
 const isSame = (one: unknown, other: unknown): boolean => JSON.stringify(one) === JSON.stringify(other);
+
+/** Default component names, in order of assignment. */
+const NAMES: Readonly<Record<Kind, readonly string[]>> = {
+  clients: ["people", "robots", "devices", "visitors"],
+  "load-balancer": ["gateway", "router", "spreader"],
+  service: ["orders", "stock", "prices", "payments", "mail", "search"],
+  cache: ["cache", "memory", "edge"],
+  queue: ["jobs", "messages", "events"],
+  store: ["store", "ledger", "archive"],
+};
+
+const SETTINGS: Readonly<Record<Kind, Data>> = {
+  clients: { count: 20, rate: "50/s", policy: { timeout: "1s" } },
+  "load-balancer": { program: "load-balancer", algorithm: "least-connections" },
+  service: { concurrency: 16, serviceTime: "lognormal(10ms, 0.5)", maxInFlight: 500 },
+  cache: { program: "cache" },
+  queue: { program: "queue", prefetch: 10 },
+  store: { program: "raft", nodes: 5 },
+};
+
+/** Clients added along with a queue. A queue accepts only updates, which the existing clients may not send. */
+const SENDERS: Data = { count: 5, rate: "20/s", mix: { write: 100 } };
+
+/**
+ * Default number of replicas for a service that gets a new load balancer, which would be pointless with one replica.
+ */
+const DEFAULT_BALANCED_REPLICAS = 3;
+
+interface Added {
+  readonly data: Data;
+  readonly name: string;
+}
+
+/**
+ * Adds a component and wires it in so that it is active immediately:
+ *
+ * - Clients call the same system as the existing clients.
+ * - A load balancer is inserted in front of a service, and a cache in front of a store.
+ * - A queue is added together with clients that send to it.
+ * - A service or store is called by the selected service, or else by the last service in the call chain.
+ */
+export function addComponent(data: Data, kind: Kind, selected?: string): Added {
+  const all = componentsOf(data);
+  const name = unusedName(kind, all);
+  const section = sectionOf(kind);
+  const chosen = all.find((one) => one.name === selected);
+  const put = (settings: Data, into: Data = data): Data => ({
+    ...into,
+    [section]: { ...mapAt(into, section), [name]: { ...SETTINGS[kind], ...settings } },
+  });
+  if (kind === "clients") return { name, data: put({ calls: entryPoint(all, chosen) }) };
+  if (kind === "cache")
+    return { name, data: insertInFront(put, all, data, { name, to: cacheBackend(all, chosen) }) };
+  if (kind === "queue") {
+    const consumers = chosen?.kind === "service" ? chosen : all.find((one) => one.kind === "service");
+    if (consumers === undefined) return addComponent(addComponent(data, "service").data, kind);
+    const senders = { ...SENDERS, calls: name };
+    const clients = { ...mapAt(data, "clients"), [unusedName("clients", all)]: senders };
+    return { name, data: put({ consumer: consumers.name }, { ...data, clients }) };
+  }
+  if (kind === "load-balancer") return { name, data: withBalancer(data, all, put, { name, chosen }) };
+  const caller = chosen?.kind === "service" ? chosen : lastService(all);
+  if (caller !== undefined) return { name, data: connect(put({}), caller.name, name) };
+  // There is no service yet, so insert the new component between the clients and their current target.
+  const target = entryPoint(all, undefined);
+  const callers = all.filter(({ calls }) => calls.includes(target));
+  const added = put({ calls: target });
+  return { name, data: callers.reduce((current, one) => disconnect(current, one.name, target, name), added) };
+}
+
+function withBalancer(
+  data: Data,
+  all: readonly Component[],
+  put: (settings: Data, into?: Data) => Data,
+  { name, chosen }: { readonly name: string; readonly chosen: Component | undefined },
+): Data {
+  const isBehind = (one: Component): boolean =>
+    all.some(({ kind, calls }) => kind === "load-balancer" && calls.includes(one.name));
+  const unbalanced = all.filter((one) => one.kind === "service" && !isBehind(one));
+  const target = unbalanced.find((one) => one === chosen) ?? unbalanced[0];
+  const to = target?.name ?? entryPoint(all, chosen);
+  const replicated =
+    target === undefined || target.settings["replicas"] !== undefined
+      ? data
+      : withSettings(data, target, { replicas: DEFAULT_BALANCED_REPLICAS, ...target.settings });
+  return insertInFront(put, all, replicated, { name, to });
+}
+
+/** Inserts the new component in front of `to` by redirecting all callers of `to` to it. */
+function insertInFront(
+  put: (settings: Data, into?: Data) => Data,
+  all: readonly Component[],
+  data: Data,
+  { name, to }: { readonly name: string; readonly to: string },
+): Data {
+  const callers = all.filter(({ calls }) => calls.includes(to));
+  return put(
+    { calls: to },
+    callers.reduce((current, one) => disconnect(current, one.name, to, name), data),
+  );
+}
+
+/** Returns the backend for a new cache: the selected store or service, or else the first store. */
+function cacheBackend(all: readonly Component[], chosen: Component | undefined): string {
+  const isBehind = ({ kind }: Component): boolean => kind === "store" || kind === "service";
+  const target = chosen !== undefined && isBehind(chosen) ? chosen : all.find(({ kind }) => kind === "store");
+  return target?.name ?? entryPoint(all, chosen);
+}
+
+/** Returns the system that clients call. */
+function entryPoint(all: readonly Component[], chosen: Component | undefined): string {
+  if (chosen !== undefined && chosen.kind !== "clients") return chosen.name;
+  const called = chosen?.calls[0] ?? all.find(({ kind }) => kind === "clients")?.calls[0];
+  return called ?? all.find(({ kind }) => kind !== "clients")?.name ?? "";
+}
+
+/** Returns the first service that calls no other service. */
+function lastService(all: readonly Component[]): Component | undefined {
+  const services = all.filter(({ kind }) => kind === "service");
+  return services.find(({ calls }) => !services.some(({ name }) => calls.includes(name)));
+}
+
+function unusedName(kind: Kind, all: readonly Component[]): string {
+  const isFree = (name: string): boolean => !all.some((one) => one.name === name);
+  const names = NAMES[kind];
+  for (let round = 0; ; round++) {
+    // Avoid numeric suffixes, which identify replicas: `orders2` is the second node of `orders`.
+    const found = names.map((name) => name + "-more".repeat(round)).find(isFree);
+    if (found !== undefined) return found;
+  }
+}

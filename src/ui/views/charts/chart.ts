@@ -1,6 +1,6 @@
 import { formatTime } from "../../../base/index.ts";
 import { formatInteger } from "../../shared/format/time.ts";
-import { goToEvent } from "../../run/state/go-to.ts";
+import { goToEvent } from "../../run/state/player.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import {
   MESSAGE_FAMILIES,

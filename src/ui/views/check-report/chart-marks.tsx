@@ -1,7 +1,6 @@
 import type { ReactNode } from "react";
 import { BAR_HEIGHT, BAR_LABEL_GAP } from "../consistency-map/witness/witness-arrow.ts";
-import type { ChartArrow } from "./chart-arrows.ts";
-import type { ChartBar, ChartLayout } from "./chart-layout.ts";
+import type { ChartArrow, ChartBar, ChartLayout } from "./chart-layout.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 interface Props {

@@ -3,17 +3,23 @@ import {
   formatAnomalyPattern,
   type CheckReport,
   type ReportedLevel,
+  type ReportedWitness,
 } from "../../../checkers/report/index.ts";
-import { VerdictMark } from "../../shared/components/verdict-mark.tsx";
-import { culpritOf, NO_WITNESS } from "./drawn-operations.ts";
+import { VerdictMark, VerdictShape } from "../../shared/components/verdict-mark.tsx";
+import {
+  culpritOf,
+  formatOperationLines,
+  formatOperationTimes,
+  NO_WITNESS,
+  witnessTransactionName,
+} from "./drawn-operations.ts";
 import { HistoryFacts } from "./history-facts.tsx";
-import { LevelList } from "./level-list.tsx";
 import { OperationDetails } from "./operation-details.tsx";
-import { OperationList } from "./operation-list.tsx";
-import { StrongerLevel } from "./stronger-level.tsx";
 import { WitnessChart } from "./witness-chart.tsx";
 import { formatInteger } from "../../shared/format/time.ts";
 import { HistoryChart } from "./history-chart.tsx";
+import { useIsNarrow } from "../../shared/browser/use-media.ts";
+import { levelsOf, weakerThan } from "../../../checkers/index.ts";
 import "./check-report.css";
 
 /** Returns the consistency level to show first: the level that determined the report's overall verdict. */
@@ -23,7 +29,7 @@ export function firstLevel({ levels, verdict }: CheckReport): string {
   return (deciding.find(([, { follows }]) => follows === undefined) ?? deciding[0] ?? all[0])?.[0] ?? "";
 }
 
-interface Props {
+interface CheckReportViewProps {
   readonly report: CheckReport;
   /** Selected consistency level. Initially the first violated one. */
   readonly level: string;
@@ -34,7 +40,7 @@ interface Props {
  * Shows a check report: the verdict of each level, an explanation, and a chart of the operations that prove a
  * violation.
  */
-export function CheckReportView({ report, level, onLevel }: Props): ReactNode {
+export function CheckReportView({ report, level, onLevel }: CheckReportViewProps): ReactNode {
   const { levels } = report;
   const chosen = levels[level];
   return (
@@ -48,7 +54,7 @@ export function CheckReportView({ report, level, onLevel }: Props): ReactNode {
   );
 }
 
-interface LevelProps extends Pick<Props, "report" | "onLevel"> {
+interface LevelProps extends Pick<CheckReportViewProps, "report" | "onLevel"> {
   readonly name: string;
   readonly level: ReportedLevel;
 }
@@ -142,5 +148,140 @@ function HistoryLegend(): ReactNode {
       ))}
       <li className="quiet">Select an operation to see its times and its lines in the file.</li>
     </ul>
+  );
+}
+
+interface LevelListProps {
+  readonly levels: CheckReport["levels"];
+  readonly chosen: string;
+  readonly onChoose: (name: string) => void;
+}
+
+const SIGNS = { valid: "✓", invalid: "✗", unknown: "?" } as const;
+
+/** Lists all consistency levels with their verdicts, strongest first, and lets the user select one. */
+function LevelList({ levels, chosen, onChoose }: LevelListProps): ReactNode {
+  const isNarrow = useIsNarrow();
+  const all = Object.entries(levels);
+  if (isNarrow)
+    return (
+      <label className="level-choice">
+        Consistency level
+        <select value={chosen} onChange={(event) => onChoose(event.currentTarget.value)}>
+          {all.map(([name, { verdict }]) => (
+            <option key={name} value={name}>{`${SIGNS[verdict]} ${name}: ${verdict}`}</option>
+          ))}
+        </select>
+      </label>
+    );
+  return (
+    <nav className="level-list" aria-label="Consistency levels">
+      <p className="label">Consistency levels</p>
+      <ul>
+        {all.map(([name, { verdict }]) => (
+          <li key={name}>
+            <button
+              type="button"
+              aria-current={name === chosen ? "true" : undefined}
+              aria-label={`${name}: ${verdict}`}
+              onClick={() => onChoose(name)}
+            >
+              <VerdictShape verdict={verdict} />
+              <span>{name}</span>
+            </button>
+          </li>
+        ))}
+      </ul>
+    </nav>
+  );
+}
+
+interface StrongerLevelProps {
+  readonly report: CheckReport;
+  /** Name of a consistency level that holds. */
+  readonly name: string;
+  readonly onLevel: (name: string) => void;
+}
+
+/** Shows the next stronger consistency level that the history violates, and why. */
+function StrongerLevel({ report: { family, levels }, name, onLevel }: StrongerLevelProps): ReactNode {
+  const stronger = violatedAbove(family, levels, name);
+  if (stronger === undefined) return null;
+  return (
+    <p className="read stronger-level">
+      The next stronger level,{" "}
+      <button type="button" className="textual" onClick={() => onLevel(stronger)}>
+        {stronger}
+      </button>
+      , is violated: {levels[stronger]!.why}
+    </p>
+  );
+}
+
+/** Returns the weakest violated level that implies the given level. */
+export function violatedAbove(
+  family: CheckReport["family"],
+  levels: CheckReport["levels"],
+  name: string,
+): string | undefined {
+  const all = levelsOf(family);
+  return all.findLast(
+    (level) => levels[level.name]?.verdict === "invalid" && weakerThan(all, level.name).includes(name),
+  )?.name;
+}
+
+interface OperationListProps {
+  readonly witness: ReportedWitness;
+  readonly read: CheckReport["read"];
+  readonly selected: number | undefined;
+  readonly onSelect: (index: number) => void;
+}
+
+/** Number of rows shown initially. These are the last rows, where the violation appears. */
+const INITIAL_ROWS = 12;
+
+/** Lists the witness operations in order. Clicking a row selects its operation. */
+function OperationList({ witness, read, selected, onSelect }: OperationListProps): ReactNode {
+  const { operations } = witness;
+  const [isExpanded, setExpanded] = useState(false);
+  const hidden = isExpanded ? 0 : Math.max(0, operations.length - INITIAL_ROWS);
+  const isTimed = operations.some(({ invokeUs }) => invokeUs !== undefined);
+  return (
+    <div className="operation-list">
+      {hidden > 0 && (
+        <button type="button" className="textual" onClick={() => setExpanded(true)}>
+          Show {hidden} earlier operations
+        </button>
+      )}
+      <table aria-label="Operations of the witness">
+        <thead>
+          <tr>
+            <th>Operation</th>
+            <th>By</th>
+            <th>Lines</th>
+            {isTimed && <th className="list-time">Time</th>}
+          </tr>
+        </thead>
+        <tbody>
+          {operations.slice(hidden).map((operation) => (
+            <tr key={operation.index} className={operation.index === selected ? "selected" : ""}>
+              <td>
+                <button
+                  type="button"
+                  aria-pressed={operation.index === selected}
+                  onClick={() => onSelect(operation.index)}
+                >
+                  <span className="strong">{witnessTransactionName(witness, operation.index)}</span>{" "}
+                  {operation.text}
+                </button>
+              </td>
+              <td>{operation.caller}</td>
+              <td>{formatOperationLines(operation).replace(/^lines? /, "")}</td>
+              {isTimed && <td className="list-time">{formatOperationTimes(operation, read.startUs)}</td>}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </div>
   );
 }

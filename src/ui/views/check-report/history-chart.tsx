@@ -1,21 +1,20 @@
 import { useMemo, useRef, useState, type MouseEvent, type ReactNode } from "react";
 import type { Fault, ReportedOperation } from "../../../checkers/report/index.ts";
-import { useTextWidth } from "../consistency-map/use-text-width.ts";
+import { useTextWidth } from "../consistency-map/text-width.ts";
 import { useSize } from "../../shared/browser/use-size.ts";
 import { createAxis, hasTimestamps, type Axis } from "./axis.ts";
-import { laneByCaller } from "./caller-lanes.ts";
-import { Faults, Ticks } from "./chart-marks.tsx";
-import { createChartNavigation } from "./chart-navigation.ts";
-import { ChartTools } from "./chart-tools.tsx";
-import { drawnOperations, NO_WITNESS } from "./drawn-operations.ts";
 import {
   HISTORY_BAR_HEIGHT,
-  layoutHistory,
   historyPlotLeft,
+  laneByCaller,
+  layoutHistory,
   operationAt,
   placeLanes,
 } from "./history-layout.ts";
-import { useVisibleRange } from "./use-visible-range.ts";
+import { Faults, Ticks } from "./chart-marks.tsx";
+import { createChartNavigation, useVisibleRange } from "./use-visible-range.ts";
+import { ChartTools } from "./chart-tools.tsx";
+import { drawnOperations, NO_WITNESS } from "./drawn-operations.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 interface Props {

@@ -9,14 +9,15 @@ import type {
 } from "../../../checkers/report/index.ts";
 import { formatRelation } from "../consistency-map/relation-labels.ts";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
-import { witnessTransactionName, NO_WITNESS } from "./drawn-operations.ts";
 import {
+  formatOperationLines,
+  formatOperationTimes,
   fullValues,
   isWitnessOperation,
   isWrongRead,
-  formatOperationLines,
-  formatOperationTimes,
-} from "./operation-labels.ts";
+  NO_WITNESS,
+  witnessTransactionName,
+} from "./drawn-operations.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 interface Props {

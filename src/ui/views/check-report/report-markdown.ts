@@ -1,7 +1,7 @@
 import { pluralize } from "../../../base/index.ts";
 import { TRANSACTION } from "../../../history/index.ts";
 import type { CheckReport, WitnessOperation } from "../../../checkers/report/index.ts";
-import { isWrongRead, formatOperationLines, formatOperationTimes } from "./operation-labels.ts";
+import { isWrongRead, formatOperationLines, formatOperationTimes } from "./drawn-operations.ts";
 
 /** Maximum number of operations listed. The last ones are kept. */
 const MAX_LISTED = 20;

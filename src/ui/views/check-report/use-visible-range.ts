@@ -1,6 +1,6 @@
-import { useEffect, useRef, useState, type PointerEvent, type RefObject } from "react";
+import { useEffect, useRef, useState, type KeyboardEvent, type PointerEvent, type RefObject } from "react";
 import type { Axis, AxisRange } from "./axis.ts";
-import { panRange, zoomRange } from "./axis-range.ts";
+import type { DrawnOperation } from "./drawn-operations.ts";
 
 /** Maximum pointer movement, in pixels, that still counts as a click. */
 const CLICK_PX = 4;
@@ -17,7 +17,7 @@ export interface Plot {
   readonly width: number;
 }
 
-export interface VisibleRangeControls {
+interface VisibleRangeControls {
   readonly shown: AxisRange;
   readonly show: (change: (shown: AxisRange) => AxisRange) => void;
   readonly handlers: Readonly<
@@ -113,3 +113,95 @@ function useWheel(element: RefObject<HTMLElement | null>, latest: RefObject<Late
 }
 
 const leftOf = (element: Element): number => element.getBoundingClientRect().left;
+
+/** Zooming and panning on an axis. Every returned range lies within `whole`. */
+
+/** Shortest visible range, as a fraction of the whole axis. Zooming in further reveals nothing. */
+const MIN_RANGE_FRACTION = 1e-5;
+
+/** Zooms by `factor` around the fixed point `at`. A factor greater than 1 zooms in. */
+export function zoomRange({ from, to }: AxisRange, factor: number, at: number, whole: AxisRange): AxisRange {
+  const longest = whole.to - whole.from;
+  const length = Math.min(longest, Math.max(longest * MIN_RANGE_FRACTION, (to - from) / factor));
+  const fraction = (at - from) / (to - from);
+  return clampRange({ from: at - fraction * length, to: at + (1 - fraction) * length }, whole);
+}
+
+function panRange({ from, to }: AxisRange, by: number, whole: AxisRange): AxisRange {
+  return clampRange({ from: from + by, to: to + by }, whole);
+}
+
+/**
+ * Returns the range unchanged if the position is inside it and not close to an edge. Otherwise, centers the range on
+ * the position.
+ */
+function panIntoView(shown: AxisRange, position: number, whole: AxisRange): AxisRange {
+  const quarter = (shown.to - shown.from) / 4;
+  if (position >= shown.from + quarter / 4 && position <= shown.to - quarter / 4) return shown;
+  return panRange(shown, position - (shown.from + shown.to) / 2, whole);
+}
+
+function clampRange({ from, to }: AxisRange, whole: AxisRange): AxisRange {
+  const length = Math.min(to - from, whole.to - whole.from);
+  const start = Math.min(Math.max(from, whole.from), whole.to - length);
+  return { from: start, to: start + length };
+}
+
+interface Chart extends Pick<VisibleRangeControls, "show"> {
+  readonly drawn: readonly DrawnOperation[];
+  readonly axis: Axis;
+  /** Index of the selected operation. */
+  readonly selected: number | undefined;
+  readonly onSelect: (index: number) => void;
+}
+
+export interface ChartNavigation {
+  readonly select: (index: number | undefined) => void;
+  readonly zoom: (factor: number) => void;
+  readonly onKeyDown: (event: KeyboardEvent) => void;
+}
+
+/** Returns the button and keyboard actions for navigating a chart of operations. */
+export function createChartNavigation({ drawn, axis, selected, onSelect, show }: Chart): ChartNavigation {
+  const select = (index: number | undefined): void => {
+    const found = drawn.find(({ operation }) => operation.index === index);
+    if (found === undefined) return;
+    onSelect(found.operation.index);
+    show((range) => panIntoView(range, axis.positionOf(found.begin), axis.whole));
+  };
+  /** Zooms around the selected operation if it is visible, otherwise around the center. */
+  const zoom = (factor: number): void => {
+    const found = drawn.find(({ operation }) => operation.index === selected);
+    const at = found === undefined ? undefined : axis.positionOf(found.begin);
+    show((range) => {
+      const isVisible = at !== undefined && at >= range.from && at <= range.to;
+      return zoomRange(range, factor, isVisible ? at : (range.from + range.to) / 2, axis.whole);
+    });
+  };
+  const pan = (fraction: number): void =>
+    show((range) => panRange(range, (range.to - range.from) * fraction, axis.whole));
+  const step = (by: number): void => {
+    const position = drawn.findIndex(({ operation }) => operation.index === selected);
+    select(drawn[Math.min(drawn.length - 1, Math.max(0, position + by))]?.operation.index);
+  };
+  const keys: Readonly<Record<string, () => void>> = {
+    ArrowLeft: () => step(-1),
+    ArrowRight: () => step(1),
+    "+": () => zoom(1.6),
+    "=": () => zoom(1.6),
+    w: () => zoom(1.6),
+    "-": () => zoom(1 / 1.6),
+    s: () => zoom(1 / 1.6),
+    a: () => pan(-0.2),
+    d: () => pan(0.2),
+    "0": () => show(() => axis.witness),
+    f: () => show(() => axis.whole),
+  };
+  const onKeyDown = (event: KeyboardEvent): void => {
+    const act = keys[event.key];
+    if (act === undefined || event.ctrlKey || event.metaKey || event.altKey) return;
+    event.preventDefault();
+    act();
+  };
+  return { select, zoom, onKeyDown };
+}

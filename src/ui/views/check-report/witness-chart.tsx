@@ -1,15 +1,13 @@
 import { useId, useMemo, useRef, useState, type MouseEvent, type ReactNode } from "react";
 import type { Fault, ReportedOperation, ReportedWitness } from "../../../checkers/report/index.ts";
-import { useTextWidth } from "../consistency-map/use-text-width.ts";
+import { useTextWidth } from "../consistency-map/text-width.ts";
 import { useSize } from "../../shared/browser/use-size.ts";
 import { createAxis, hasTimestamps, defaultAxisKind, type Axis } from "./axis.ts";
-import { hasRelationLabels, layoutArrows } from "./chart-arrows.ts";
-import { layoutChart } from "./chart-layout.ts";
+import { hasRelationLabels, layoutArrows, layoutChart } from "./chart-layout.ts";
 import { ArrowLine, ArrowLabel, BarMark, Faults, Lanes, Ticks } from "./chart-marks.tsx";
-import { createChartNavigation } from "./chart-navigation.ts";
+import { createChartNavigation, useVisibleRange } from "./use-visible-range.ts";
 import { ChartTools } from "./chart-tools.tsx";
 import { drawnOperations } from "./drawn-operations.ts";
-import { useVisibleRange } from "./use-visible-range.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import "../consistency-map/witness/witness.css";
 

@@ -1,4 +1,4 @@
-import { useCompletedLessons } from "../courses/progress.ts";
+import { useCompletedLessons } from "../courses/course-storage.ts";
 import { runNow, useRun } from "../../run/state/run-store.ts";
 
 /** Settings that would give away the bug in a find-the-bug exercise. Forms omit them until the exercise is solved. */

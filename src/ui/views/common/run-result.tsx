@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
-import { ResultMark } from "../../shared/components/result-mark.tsx";
+import { ResultMark } from "../../shared/components/verdict-mark.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import { setView } from "../../run/state/view-store.ts";
 import "./run-result.css";

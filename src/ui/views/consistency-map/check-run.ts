@@ -1,3 +1,4 @@
+import { useEffect } from "react";
 import {
   nextLevelToCheck,
   withImpliedResults,
@@ -5,19 +6,21 @@ import {
   type LevelChecker,
 } from "../../../checkers/index.ts";
 import type { RunData } from "../../../session/index.ts";
-import { runNow } from "../../run/state/run-store.ts";
+import { runNow, useRun } from "../../run/state/run-store.ts";
 import { useLevelsStore, type RunLevels } from "./levels-store.ts";
-// Vite resolves this import to the URL of the built worker.
 // oxlint-disable-next-line import/default
-import workerAddress from "../../../../workers/consistency.worker.ts?worker&url";
+import workerUrl from "../../../../workers/consistency.worker.ts?worker&url";
 import { startRemote, type Remote } from "../../run/engine/remote.ts";
+import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
+
+// Vite resolves this import to the URL of the built worker.
 
 /**
  * Starts the checker's worker and returns its proxy.
  *
  *     caller ──▶ Comlink ── postMessage ──▶ worker ──▶ `createLevelChecker`
  */
-const startCheckerWorker = (): Remote<LevelChecker> => startRemote(workerAddress, "consistency checker");
+const startCheckerWorker = (): Remote<LevelChecker> => startRemote(workerUrl, "consistency checker");
 
 /** Checks the current run against the consistency models in a Web Worker. */
 
@@ -136,4 +139,34 @@ function put(data: RunData, levels: RunLevels): void {
 function updateLevels(data: RunData, change: Partial<RunLevels>): void {
   const before = resultCache.get(data);
   if (before !== undefined) put(data, { ...before, ...change });
+}
+
+/** Interval between interim checks while a run is being computed. */
+const RECHECK_INTERVAL_MS = 2_000;
+
+/**
+ * Returns the current run's consistency verdicts, and checks it again as it grows or is replaced. Returns undefined
+ * before the first check and until the user has made the lesson's prediction.
+ */
+export function useLevels(): RunLevels | undefined {
+  const withheld = useLesson(isWithheld);
+  const data = useRun((state) => state.data);
+  const isOver = useRun((state) => state.done || state.budget !== undefined);
+  useEffect(() => {
+    if (withheld || data === undefined) return;
+    const check = (): void => void checkRunConsistency();
+    check();
+    if (isOver) return;
+    const timer = setInterval(check, RECHECK_INTERVAL_MS);
+    return () => clearInterval(timer);
+  }, [withheld, data, isOver]);
+  return useKnownLevels();
+}
+
+/** Returns the same verdicts as `useLevels`, without starting a check. */
+export function useKnownLevels(): RunLevels | undefined {
+  const withheld = useLesson(isWithheld);
+  const data = useRun((state) => state.data);
+  const levels = useLevelsStore((state) => (state.data === data ? state.levels : undefined));
+  return withheld ? undefined : levels;
 }

@@ -1,4 +1,4 @@
-import { MAP_EDGES, MAP_MODELS, type MapModel } from "../../../checkers/index.ts";
+import { MAP_EDGES, MAP_MODELS, strongerOf, weakerOf, type MapModel } from "../../../checkers/index.ts";
 
 /**
  * Layout of the consistency map. Transactional models are on the left and single-operation models on the right, each
@@ -106,7 +106,7 @@ export function layoutMap(measures: MapMeasures): MapLayout {
   const [first, second] = widths.transactions;
   const transactionsEnd = first + BETWEEN_COLUMNS + second + (width - minWidth) * TRANSACTION_WIDTH_FRACTION;
   const objectsFrom = transactionsEnd + BETWEEN_SIDES;
-  const middleOf = ({ id, family }: MapModel, column: number): number => {
+  const columnCenter = ({ id, family }: MapModel, column: number): number => {
     if (id === STRONGEST) return transactionsEnd;
     const isLeft = family === "transactions";
     const [from, end] = isLeft ? [0, transactionsEnd] : [objectsFrom + LEFT_LANES, width - RIGHT_LANES];
@@ -116,7 +116,7 @@ export function layoutMap(measures: MapMeasures): MapLayout {
   const models = MAP_MODELS.map((model): PlacedModel => {
     const { row, column } = GRID_POSITIONS[model.id] ?? { row: 0, column: 0 };
     const modelWidth = widthOf(model);
-    const left = middleOf(model, column) - modelWidth / 2;
+    const left = columnCenter(model, column) - modelWidth / 2;
     return { model, left, top: row * pitch, width: modelWidth, height: modelHeight };
   });
   const lanes = lanesOf(models, objectsFrom, width);
@@ -196,4 +196,42 @@ function curvesOf(from: PlacedModel, to: PlacedModel, pitch: number, lane: numbe
 function verticalCurve(start: Point, end: Point): Curve {
   const middle = (start[1] + end[1]) / 2;
   return [start, [start[0], middle], [end[0], middle], end];
+}
+
+/** A direction on the map. Up is stronger and down is weaker. */
+export type MapDirection = "up" | "down" | "left" | "right";
+
+/** Returns the adjacent model in a direction, or undefined at the edge of the map. */
+export function nextModel(layout: MapLayout, id: string, direction: MapDirection): string | undefined {
+  const from = layout.models.find(({ model }) => model.id === id);
+  if (from === undefined) return undefined;
+  const neighborIds = direction === "down" ? weakerOf(id) : direction === "up" ? strongerOf(id) : [];
+  const others = layout.models.filter(({ model }) => neighborIds.includes(model.id));
+  const candidates =
+    others.length > 0 ? others : layout.models.filter((model) => isInDirection(from, model, direction));
+  return candidates.sort((a, b) => distance(from, a, direction) - distance(from, b, direction))[0]?.model.id;
+}
+
+function isInDirection(from: PlacedModel, to: PlacedModel, direction: MapDirection): boolean {
+  switch (direction) {
+    case "up":
+      return to.top < from.top;
+    case "down":
+      return to.top > from.top;
+    case "left":
+      return middleOf(to) < middleOf(from);
+    case "right":
+      return middleOf(to) > middleOf(from);
+  }
+}
+
+/** Returns a distance that weights vertical offsets more heavily, to favor the nearest row. */
+function distance(from: PlacedModel, to: PlacedModel, direction: MapDirection): number {
+  const dx = Math.abs(middleOf(to) - middleOf(from));
+  const dy = Math.abs(to.top - from.top);
+  return direction === "left" || direction === "right" ? dx + 8 * dy : dy * 8 + dx;
+}
+
+function middleOf({ left, width }: PlacedModel): number {
+  return left + width / 2;
 }

@@ -3,16 +3,17 @@ import { useSize } from "../../shared/browser/use-size.ts";
 import {
   layoutMap,
   minMapWidth,
+  nextModel,
   pathOf,
+  type MapDirection,
   type MapLayout,
   type PlacedEdge,
   type PlacedModel,
 } from "./layout.ts";
 import { MODEL_STATUS_LABELS, type ModelStates } from "./model-states.ts";
 import { MapList } from "./map-list.tsx";
-import { nextModel, type MapDirection } from "./keyboard-navigation.ts";
 import { StatusShape } from "./status-mark.tsx";
-import { useTextWidth } from "./use-text-width.ts";
+import { useTextWidth } from "./text-width.ts";
 
 interface Props {
   readonly states: ModelStates;

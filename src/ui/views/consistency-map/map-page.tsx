@@ -14,7 +14,7 @@ import {
   type Family,
 } from "../../../checkers/index.ts";
 import { modelNameForUrl } from "./model-url.ts";
-import { cancelConsistencyCheck, checkRunConsistency } from "./check-run.ts";
+import { cancelConsistencyCheck, checkRunConsistency, useLevels } from "./check-run.ts";
 import type { RunLevels } from "./levels-store.ts";
 import {
   computeModelStates,
@@ -27,7 +27,6 @@ import { MapDrawing } from "./map-drawing.tsx";
 import { MapList } from "./map-list.tsx";
 import { ModelPanel } from "./model-panel.tsx";
 import { chooseModel, closeMap } from "./open-map.ts";
-import { useLevels } from "./use-levels.ts";
 import { StatusShape } from "./status-mark.tsx";
 import "./map.css";
 

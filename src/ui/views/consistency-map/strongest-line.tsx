@@ -2,10 +2,9 @@ import { mapLevelsOf, lowercaseTitle, strongestHeld } from "../../../checkers/in
 import { useEffect, type ReactNode } from "react";
 import { callsMultipleSystems } from "../../run/data/groups.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { checkRunConsistency } from "./check-run.ts";
+import { checkRunConsistency, useKnownLevels } from "./check-run.ts";
 import type { RunLevels } from "./levels-store.ts";
 import { openMap } from "./open-map.ts";
-import { useKnownLevels } from "./use-levels.ts";
 
 /** Longer histories are checked only when the map is opened. */
 const MAX_AUTO_CHECK_ENTRIES = 10_000;

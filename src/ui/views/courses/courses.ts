@@ -2,7 +2,7 @@ import { details, courses, type Course, type CourseStep } from "virtual:gallery-
 import { findScenario } from "../../shared/catalog/scenarios.ts";
 import { runHash } from "../../shared/navigation/route.ts";
 import { useView } from "../../run/state/view-store.ts";
-import { savedCourses } from "./saved-courses.ts";
+import { savedCourses } from "./course-storage.ts";
 
 export type { Course, CourseStep } from "virtual:gallery-details";
 

@@ -15,12 +15,11 @@ import { runNow, useCompared } from "../../run/state/run-store.ts";
 import type { Side } from "../../run/state/sides.ts";
 import { useShownWitness, witnessIn } from "../../run/state/witness-store.ts";
 import { nameColumnWidth } from "./name-column.ts";
-import { heightOfLanes, applyLaneScroll } from "./lane-window.ts";
-import { layoutLanes } from "./lanes.ts";
+import { applyLaneScroll, heightOfLanes, layoutLanes } from "./lanes.ts";
 import type { Palette } from "./drawing/palette.ts";
 import type { Scene } from "./scene.ts";
-import { currentLogicalTimes } from "./logical-time-cache.ts";
-import { currentSearch } from "./filter/search-cache.ts";
+import { currentLogicalTimes } from "./use-logical-times.ts";
+import { currentSearch } from "./filter/search.ts";
 import { currentTimeWindow } from "./view.ts";
 
 /** The canvas and style settings from which `sceneOf` builds a scene. */

@@ -1,12 +1,18 @@
 import { useEffect, useRef, useState, type PointerEvent } from "react";
 import { clamp } from "../../../base/index.ts";
 import { hoverOn, selectOn, useSide, type Side } from "../../run/state/sides.ts";
-import { scrollLanes } from "./lane-window.ts";
-import { pickEvent, pickLane } from "./pick.ts";
-import { readoutAt, setReadout } from "./readout.ts";
+import { scrollLanes } from "./lanes.ts";
+import { pickEvent, pickLane, readoutAt, setReadout } from "./readout.ts";
 import type { Scene } from "./scene.ts";
-import { pinchWindow, type TimeWindow } from "./time-window.ts";
-import { maxWindowUs, panBy, showWindow, currentTimeWindow, zoomBy } from "./view.ts";
+import {
+  currentTimeWindow,
+  maxWindowUs,
+  panBy,
+  pinchWindow,
+  showWindow,
+  zoomBy,
+  type TimeWindow,
+} from "./view.ts";
 
 /** Maximum pointer movement, in pixels, that still counts as a click. */
 const CLICK_PX = 4;

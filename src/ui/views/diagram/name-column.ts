@@ -1,5 +1,5 @@
 import type { NodeInfo } from "../../../session/index.ts";
-import { CHAR_WIDTH_EM } from "../../shared/components/short-name.ts";
+import { CHAR_WIDTH_EM } from "../../shared/components/fit-text.ts";
 import { groupsOf, nameInGroup } from "../../run/data/groups.ts";
 
 /** Total padding on both sides of a name, in pixels. */

@@ -1,7 +1,7 @@
 import { useRetry } from "../../shared/browser/use-retry.ts";
 import { useFilter } from "../../run/state/filter-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { currentLogicalTimes } from "./logical-time-cache.ts";
+import { LogicalTime, type RunData } from "../../../session/index.ts";
 
 /**
  * Vector timestamp: for each node name, the number of that node's events in the causal past of an event, including the
@@ -34,4 +34,19 @@ export function useLogicalTimes(
 /** Formats a vector timestamp, such as `n1 217, n2 47, c1 2`. */
 export function formatNamedVector(vector: NamedVector): string {
   return vector.map(([name, count]) => `${name} ${count}`).join(", ");
+}
+
+/** Maximum number of records processed per frame. */
+const MAX_RECORDS_PER_FRAME = 400_000;
+
+const cache = new WeakMap<RunData, LogicalTime>();
+
+/** Returns a run's logical timestamps and whether they are complete. If they are not, call again in the next frame. */
+export function currentLogicalTimes(
+  data: RunData,
+  nodes: number,
+): { readonly times: LogicalTime; readonly isComplete: boolean } {
+  let times = cache.get(data);
+  if (times === undefined) cache.set(data, (times = new LogicalTime(data, nodes)));
+  return { times, isComplete: times.extend(MAX_RECORDS_PER_FRAME) };
 }

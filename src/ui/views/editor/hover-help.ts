@@ -1,7 +1,77 @@
 import { hoverTooltip } from "@codemirror/view";
-import { explain, type Explanation } from "./explain.ts";
 import { currentScenarioSchema } from "./scenario-schema.ts";
-import { yamlLocationAt } from "../common/yaml-location.ts";
+import { yamlLocationAt, type YamlLocation } from "../common/yaml-location.ts";
+import { schemasAt, type JsonSchema } from "../../../session/index.ts";
+import { declaredAt } from "./names.ts";
+import { formatScenarioValue } from "./completions.ts";
+
+/** Schema documentation for a key or value. */
+interface Explanation {
+  /** Dotted path, such as `network.loss`. */
+  readonly path: string;
+  readonly description: string;
+  /** Type description, such as "a probability" or "a list". */
+  readonly kind: string;
+  readonly defaultValue: string | undefined;
+  /** Example values, or all accepted values if `isExhaustive` is set. */
+  readonly accepted: readonly string[];
+  readonly isExhaustive: boolean;
+}
+
+const MAX_ACCEPTED = 12;
+
+/** Returns the documentation for a location, or undefined if the schema does not cover it. */
+export function explain(root: JsonSchema, location: YamlLocation, text: string): Explanation | undefined {
+  const path =
+    location.part === "key" ? [...location.path, text.slice(location.from, location.to)] : location.path;
+  const declared = declaredAt(root, path, location.data);
+  const [first] = declared;
+  if (first === undefined) return undefined;
+  const value = location.part === "value" ? text.slice(location.from, location.to) : undefined;
+  const forms = schemasAt(root, path, location.data);
+  const named = forms.find((form) => form.const !== undefined && formatScenarioValue(form.const) === value);
+  const choices = forms.flatMap(choicesOf);
+  const examples = forms.flatMap((form) =>
+    (form.title === "a name" ? [] : (form.examples ?? [])).map(formatScenarioValue),
+  );
+  return {
+    path: formatPath(path),
+    description: named?.description ?? first.description ?? "",
+    kind: Array.from(new Set(forms.map(kindOf)))
+      .filter(Boolean)
+      .join(", or "),
+    defaultValue: first.default === undefined ? undefined : formatScenarioValue(first.default),
+    accepted: Array.from(new Set(choices.length > 0 ? choices : examples)).slice(0, MAX_ACCEPTED),
+    isExhaustive: choices.length > 0 && choices.length <= MAX_ACCEPTED,
+  };
+}
+
+function choicesOf(form: JsonSchema): readonly string[] {
+  if (form.const !== undefined) return [formatScenarioValue(form.const)];
+  return (form.enum ?? []).map(formatScenarioValue);
+}
+
+const KINDS: Readonly<Record<string, string>> = {
+  object: "a map",
+  array: "a list",
+  boolean: "true or false",
+  number: "a number",
+  integer: "an integer",
+  string: "text",
+};
+
+function kindOf({ title, type, enum: values, const: only }: JsonSchema): string {
+  if (title !== undefined) return title;
+  if (values !== undefined || only !== undefined) return "";
+  return typeof type === "string" ? (KINDS[type] ?? "") : "";
+}
+
+function formatPath(path: YamlLocation["path"]): string {
+  return path.reduce<string>(
+    (text, part) => (typeof part === "number" ? `${text}[${part}]` : text === "" ? part : `${text}.${part}`),
+    "",
+  );
+}
 
 /** Tooltip with the schema description of the key or value under the pointer. */
 export const hoverHelp = hoverTooltip((view, offset) => {

@@ -1,6 +1,6 @@
 import { CheckIcon } from "lucide-react";
 import type { ReactNode } from "react";
-import { useCompletedLessons } from "../courses/progress.ts";
+import { useCompletedLessons } from "../courses/course-storage.ts";
 import { exercises } from "./exercise.ts";
 import { exerciseHash, exerciseStorageKey } from "../common/exercise-state.ts";
 import "./exercises.css";

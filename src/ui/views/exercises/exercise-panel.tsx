@@ -2,7 +2,7 @@ import { useEffect, useState, type FormEvent, type ReactNode } from "react";
 import { formatWordList } from "../../shared/format/list.ts";
 import { saveLessonAnswer } from "../common/save-answer.ts";
 import { useLesson } from "../../run/state/lesson-store.ts";
-import { markLessonCompleted, useCompletedLessons } from "../courses/progress.ts";
+import { markLessonCompleted, useCompletedLessons } from "../courses/course-storage.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { exerciseAfter, findExercise, type Exercise } from "./exercise.ts";
 import { Explanation } from "./explanation.tsx";

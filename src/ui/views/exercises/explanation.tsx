@@ -5,7 +5,7 @@ import { runHash } from "../../shared/navigation/route.ts";
 import type { Exercise } from "./exercise.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
-interface Props {
+interface ExplanationProps {
   readonly exercise: Exercise;
   /** Index of the user's answer. */
   readonly chosen: number;
@@ -14,7 +14,7 @@ interface Props {
 /**
  * Shows the correct answer, the protocol's rule next to the buggy one, and a link to a schedule that exposes the bug.
  */
-export function Explanation({ exercise: { question, bug }, chosen }: Props): ReactNode {
+export function Explanation({ exercise: { question, bug }, chosen }: ExplanationProps): ReactNode {
   const correct = question.answer - 1;
   const name = `known-bad/${bug.scenario}`;
   return (

@@ -1,8 +1,8 @@
+import { Document, visit } from "yaml";
 import { err, ok, type Result } from "../../../base/index.ts";
 import { scenarioFile } from "../../shared/catalog/scenarios.ts";
 import type { OpenRequest } from "../../run/link/run-origin.ts";
 import { findExercise } from "./exercise.ts";
-import { exerciseText } from "./exercise-text.ts";
 import { exerciseFile } from "../common/exercise-state.ts";
 
 const TASK =
@@ -21,4 +21,45 @@ export async function resolveExercise(name: string): Promise<Result<OpenRequest,
     entry: undefined,
     lesson: TASK,
   });
+}
+
+/** The scenario fields that this module reads. */
+interface ScenarioData {
+  readonly network?: { readonly links?: unknown };
+  readonly checks?: readonly (string | object)[];
+}
+
+/** Scenario sections that reveal the bug or solve the exercise. */
+const REVEALING_SECTIONS = ["summary", "keywords", "faults", "params", "claims"];
+
+/**
+ * Converts a scenario from `scenarios/known-bad` into an exercise. Keeps the cluster, clients and checks. Removes
+ * whatever gives the bug away: the description, the faults and the slow links.
+ */
+export function exerciseText(data: unknown, title: string): string {
+  const { network = {}, checks = [], ...rest } = data as ScenarioData;
+  const { links: _, ...links } = network;
+  const document = new Document({
+    ...Object.fromEntries(Object.entries(rest).filter(([key]) => !REVEALING_SECTIONS.includes(key))),
+    title: `Find the bug: ${title}`,
+    network: links,
+    checks: checks.map(withoutExpectation),
+  });
+  visit(document, {
+    Collection(_key, node, path) {
+      if (path.length > MAX_BLOCK_DEPTH) node.flow = true;
+    },
+  });
+  return document.toString({ lineWidth: 0 });
+}
+
+/**
+ * Collections deeper than this are written in YAML flow style. The depth counts syntax tree nodes. A setting directly
+ * inside a section has five ancestors: document, map, pair, map, pair.
+ */
+const MAX_BLOCK_DEPTH = 5;
+
+/** Strips a check's expected verdict: `linearizable: invalid` becomes `linearizable`. */
+function withoutExpectation(check: string | object): string {
+  return typeof check === "string" ? check : Object.keys(check)[0]!;
 }

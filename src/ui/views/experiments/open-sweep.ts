@@ -2,7 +2,7 @@ import { currentScenarioRef } from "../../run/worker-pool/current-scenario.ts";
 import { isUnsolvedExercise } from "../common/exercise-state.ts";
 import { notify } from "../../shared/notice/notice-store.ts";
 import { goTo } from "../../shared/navigation/url.ts";
-import { sweepHash } from "./sweep-url.ts";
+import { sweepHash } from "./experiment-urls.ts";
 
 /**
  * Opens a sweep of the current run, including its edits.

@@ -3,8 +3,7 @@ import { readPalette, type Patterns } from "../diagram/drawing/palette.ts";
 import { sceneOf } from "../diagram/build-scene.ts";
 import type { Side } from "../../run/state/sides.ts";
 import type { Drawing } from "./arrange.ts";
-import { SvgContext } from "./svg-context.ts";
-import { SvgPath } from "./svg-path.ts";
+import { SvgContext, SvgPath } from "./svg-context.ts";
 import { element } from "../../../base/index.ts";
 
 /**

@@ -8,13 +8,13 @@ import {
   diskForm,
   lossyLinkForm,
   messageYaml,
+  operationForm,
   outageForm,
   slowLinkForm,
   slowNodeForm,
   type FaultForm,
   type MessageNames,
 } from "./fault-forms.ts";
-import { operationForm } from "./operation-form.ts";
 import type { FaultTarget } from "./fault-menu-store.ts";
 
 /**

@@ -1,15 +1,24 @@
-import { DropdownMenu } from "radix-ui";
-import { Fragment, type ReactNode } from "react";
+import { DropdownMenu, Popover } from "radix-ui";
+import { Fragment, useId, useState, type FormEvent, type ReactNode } from "react";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow } from "../../run/state/run-store.ts";
-import { chooseFault } from "./choose-fault.ts";
-import { choicesFor } from "./choices.ts";
+import { choicesFor, chooseFault } from "./choices.ts";
 import { formatFaultTarget, type FaultChoice } from "./fault-entries.ts";
-import { FaultFormPanel } from "./fault-form-panel.tsx";
-import { closeFaultMenu, useFaultMenu, type FaultTarget } from "./fault-menu-store.ts";
+import {
+  closeFaultForm,
+  closeFaultMenu,
+  openFaultForm,
+  useFaultMenu,
+  type FaultTarget,
+} from "./fault-menu-store.ts";
 import { menuContainer } from "./menu-container.ts";
-import { PlanItems } from "./plan-items.tsx";
+import { formatFaultLabel } from "../../../base/index.ts";
+import { recordOfFault, type Change } from "../../../session/index.ts";
+import { edit } from "../../run/engine/run-controller.ts";
+import { announce } from "../../shared/components/announcer.tsx";
+import { goToEvent, pause, seek } from "../../run/state/player.ts";
+import { editForm, type FaultForm, type FormField, type Values } from "./fault-forms.ts";
 import "./fault-menu.css";
 
 /** Context menu for a node, link, message or fault plan marker. */
@@ -70,4 +79,216 @@ export function FaultItem({ choice }: { readonly choice: FaultChoice }): ReactNo
       {choice.label}
     </DropdownMenu.Item>
   );
+}
+
+interface Props {
+  readonly fault: number;
+  readonly near: readonly number[];
+}
+
+/** Menu items that edit a scheduled fault. Each edit creates a branch and can be undone. */
+function PlanItems({ fault, near }: Props): ReactNode {
+  const planned = runNow().info?.faults.find(({ entry }) => entry === fault);
+  if (planned === undefined) return null;
+  const { atUs, yaml, disabled } = planned;
+  const text = formatFaultLabel(planned.text);
+  const nowUs = Math.ceil(playheadNow().timeUs);
+  const item = (label: string, onSelect: () => void): ReactNode => (
+    <DropdownMenu.Item className="menu-item" onSelect={onSelect}>
+      {label}
+    </DropdownMenu.Item>
+  );
+  const applyChange = (change: Change, successMessage: string): void =>
+    void edit(change).then((errors) => announce(errors[0]?.problem ?? successMessage));
+  return (
+    <>
+      <DropdownMenu.Label className="menu-label">
+        {text} at {formatSeconds(atUs)} s{disabled ? ", disabled" : ""}
+      </DropdownMenu.Label>
+      {yaml !== undefined && item("Edit…", () => openFaultForm(editForm(fault, atUs, yaml)))}
+      {nowUs !== atUs &&
+        item(`Move to the playhead, ${formatSeconds(nowUs)} s`, () =>
+          applyChange({ do: "fault-time", fault, atUs: nowUs }, `Moved to ${formatSeconds(nowUs)} seconds`),
+        )}
+      {item("Go to this time", () => goToFault(atUs))}
+      <DropdownMenu.Separator className="menu-line" />
+      {item(disabled ? "Enable" : "Disable", () =>
+        applyChange(
+          { do: "fault-mute", fault, muted: !disabled },
+          disabled ? `${text} is enabled` : `${text} is disabled`,
+        ),
+      )}
+      {item("Delete", () => applyChange({ do: "fault-delete", fault }, `${text} is deleted`))}
+      {near.length > 0 && <OverlappingFaultItems fault={fault} near={near} />}
+    </>
+  );
+}
+
+/** Lists the faults whose markers overlap this one. Selecting one switches the menu to that fault. */
+function OverlappingFaultItems({ fault, near }: Props): ReactNode {
+  const faults = runNow().info?.faults ?? [];
+  const switchTo = (event: Event, other: number): void => {
+    event.preventDefault();
+    const others = [fault, ...near].filter((entry) => entry !== other);
+    useFaultMenu.setState({ target: { kind: "fault", fault: other, near: others } });
+  };
+  return (
+    <>
+      <DropdownMenu.Separator className="menu-line" />
+      <DropdownMenu.Label className="menu-label">Also here</DropdownMenu.Label>
+      {near.map((other) => {
+        const planned = faults.find(({ entry }) => entry === other);
+        if (planned === undefined) return null;
+        return (
+          <DropdownMenu.Item key={other} className="menu-item" onSelect={(event) => switchTo(event, other)}>
+            {formatFaultLabel(planned.text)} at {formatSeconds(planned.atUs)} s
+          </DropdownMenu.Item>
+        );
+      })}
+    </>
+  );
+}
+
+/** Seeks to the fault's event, or to its scheduled time if the fault is disabled or not yet simulated. */
+function goToFault(atUs: number): void {
+  const columns = runNow().data?.columns;
+  const record = columns === undefined ? -1 : recordOfFault(columns, atUs);
+  if (record >= 0) {
+    goToEvent(record);
+    return;
+  }
+  pause();
+  seek(atUs);
+}
+
+/** Shows a fault form at the menu's position. If the engine rejects the input, the form shows the error. */
+function FaultFormPanel(): ReactNode {
+  const { form, x, y, opener } = useFaultMenu();
+  if (form === undefined) return null;
+  const returnFocus = (event: Event): void => {
+    event.preventDefault();
+    if (opener instanceof HTMLElement || opener instanceof SVGElement) opener.focus();
+  };
+  return (
+    <Popover.Root open onOpenChange={(isOpen) => !isOpen && closeFaultForm()}>
+      <Popover.Anchor asChild>
+        <span className="fault-anchor" style={{ left: x, top: y }} aria-hidden="true" />
+      </Popover.Anchor>
+      <Popover.Portal>
+        <Popover.Content
+          className="menu fault-form"
+          align="start"
+          collisionPadding={8}
+          aria-label={form.title}
+          onCloseAutoFocus={returnFocus}
+        >
+          <Fields key={form.title} form={form} />
+        </Popover.Content>
+      </Popover.Portal>
+    </Popover.Root>
+  );
+}
+
+function Fields({ form }: { readonly form: FaultForm }): ReactNode {
+  const id = useId();
+  const [values, setValues] = useState<Values>(() =>
+    Object.fromEntries(form.fields.map(({ name, value }) => [name, value])),
+  );
+  const [problem, setProblem] = useState("");
+  const [isBusy, setBusy] = useState(false);
+  const fields = form.fields.filter(
+    ({ only }) => only === undefined || only.values.includes(values[only.field] ?? ""),
+  );
+  const submit = (event: FormEvent): void => {
+    event.preventDefault();
+    setBusy(true);
+    void send(form, values).then((error) => {
+      setBusy(false);
+      setProblem(error);
+      if (error !== "") return;
+      announce(`${form.title}: done`);
+      closeFaultForm();
+    });
+  };
+  return (
+    <form onSubmit={submit}>
+      <h2>{form.title}</h2>
+      {fields.map((field) => (
+        <Field
+          key={field.name}
+          id={`${id} ${field.name}`}
+          field={field}
+          value={values[field.name] ?? ""}
+          onChange={(value) => setValues({ ...values, [field.name]: value })}
+        />
+      ))}
+      {problem !== "" && (
+        <p className="fault-form-problem" role="alert">
+          {problem}
+        </p>
+      )}
+      <p className="fault-form-ends">
+        <button type="submit" className="primary" disabled={isBusy}>
+          {form.submitLabel}
+        </button>
+        <button type="button" onClick={closeFaultForm}>
+          Cancel
+        </button>
+      </p>
+    </form>
+  );
+}
+
+interface FieldProps {
+  readonly id: string;
+  readonly field: FormField;
+  readonly value: string;
+  readonly onChange: (value: string) => void;
+}
+
+function Field({ id, field, value, onChange }: FieldProps): ReactNode {
+  const { label, choices, hint, isCode } = field;
+  return (
+    <div className={isCode === true ? "fault-field code" : "fault-field"}>
+      <label htmlFor={id}>{label}</label>
+      {choices === undefined ? (
+        <input
+          id={id}
+          type="text"
+          className={isCode === true ? "mono" : ""}
+          value={value}
+          autoComplete="off"
+          spellCheck={false}
+          aria-describedby={hint === undefined ? undefined : `${id} hint`}
+          onChange={(event) => onChange(event.currentTarget.value)}
+        />
+      ) : (
+        <select id={id} value={value} onChange={(event) => onChange(event.currentTarget.value)}>
+          {choices.map(([choice, choiceLabel]) => (
+            <option key={choice} value={choice}>
+              {choiceLabel}
+            </option>
+          ))}
+        </select>
+      )}
+      {hint !== undefined && (
+        <span id={`${id} hint`} className="quiet">
+          {hint}
+        </span>
+      )}
+    </div>
+  );
+}
+
+/** Applies the form's edits in order. Returns the first error message, or an empty string on success. */
+async function send(form: FaultForm, values: Values): Promise<string> {
+  const changes = form.toChanges(values);
+  if (!changes.ok) return changes.error;
+  for (const change of changes.value) {
+    const [first] = await edit(change, false);
+    if (first === undefined) continue;
+    const accepted = first.accepted === undefined ? "" : `; expected: ${first.accepted.join(", ")}`;
+    return `${first.problem}${accepted}`;
+  }
+  return "";
 }

@@ -4,7 +4,7 @@ import type { RunInfo } from "../../../session/index.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { groupsOf, isSystem } from "../../run/data/groups.ts";
 import { select } from "../../run/state/selection-store.ts";
-import { inFlightTargets, linkTargets, MAX_LISTED_TARGETS } from "./targets.ts";
+import { inFlightTargets, linkTargets, MAX_LISTED_TARGETS } from "./choices.ts";
 import { FaultItem } from "./fault-menu.tsx";
 import { openFaultMenu, type FaultTarget } from "./fault-menu-store.ts";
 import { InjectLabel } from "./inject-label.tsx";

@@ -1,8 +1,8 @@
 import { create } from "zustand";
-import { frameAt } from "../../run/engine/frame-at.ts";
+import { frameAt } from "../../run/engine/connection.ts";
 import { announce } from "../../shared/components/announcer.tsx";
 import { findEntryTransition, type EntryState, type LogEntry } from "../../../session/index.ts";
-import { goToEvent } from "../../run/state/go-to.ts";
+import { goToEvent } from "../../run/state/player.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { runNow } from "../../run/state/run-store.ts";
 

@@ -1,5 +1,14 @@
 import { Suspense, useEffect, useState, type ReactNode } from "react";
-import { coneCounts, isMessage, NO_CAUSE, type EventDetail } from "../../../session/index.ts";
+import { MoveRightIcon } from "lucide-react";
+import {
+  coneCounts,
+  flightOf,
+  isDrop,
+  isMessage,
+  NO_CAUSE,
+  type EventDetail,
+  type InFlight,
+} from "../../../session/index.ts";
 import { formatNamedVector, useLogicalTimes } from "../diagram/use-logical-times.ts";
 import { currentLightCone } from "../diagram/build-scene.ts";
 import { eventDetail } from "../../run/engine/run-controller.ts";
@@ -9,13 +18,18 @@ import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { useRetry } from "../../shared/browser/use-retry.ts";
 import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
-import { goToEvent } from "../../run/state/go-to.ts";
+import { goToEvent } from "../../run/state/player.ts";
 import { useRun } from "../../run/state/run-store.ts";
-import { EventChange } from "./event-change.tsx";
-import { FlightPanel } from "./flight-panel.tsx";
 import { NodeSteps } from "./node-steps.tsx";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 import { goToEntry, useEntryTrail } from "./entry-trail.ts";
+import { frameAt } from "../../run/engine/connection.ts";
+import { frameChanges, type NodeChanges } from "../../run/data/frame-changes.ts";
+import { MessageList } from "./message-list.tsx";
+import { formatTime } from "../../../base/index.ts";
+import { openFaultMenu } from "../inject/fault-menu-store.ts";
+import { formatDropReason } from "../../run/data/event-labels.ts";
+import { Facts } from "../../shared/components/facts.tsx";
 
 const ViolationStory = onDemand(async () => (await import("./violation-story.tsx")).ViolationStory);
 
@@ -203,5 +217,139 @@ function EntryTrailNote({ event }: { readonly event: number }): ReactNode {
         {other === "committed" ? "To its commit" : "To its append"}
       </button>
     </p>
+  );
+}
+
+interface Effect {
+  readonly event: number;
+  readonly nodes: readonly NodeChanges[];
+  readonly sent: readonly InFlight[];
+}
+
+/** Effects of an event: its node's state before and after, and the messages it sent. */
+function EventChange({ event }: { readonly event: number }): ReactNode {
+  const effect = useEffectOf(event);
+  const names = useRun((state) => state.info?.nodes);
+  if (effect === undefined) return null;
+  return (
+    <>
+      <h3>
+        <span>State before and after</span>
+        {effect.nodes.length === 0 && <span>nothing changed</span>}
+      </h3>
+      {effect.nodes.map(({ node, changes }) => (
+        <dl key={node} className="changes" aria-label={`What changed at ${names?.[node]?.name}`}>
+          {changes.map(({ label, before, after }) => (
+            <div key={label}>
+              <dt>
+                {effect.nodes.length > 1 && `${names?.[node]?.name} `}
+                {label}
+              </dt>
+              <dd>
+                <span className="quiet">{before === "" ? "none" : before}</span>{" "}
+                <MoveRightIcon className="becomes" size={14} />
+                <span className="visually-hidden">becomes</span> {after === "" ? "none" : after}
+              </dd>
+            </div>
+          ))}
+        </dl>
+      ))}
+      <MessageList title="Sent here" messages={effect.sent} endpoint="to" />
+    </>
+  );
+}
+
+/** Fetches an event's effects. Refetches when an edit changes the scenario text. */
+function useEffectOf(event: number): Effect | undefined {
+  const [effect, setEffect] = useState<Effect>();
+  const text = useRun((state) => state.info?.text);
+  useEffect(() => {
+    if (text === undefined) return;
+    let isStale = false;
+    void effectOf(event).then((result) => {
+      if (!isStale) setEffect(result);
+    });
+    return () => {
+      isStale = true;
+    };
+  }, [event, text]);
+  return effect?.event === event ? effect : undefined;
+}
+
+async function effectOf(event: number): Promise<Effect | undefined> {
+  const before = await frameAt(event - 1);
+  const after = await frameAt(event);
+  if (before === undefined || after === undefined) return undefined;
+  const sent = after.messages.filter(({ cause }) => cause === event);
+  const termLabels = useRun.getState().info?.nodes.map(({ termLabel }) => termLabel);
+  return { event, nodes: frameChanges(before, after, termLabels), sent };
+}
+
+/** Shows a message that is in flight at the playhead: sent, but not yet handled or dropped. */
+function FlightPanel({ record }: { readonly record: number }): ReactNode {
+  const info = useRun((state) => state.info);
+  const data = useRun((state) => state.data);
+  const text = useRun(
+    (state) => state.frame?.messages.find((message) => matchesRecord(message, data?.columns, record))?.text,
+  );
+  if (info === undefined || data === undefined) return null;
+  const { from, to, tag, sentUs, arrivalUs, endUs, endKind } = flightOf(data.columns, record);
+  const cause = data.columns.cause[record]!;
+  const names = info.nodes;
+  const isLost = isDrop(endKind);
+  return (
+    <>
+      <h2>
+        {info.tags[tag]?.name} <small>in flight</small>
+      </h2>
+      {text !== undefined && text !== "" && <p className="event-text">{text}</p>}
+      <Facts
+        facts={[
+          { label: "from", value: names[from]?.name ?? "" },
+          { label: "to", value: names[to]?.name ?? "" },
+          { label: "sent at", value: `${formatSeconds(sentUs, 6)} s`, isLong: true },
+          {
+            label: isLost ? "will be dropped at" : "arrives at",
+            value: `${formatSeconds(isLost ? endUs : arrivalUs, 6)} s${isLost ? `: ${formatDropReason(endKind)}` : ""}`,
+            isLong: true,
+          },
+          { label: "takes", value: formatTime(arrivalUs - sentUs), isLong: true },
+        ]}
+      />
+      <p className="panel-actions">
+        {cause !== NO_CAUSE && (
+          <button type="button" className="textual" onClick={() => goToEvent(cause)}>
+            To where it is sent
+          </button>
+        )}
+        <button type="button" className="textual" onClick={() => goToEvent(record)}>
+          To where it {isLost ? "ends" : arrivalUs < endUs ? "is handled" : "arrives"}
+        </button>
+        <button
+          type="button"
+          className="textual"
+          aria-haspopup="menu"
+          onClick={({ currentTarget }) =>
+            openFaultMenu({ kind: "message", from, to, tag, sentUs }, currentTarget)
+          }
+        >
+          Drop or delay it
+        </button>
+      </p>
+    </>
+  );
+}
+
+function matchesRecord(
+  message: { readonly from: number; readonly to: number; readonly cause: number; readonly arrivesUs: number },
+  columns: Parameters<typeof flightOf>[0] | undefined,
+  record: number,
+): boolean {
+  return (
+    columns !== undefined &&
+    message.cause === columns.cause[record] &&
+    message.to === columns.node[record] &&
+    message.from === columns.peer[record] &&
+    message.arrivesUs === flightOf(columns, record).arrivalUs
   );
 }

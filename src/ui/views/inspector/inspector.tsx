@@ -4,8 +4,12 @@ import { useBookmarks } from "../../run/state/bookmarks-store.ts";
 import { onDemand, onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import { useRun } from "../../run/state/run-store.ts";
 import { useView } from "../../run/state/view-store.ts";
-import { useSelection } from "../../run/state/selection-store.ts";
-import { ClusterList } from "./cluster-list.tsx";
+import { select, useSelection } from "../../run/state/selection-store.ts";
+import { isLeadingRole } from "../../../base/index.ts";
+import { formatPhase } from "../common/role-style.ts";
+import { shortName } from "../../shared/components/fit-text.ts";
+import { groupsOf, nameInGroup, spokenName, type NodeGroup } from "../../run/data/groups.ts";
+import { playheadNow, usePlayhead } from "../../run/state/playhead-store.ts";
 import "./inspector.css";
 
 const loadingFallback = <p className="quiet">Loading…</p>;
@@ -100,5 +104,95 @@ export function ParametersPanel(): ReactNode {
         <Parameters />
       </Suspense>
     </section>
+  );
+}
+
+const MAX_NODES = 60;
+/** Longer names are truncated. The tooltip shows the full name. */
+const MAX_NAME_LENGTH = 20;
+
+/** Lists the nodes as buttons, giving keyboard access to the topology view and navigation within the inspector. */
+function ClusterList(): ReactNode {
+  const info = useRun((state) => state.info);
+  const data = useRun((state) => state.data);
+  const selected = useSelection(({ selection }) => (selection.kind === "node" ? selection.node : -1));
+  useRun((state) => state.version);
+  usePlayhead((state) => info?.nodes.map((_, id) => data?.nodes.indexAt(id, state.event)).join());
+  if (info === undefined || data === undefined) return null;
+  const { event } = playheadNow();
+  const groups = groupsOf(info.nodes);
+  const isListed = (node: number): boolean => node < MAX_NODES;
+  const button = (node: number): ReactNode => {
+    const { name } = info.nodes[node]!;
+    const shown = groups.length === 0 ? name : nameInGroup(info.nodes[node]!);
+    const phase = data.nodes.at(node, event);
+    return (
+      <button
+        key={name}
+        title={name.length > MAX_NAME_LENGTH ? name : undefined}
+        type="button"
+        className={`small ${isLeadingRole(phase.role) && phase.status === "up" ? "leads" : ""}`}
+        aria-pressed={selected === node}
+        aria-label={[spokenName(name, shown), formatPhase(phase)].filter(Boolean).join(", ")}
+        onClick={() => select(selected === node ? { kind: "none" } : { kind: "node", node })}
+      >
+        {shortName(shown, MAX_NAME_LENGTH)}
+      </button>
+    );
+  };
+  return (
+    <fieldset className="cluster-list" aria-label="Nodes">
+      {groups.length === 0 ? (
+        info.nodes
+          .map((_, node) => node)
+          .filter(isListed)
+          .map(button)
+      ) : data.samples !== undefined ? (
+        <ServiceGroups groups={groups} button={button} />
+      ) : (
+        groups.map((group) => (
+          <div key={group.name} className="cluster-group">
+            <span className="quiet">{group.name}</span>
+            {group.nodes.filter(isListed).map(button)}
+          </div>
+        ))
+      )}
+      {info.nodes.length > MAX_NODES && data.samples === undefined && (
+        <span className="quiet">and {info.nodes.length - MAX_NODES} more, in the topology</span>
+      )}
+    </fieldset>
+  );
+}
+
+interface GroupsProps {
+  readonly groups: readonly NodeGroup[];
+  readonly button: (node: number) => ReactNode;
+}
+
+/** Shows one button per group in a run with services. A group expands when it or one of its nodes is selected. */
+function ServiceGroups({ groups, button }: GroupsProps): ReactNode {
+  const selection = useSelection((state) => state.selection);
+  const chosen = selection.kind === "group" ? selection.name : "";
+  const open = groups.find(
+    ({ name, nodes }) => name === chosen || (selection.kind === "node" && nodes.includes(selection.node)),
+  );
+  return (
+    <>
+      <div className="group-names">
+        {groups.slice(0, MAX_NODES).map(({ name }) => (
+          <button
+            key={name}
+            type="button"
+            className="small"
+            aria-pressed={name === chosen}
+            onClick={() => select(name === chosen ? { kind: "none" } : { kind: "group", name })}
+          >
+            {shortName(name, MAX_NAME_LENGTH)}
+          </button>
+        ))}
+        {groups.length > MAX_NODES && <span className="quiet">and {groups.length - MAX_NODES} more</span>}
+      </div>
+      {open !== undefined && <div className="group-nodes">{open.nodes.slice(0, MAX_NODES).map(button)}</div>}
+    </>
   );
 }

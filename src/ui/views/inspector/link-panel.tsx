@@ -4,7 +4,7 @@ import { pluralize, formatTime, percentile } from "../../../base/index.ts";
 import { LinkRecords, type LinkFrame } from "../../../session/index.ts";
 import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
 import { formatEventLabel } from "../../run/data/event-labels.ts";
-import { goToEvent } from "../../run/state/go-to.ts";
+import { goToEvent } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { select } from "../../run/state/selection-store.ts";

@@ -3,7 +3,7 @@ import { formatTime } from "../../../base/index.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import { formatClientOperation, outcomeAt } from "../../../session/index.ts";
-import { goToEvent } from "../../run/state/go-to.ts";
+import { goToEvent } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 

@@ -1,4 +1,5 @@
 import type { RunInfo } from "../../../session/index.ts";
+import type { RunState } from "../../run/state/run-store.ts";
 
 /**
  * Returns the parts of the scenario that the user changed, as phrases that follow "you changed", such as `the faults`.
@@ -35,4 +36,13 @@ export function hasOtherChanges(
   wanted: RunInfo["set"],
 ): boolean {
   return seed !== originalSeed || set.some(([path]) => !wanted.some(([other]) => other === path));
+}
+
+/**
+ * Returns the run that the current settings are compared with to find the user's changes. This is the run as it was
+ * opened. If the user has since replaced the scenario with a different one, it is the current run.
+ */
+export function baselineOf({ opened, info }: RunState): RunInfo | undefined {
+  const isDetached = info?.isLessonDetached === true || opened?.isLessonDetached === true;
+  return isDetached && info?.title !== opened?.title ? info : opened;
 }

@@ -8,7 +8,7 @@ import {
   type RunReport,
   type Operation,
 } from "../../../session/index.ts";
-import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
+import { isEmbedded } from "../../shared/navigation/url.ts";
 import { formatWordList } from "../../shared/format/list.ts";
 import { formatMetricWithUnit } from "../../shared/format/metric.ts";
 import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
@@ -16,8 +16,8 @@ import { openFuzzer } from "../experiments/open-experiment.ts";
 import { commitPrediction, isWithheld, useLesson } from "../../run/state/lesson-store.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { CheckMark } from "../../shared/components/check-mark.tsx";
-import { ResultMark } from "../../shared/components/result-mark.tsx";
-import { goToEvent } from "../../run/state/go-to.ts";
+import { ResultMark } from "../../shared/components/verdict-mark.tsx";
+import { goToEvent } from "../../run/state/player.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { setView, useView } from "../../run/state/view-store.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";

@@ -2,7 +2,7 @@ import { useEffect, useState, type ReactNode } from "react";
 import type { CheckView, StoryLine } from "../../../session/index.ts";
 import { explainViolation } from "../../run/engine/run-controller.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
-import { goToEvent } from "../../run/state/go-to.ts";
+import { goToEvent } from "../../run/state/player.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 
 /** Lists the causes of a violation in chronological order: operations, faults, leader changes, and replica state. */

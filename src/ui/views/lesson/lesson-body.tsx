@@ -1,14 +1,16 @@
 import { useEffect, type ReactNode } from "react";
-import { findCourse, findNextLesson, positionInCourse, coursePositionOfUrl } from "../courses/courses.ts";
-import { markLessonCompleted } from "../courses/progress.ts";
+import { coursePositionOfUrl, findCourse, findNextLesson, positionInCourse } from "../courses/courses.ts";
+import { markLessonCompleted } from "../courses/course-storage.ts";
 import { visitNow } from "../../shared/navigation/url.ts";
 import { currentRunOrigin } from "../../run/link/run-origin.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useView } from "../../run/state/view-store.ts";
 import { Markdown } from "./markdown.tsx";
-import { ThingsToTry, renderValueButton } from "./things-to-try.tsx";
+import type { ParamInfo } from "../../../session/index.ts";
+import { runWithSettings, VariantClaims } from "../inspector/variant-claims.tsx";
 import "../courses/courses.css";
+import "../inspector/inspector.css";
 
 /** Shows the lesson text, followed by suggested experiments and a link to the next lesson. */
 export function LessonBody({ text }: { readonly text: string }): ReactNode {
@@ -58,5 +60,36 @@ function NextLesson({ lesson }: { readonly lesson: string }): ReactNode {
         </>
       )}
     </p>
+  );
+}
+
+/**
+ * Renders a value in the lesson text as a button that runs the scenario with it. Returns undefined unless exactly one
+ * parameter offers that value.
+ */
+export function renderValueButton(params: readonly ParamInfo[], value: string): ReactNode {
+  const [param, ...others] = params.filter(({ choices }) => choices?.includes(value) === true);
+  if (param === undefined || others.length > 0) return undefined;
+  return (
+    <button
+      type="button"
+      className="value-to-try"
+      title={`Try it: ${param.label ?? param.name} is ${value}`}
+      aria-pressed={param.value === value}
+      onClick={() => void runWithSettings([[param.name, value]])}
+    >
+      <code>{value}</code>
+    </button>
+  );
+}
+
+/** Lists the lesson's claims about other settings, below the lesson text. */
+function ThingsToTry(): ReactNode {
+  const hasVariantClaims = useRun((state) => (state.info?.claimsElsewhere.length ?? 0) > 0);
+  if (!hasVariantClaims) return null;
+  return (
+    <ul className="verdicts claims things-to-try" aria-label="Things to try">
+      <VariantClaims />
+    </ul>
   );
 }

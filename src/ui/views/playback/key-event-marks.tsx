@@ -2,7 +2,7 @@ import { memo, type ReactNode } from "react";
 import { BookmarkFlags } from "../bookmarks/bookmark-flags.tsx";
 import { useBookmarks } from "../../run/state/bookmarks-store.ts";
 import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
-import { goToEvent } from "../../run/state/go-to.ts";
+import { goToEvent } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";

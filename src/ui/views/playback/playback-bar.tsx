@@ -15,8 +15,12 @@ import { pause, setSpeed, toEnd, toStart } from "../../run/state/player.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { setView } from "../../run/state/view-store.ts";
 import { useTheme } from "../../shared/theme/theme-store.ts";
-import { playOrFocusQuestion, toggleReversePlayback } from "./play-actions.ts";
-import { stepAndAnnounce, stepKeyEventAndAnnounce } from "./step-and-announce.ts";
+import {
+  playOrFocusQuestion,
+  stepAndAnnounce,
+  stepKeyEventAndAnnounce,
+  toggleReversePlayback,
+} from "./play-actions.ts";
 import { Timeline } from "./timeline.tsx";
 import { onDemandWithoutSuspense } from "../../shared/components/on-demand.tsx";
 import { Popover } from "../../shared/components/popover.tsx";

@@ -2,7 +2,7 @@ import { scaleLinear } from "d3";
 import { Suspense, useCallback, useMemo, useRef, useState, type PointerEvent, type ReactNode } from "react";
 import { BranchNames } from "../branches/branch-names.tsx";
 import { BranchLines } from "../branches/on-demand.ts";
-import { useBranchRows } from "../branches/use-branch-rows.ts";
+import { useBranchRows } from "../branches/branch-tree.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { onDemand } from "../../shared/components/on-demand.tsx";
 import { useIsPhone } from "../../shared/browser/use-media.ts";

@@ -1,8 +1,43 @@
 import { details, type GalleryDetails } from "virtual:gallery-details";
 import { gallery } from "virtual:gallery";
 import { shownScenarios, type GalleryHead } from "../../shared/catalog/scenarios.ts";
-import { matchesSearch } from "./search.ts";
-import { compareScenarios, compareTopics } from "./topics.ts";
+import { findCourse } from "../courses/courses.ts";
+
+/**
+ * Folders of `scenarios/`, in gallery order. `courses/` defines each topic's title and lesson order. An unlisted folder
+ * sorts last and uses its name as the title.
+ */
+const TOPICS = [
+  "consensus",
+  "replication",
+  "consistency",
+  "clocks",
+  "transactions",
+  "overload",
+  "caches",
+  "messages",
+];
+
+const ORDER = TOPICS.flatMap((topic) => findCourse(topic)?.steps.map(({ lesson }) => lesson) ?? []);
+
+/** Compares two scenario names by gallery order. */
+export function compareScenarios(a: string, b: string): number {
+  return rankIn(ORDER, a) - rankIn(ORDER, b);
+}
+
+export function describeTopic(topic: string): { readonly title: string; readonly description?: string } {
+  const ownName = (topic[0] ?? "").toUpperCase() + topic.slice(1).replaceAll("-", " ");
+  return findCourse(topic) ?? { title: topic === "" ? "Scenarios" : ownName };
+}
+
+/** Compares two topics by gallery order. */
+function compareTopics(a: string, b: string): number {
+  return rankIn(TOPICS, a) - rankIn(TOPICS, b);
+}
+
+function rankIn(known: readonly string[], name: string): number {
+  return known.includes(name) ? known.indexOf(name) : known.length;
+}
 
 /** A scenario's gallery entry. */
 export type GalleryEntry = GalleryHead & GalleryDetails;
@@ -36,4 +71,46 @@ export function groupByTopic(entries: readonly GalleryEntry[]): [topic: string, 
 export function matches(entry: GalleryEntry, search: string): boolean {
   const { name, title, keywords = [], concept, summary, program } = entry;
   return matchesSearch([name, title, ...keywords, concept, summary, program], search);
+}
+
+/** Maps common search terms to the terms that the lessons use. Product names map to their underlying design. */
+const SYNONYMS: Readonly<Record<string, string>> = {
+  pacelc: "cap",
+  dynamodb: "dynamo",
+  cassandra: "dynamo",
+  riak: "dynamo",
+  scylladb: "dynamo",
+  consul: "raft",
+  kubernetes: "etcd",
+  tikv: "raft",
+  cockroachdb: "raft",
+  mysql: "primary",
+  "strong consistency": "linearizable",
+  "strongly consistent": "linearizable",
+  atomic: "linearizable",
+  "two phase commit": "spanner",
+  "2pc": "spanner",
+  truetime: "spanner",
+  "load balancer": "balancer",
+  "rate limit": "ratelimit",
+};
+
+const synonymPattern = new RegExp(`\\b(?:${Object.keys(SYNONYMS).join("|")})\\b`, "g");
+
+/** Returns whether every search word, or its synonym, is a substring of one of the texts. */
+export function matchesSearch(texts: readonly (string | undefined)[], search: string): boolean {
+  const text = normalize(texts.join(" "));
+  const has = (words: string): boolean => words.split(/\s+/).every((word) => text.includes(stemOf(word)));
+  const query = normalize(search);
+  return has(query) || has(query.replace(synonymPattern, (name) => SYNONYMS[name]!));
+}
+
+/** Normalizes case and hyphens, so `Split-brain` matches `split brain`. */
+function normalize(text: string): string {
+  return text.toLowerCase().replaceAll("-", " ");
+}
+
+/** Stems a word so that `linearizability` matches `linearizable` and `serializability` matches `serializable`. */
+function stemOf(word: string): string {
+  return word.replace(/(?<=..ab)ility$/, "");
 }

@@ -1,6 +1,5 @@
 import type { ReactNode } from "react";
-import { groupByTopic, shownEntries } from "./entries.ts";
-import { describeTopic } from "./topics.ts";
+import { describeTopic, groupByTopic, shownEntries } from "./entries.ts";
 
 /** Renders the gallery's scenarios as options grouped by topic, excluding `without`. */
 export function ScenarioOptions({ without }: { readonly without?: string | undefined }): ReactNode {

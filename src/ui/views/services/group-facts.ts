@@ -1,11 +1,9 @@
 import { pluralize, formatTime } from "../../../base/index.ts";
 import { formatInteger, formatMean } from "../../shared/format/time.ts";
 import type { Fact } from "../../shared/components/facts.tsx";
-import { cacheFacts } from "./data/cache-labels.ts";
+import { cacheFacts, queueFacts, streamFacts } from "./data/system-labels.ts";
 import { cacheLoad, queueLoad, streamLoad, type CallGroup, type RunLoad } from "../../../session/index.ts";
-import { queueFacts } from "./data/queue-labels.ts";
 import type { SampledFact } from "./data/load-labels.ts";
-import { streamFacts } from "./data/stream-labels.ts";
 
 /** Returns a group's metrics from the last sample at or before a time. Gauges are unknown if the sample is stale. */
 export function groupFacts(load: RunLoad, group: CallGroup, timeUs: number): readonly Fact[] {

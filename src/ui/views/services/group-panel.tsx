@@ -7,9 +7,9 @@ import { select, useSelection } from "../../run/state/selection-store.ts";
 import { useSide } from "../../run/state/sides.ts";
 import {
   cacheLoad,
-  isMeasured,
-  clientsOf,
   clientLatencyBreakdown,
+  clientsOf,
+  isMeasured,
   residenceTimeBreakdown,
   type CallGroup,
   type RunLoad,
@@ -18,12 +18,11 @@ import { MAX_SHOWN_GROUPS } from "./data/shown-groups.ts";
 import { groupFacts } from "./group-facts.ts";
 import { LoadDial } from "./load-dial.tsx";
 import { IncidentList } from "./incident-list.tsx";
-import { Partitions } from "./data/partitions.tsx";
-import { CacheReadBreakdown } from "./data/cache-read-breakdown.tsx";
+import { CacheReadBreakdown, StackedBar } from "./stacked-bar.tsx";
 import { systemAt } from "./data/system-state.ts";
 import { useLoad, type LoadNow } from "./data/use-load.ts";
-import { StackedBar } from "./stacked-bar.tsx";
 import { describeStopped } from "./data/load-labels.ts";
+import { StaleNote } from "../common/stale-frame.tsx";
 import "./group-panel.css";
 
 /**
@@ -212,3 +211,52 @@ function LatencyBreakdownBar({ load, group, row }: Props): ReactNode {
     </>
   );
 }
+
+/**
+ * Shows a stream's partitions for each consumer group: the assigned consumer, committed offset, end offset, and lag.
+ */
+export function Partitions({ group: { nodes } }: { readonly group: CallGroup }): ReactNode {
+  const partitions = useRun((state) => state.frame?.nodes[nodes[0]!]?.partitions) ?? [];
+  const readers = partitions[0]?.readers ?? [];
+  const tables = readers.map(({ name }, groupIndex) => (
+    <table key={name} className="replicas" aria-label={`Partitions, as ${name} reads them`}>
+      <thead>
+        <tr>
+          <th scope="col">{name}</th>
+          <th scope="col">committed</th>
+          <th scope="col">end</th>
+          <th scope="col">lag</th>
+        </tr>
+      </thead>
+      <tbody>
+        {partitions.slice(0, MAX_PARTITIONS).map(({ end, readers: all }, partition) => {
+          const { consumer, committed, done } = all[groupIndex]!;
+          return (
+            // A partition is identified by its index.
+            // oxlint-disable-next-line react/no-array-index-key
+            <tr key={partition}>
+              <th scope="row">
+                {partition} <small className="second">{consumer ?? "none"}</small>
+              </th>
+              <td>{formatInteger(committed)}</td>
+              <td>{formatInteger(end)}</td>
+              <td>{formatInteger(end - done)}</td>
+            </tr>
+          );
+        })}
+      </tbody>
+    </table>
+  ));
+  return (
+    <>
+      <StaleNote />
+      {tables}
+      {partitions.length > MAX_PARTITIONS && (
+        <p className="quiet">and {formatInteger(partitions.length - MAX_PARTITIONS)} more</p>
+      )}
+    </>
+  );
+}
+
+/** Maximum number of partitions listed, to keep the table readable. */
+const MAX_PARTITIONS = 16;

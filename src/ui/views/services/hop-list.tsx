@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { formatTime } from "../../../base/index.ts";
 import type { HopInfo } from "../../../session/index.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
-import { goToEvent } from "../../run/state/go-to.ts";
+import { goToEvent } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import type { Selection } from "../../run/state/selection-store.ts";

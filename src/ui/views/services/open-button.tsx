@@ -1,7 +1,12 @@
 import type { ReactNode } from "react";
+import { create } from "zustand";
 import { useSide } from "../../run/state/sides.ts";
 import type { CallGroup } from "../../../session/index.ts";
-import { openGroup } from "./opened-store.ts";
+
+/** Name of the system whose nodes the topology view shows, or "" to show all systems. */
+export const useOpened = create<{ readonly name: string }>(() => ({ name: "" }));
+
+export const openGroup = (name: string): void => useOpened.setState({ name });
 
 /** Width of the "open" button and the space before it, in characters. */
 export const OPEN_BUTTON_CHARS = 5;

@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { isEmbedded } from "../../shared/navigation/is-embedded.ts";
+import { isEmbedded } from "../../shared/navigation/url.ts";
 import { openExperiment } from "../experiments/open-experiment.ts";
 
 /**

@@ -5,7 +5,7 @@ import { useTopologyEdit } from "../topology/editing/edit-store.ts";
 import { ClusterDrawing } from "../topology/topology-view.tsx";
 import { useSide } from "../../run/state/sides.ts";
 import { CallGraphView } from "./graph/call-graph-view.tsx";
-import { openGroup, useOpened } from "./opened-store.ts";
+import { openGroup, useOpened } from "./open-button.tsx";
 import { formatRecovery } from "../../../metrics/index.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { isWithheld, useLesson } from "../../run/state/lesson-store.ts";

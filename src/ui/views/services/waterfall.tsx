@@ -2,7 +2,7 @@ import { useEffect, useState, type ReactNode } from "react";
 import { formatTime } from "../../../base/index.ts";
 import { outcomeAt, type AttemptInfo, type Operation } from "../../../session/index.ts";
 import { attemptsOf } from "../../run/engine/run-controller.ts";
-import { goToEvent } from "../../run/state/go-to.ts";
+import { goToEvent } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import "./waterfall.css";
 

@@ -1,15 +1,14 @@
 import { useEffect, useMemo, useState, type ReactNode } from "react";
 import { formatSeconds } from "../../shared/format/time.ts";
-import { resetLinkPosition } from "../../run/link/reset-position.ts";
+import { resetLinkPosition, shortestHashFor } from "../../run/link/capture-state.ts";
 import type { LinkState } from "../../run/link/link-state.ts";
-import { shortestHashFor } from "../../run/link/capture-state.ts";
 import { MAX_LINK_LENGTH } from "../../run/link/write-link.ts";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
-import { isFile } from "../../shared/navigation/is-file.ts";
+import { isFile } from "../../shared/navigation/url.ts";
 import { currentRunOrigin } from "../../run/link/run-origin.ts";
 import { runNow } from "../../run/state/run-store.ts";
 import { useView } from "../../run/state/view-store.ts";
-import { DownloadRun } from "./download-run.tsx";
+import { DownloadRun } from "./downloads.tsx";
 import { onlyShownBranch } from "./shown-branch.ts";
 import { toAbsoluteUrl } from "./use-shared.ts";
 

@@ -1,16 +1,17 @@
-import type { ReactNode } from "react";
+import { useEffect, useState, type FormEvent, type ReactNode } from "react";
 import { CopyButton } from "../../shared/components/copy-button.tsx";
 import { Dialog } from "../../shared/components/dialog.tsx";
-import { formatSeconds } from "../../shared/format/time.ts";
+import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { ClassSection } from "./class-section.tsx";
-import { DownloadRun } from "./download-run.tsx";
-import { DownloadScenario } from "./download-scenario.tsx";
+import { DownloadRun, DownloadScenario } from "./downloads.tsx";
 import { ExportMenu } from "./export-menu.tsx";
-import { SaveRunForm } from "./save-run-form.tsx";
-import { LinkSection } from "./link-section.tsx";
 import { setShareOpen } from "./share-store.ts";
 import { useShared, type Shared } from "./use-shared.ts";
+import { MAX_LINK_LENGTH } from "../../run/link/write-link.ts";
+import { historyEntryState, isFile } from "../../shared/navigation/url.ts";
+import { listStoredRuns, storeNamedRun, unusedRunName } from "../../run/saved-runs/stored-runs.ts";
+import type { LinkState } from "../../run/link/link-state.ts";
 import "./share-dialog.css";
 
 /** Dialog for sharing, saving, and exporting the run. */
@@ -104,5 +105,137 @@ function Fact({ term, text }: { readonly term: string; readonly text: string }):
         <CopyButton text={text} itemName={term} />
       </dd>
     </div>
+  );
+}
+
+/** Offers the run's link and embed code. If the link would not work elsewhere, offers a file instead. */
+function LinkSection({ shared }: { readonly shared: Shared }): ReactNode {
+  const [startsAtPlayhead, setStartsAtPlayhead] = useState(true);
+  const title = useRun((state) => state.info?.title ?? "");
+  const link = startsAtPlayhead ? shared.playheadUrl : shared.startUrl;
+  const { run, position } = shared.state;
+  const why = whyNoLink(link);
+  return (
+    <section>
+      <h3>Link</h3>
+      {why !== undefined ? (
+        <>
+          <p>{why}</p>
+          <p className="share-actions">
+            <DownloadRun state={shared.state}>Download run</DownloadRun>
+          </p>
+        </>
+      ) : (
+        <>
+          <p className="share-link">
+            <input
+              type="text"
+              readOnly
+              value={link}
+              aria-label="Link to this run"
+              onFocus={(event) => event.currentTarget.select()}
+            />
+            <CopyButton className="primary" text={link} itemName="the link">
+              Copy link
+            </CopyButton>
+          </p>
+          <p className="share-actions">
+            <label>
+              <input
+                type="checkbox"
+                checked={startsAtPlayhead}
+                onChange={(event) => setStartsAtPlayhead(event.currentTarget.checked)}
+              />
+              Open at this time, {formatSeconds(position.timeUs)} s
+            </label>
+            <span className="quiet">
+              {formatInteger(link.length)} characters{formatBranchCount(run.branches.length)}
+            </span>
+            <CopyButton className="textual push" text={embedHtml(link, title)} itemName="embed code">
+              Copy embed code
+            </CopyButton>
+          </p>
+        </>
+      )}
+    </section>
+  );
+}
+
+function whyNoLink(link: string): string | undefined {
+  if (isFile())
+    return "This page is a file on your device, so others cannot open a link to it. Send them the run as a file, which opens in any copy of Lightcone.";
+  if (link.length <= MAX_LINK_LENGTH) return undefined;
+  return `A link to this run would have ${formatInteger(link.length)} characters; many programs truncate links over ${formatInteger(MAX_LINK_LENGTH)}. A file holds the same run and has no size limit.`;
+}
+
+function formatBranchCount(branches: number): string {
+  return branches === 0 ? "" : `, ${branches + 1} branches`;
+}
+
+/** Returns an iframe that embeds the run. It is sandboxed, with no access to the host page or to storage. */
+function embedHtml(link: string, title: string): string {
+  const source = new URL(link);
+  source.searchParams.set("embed", "1");
+  return `<iframe src="${escapeAttribute(source.href)}" title="${escapeAttribute(title)}" width="960" height="600" sandbox="allow-scripts allow-popups" style="border: 0"></iframe>`;
+}
+
+function escapeAttribute(text: string): string {
+  return text.replaceAll("&", "&amp;").replaceAll('"', "&quot;").replaceAll("<", "&lt;");
+}
+
+/** Form that saves the run in this browser under a name. */
+function SaveRunForm({ state }: { readonly state: LinkState }): ReactNode {
+  const title = useRun((run) => run.info?.title ?? "");
+  const [names, setNames] = useState<readonly (string | undefined)[]>([]);
+  const [typed, setTyped] = useState<string>();
+  const [outcome, setOutcome] = useState<{ readonly saved?: string; readonly error?: string }>({});
+  useEffect(() => {
+    void listStoredRuns().then((result) => {
+      if (result.ok) setNames(result.value.map((run) => run.name));
+      else setOutcome({ error: result.error });
+    });
+  }, []);
+  const name = typed ?? unusedRunName(title, names);
+  const isTaken = names.includes(name.trim());
+  const onSubmit = (event: FormEvent): void => {
+    event.preventDefault();
+    const wanted = name.trim();
+    void storeNamedRun(wanted, state, historyEntryState().unsaved).then((result) => {
+      setOutcome(result.ok ? { saved: wanted } : { error: result.error });
+      if (result.ok) setNames([...names, wanted]);
+      // Pin the name. Otherwise the field would switch to the next unused name after saving.
+      setTyped(wanted);
+    });
+  };
+  return (
+    <form onSubmit={onSubmit}>
+      <p className="share-link">
+        <input
+          type="text"
+          value={name}
+          maxLength={200}
+          aria-label="Name of the saved run"
+          onChange={(event) => {
+            setTyped(event.currentTarget.value);
+            setOutcome({});
+          }}
+        />
+        <button
+          type="submit"
+          className="outline"
+          disabled={name.trim() === "" || outcome.saved !== undefined}
+        >
+          {outcome.saved !== undefined ? "Saved" : isTaken ? "Replace" : "Save"}
+        </button>
+      </p>
+      <output className="quiet">
+        {outcome.error ??
+          (outcome.saved !== undefined
+            ? `Saved as “${outcome.saved}”: it is in the gallery, on this device only.`
+            : isTaken
+              ? "A saved run already has this name and will be replaced."
+              : "It will be in the gallery, on this device only.")}
+      </output>
+    </form>
   );
 }

@@ -1,7 +1,6 @@
 import { useEffect, useState } from "react";
 import type { LinkState } from "../../run/link/link-state.ts";
-import { shortestHashFor, captureLinkState } from "../../run/link/capture-state.ts";
-import { resetLinkPosition } from "../../run/link/reset-position.ts";
+import { captureLinkState, resetLinkPosition, shortestHashFor } from "../../run/link/capture-state.ts";
 import { pause } from "../../run/state/player.ts";
 
 /** A snapshot of the paused run, taken when the dialog opens. */

@@ -3,12 +3,12 @@ import { useEffect, useMemo, useRef, useState, type KeyboardEvent, type ReactNod
 import type { RunInfo, RunData } from "../../../session/index.ts";
 import { formatInteger, formatSeconds } from "../../shared/format/time.ts";
 import { formatEventLabel, eventKindLabel } from "../../run/data/event-labels.ts";
-import { goToEvent } from "../../run/state/go-to.ts";
+import { goToEvent } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useSelection } from "../../run/state/selection-store.ts";
 import { useSeenEvent } from "../../run/state/use-seen-event.ts";
-import { eventFilter } from "./event-filter.ts";
+import { eventFilter } from "./filters.ts";
 import { useMatches } from "./use-matches.ts";
 import { revealRow, useVirtualRows } from "./use-virtual-rows.ts";
 import "./tables.css";

@@ -11,14 +11,14 @@ import {
   type Operation,
   type Outcome,
 } from "../../../session/index.ts";
-import { goToEvent } from "../../run/state/go-to.ts";
+import { goToEvent } from "../../run/state/player.ts";
 import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useShownWitness, witnessIn } from "../../run/state/witness-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useSelection } from "../../run/state/selection-store.ts";
 import { useSeenEvent } from "../../run/state/use-seen-event.ts";
 import { useIsHidden } from "../../run/state/view-store.ts";
-import { operationFilter } from "./operation-filter.ts";
+import { operationFilter } from "./filters.ts";
 import { useMatches, type MatchResults } from "./use-matches.ts";
 import { revealRow, useVirtualRows } from "./use-virtual-rows.ts";
 import "./tables.css";

@@ -1,4 +1,4 @@
-import { CHAR_WIDTH_EM } from "../../shared/components/short-name.ts";
+import { CHAR_WIDTH_EM } from "../../shared/components/fit-text.ts";
 import type { GroupPart } from "./group-zones.ts";
 import type { Point } from "./layout/topology-layout.ts";
 

@@ -1,8 +1,7 @@
 import type { KeyboardEvent, ReactNode } from "react";
 import { formatTime } from "../../../base/index.ts";
 import { TRANSACTION } from "../../../history/index.ts";
-import { wrapWords } from "../../shared/components/fit-text.ts";
-import { shortName } from "../../shared/components/short-name.ts";
+import { shortName, wrapWords } from "../../shared/components/fit-text.ts";
 import { spokenName } from "../../run/data/groups.ts";
 import {
   formatClientOperation,
@@ -15,8 +14,7 @@ import { usePlayhead } from "../../run/state/playhead-store.ts";
 import { useRun } from "../../run/state/run-store.ts";
 import { useSide } from "../../run/state/sides.ts";
 import { countLabelLines } from "./client-strip.ts";
-import { nameSizeIn } from "./layout/name-size.ts";
-import type { Point } from "./layout/topology-layout.ts";
+import { nameSizeIn, type Point } from "./layout/topology-layout.ts";
 
 interface Props {
   readonly clients: readonly number[];

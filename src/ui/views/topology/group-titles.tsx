@@ -1,12 +1,12 @@
 import type { KeyboardEvent, MouseEvent, ReactNode } from "react";
-import { CHAR_WIDTH_EM, shortName } from "../../shared/components/short-name.ts";
+import { CHAR_WIDTH_EM, shortName } from "../../shared/components/fit-text.ts";
 import { isLeadingRole } from "../../../base/index.ts";
 import type { NodeFrame, NodeInfo, NodePhase } from "../../../session/index.ts";
 import { formatWordList } from "../../shared/format/list.ts";
 import { isSystem } from "../../run/data/groups.ts";
 import type { GroupLayout } from "./layout/group-layout.ts";
 import type { GroupPart } from "./group-zones.ts";
-import { NO_MAJORITY, formatSideCaption } from "./side-labels.ts";
+import { NO_MAJORITY, formatSideCaption } from "./partition-sides.ts";
 import type { Point } from "./layout/topology-layout.ts";
 
 interface Props {

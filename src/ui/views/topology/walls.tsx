@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { fitCaptionLines, type SideCaption } from "./side-labels.ts";
+import { fitCaptionLines, type SideCaption } from "./partition-sides.ts";
 import { FOOT_LINE, type TopologyLayout } from "./layout/topology-layout.ts";
 import { createUniqueKeys } from "../../shared/components/unique-keys.ts";
 

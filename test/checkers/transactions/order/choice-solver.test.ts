@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { ChoiceSolver, type Choice } from "../../../../src/checkers/transactions/order/choice-solver.ts";
+import { ChoiceSolver, type Choice } from "../../../../src/checkers/transactions/order/polygraph-search.ts";
 import { IncrementalOrder } from "../../../../src/checkers/transactions/order/incremental-order.ts";
 import { createDraw, type Draw } from "../../random-history.ts";
 import { isThorough, scaledRuns } from "../../../thorough.ts";

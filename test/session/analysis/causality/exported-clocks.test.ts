@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { VectorClocks } from "../../../../src/session/exports/vector-clocks.ts";
+import { VectorClocks } from "../../../../src/session/exports/export-run.ts";
 import { LogicalTime } from "../../../../src/session/analysis/causality/logical-time.ts";
 import { RunData } from "../../../../src/session/analysis/run-data.ts";
 import { createExportInput } from "../../exports/export-input.ts";

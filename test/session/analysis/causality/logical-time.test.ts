@@ -1,9 +1,13 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { coneCounts } from "../../../../src/session/analysis/causality/cone-counts.ts";
+import {
+  coneCounts,
+  coneOf,
+  extendCone,
+  extendPast,
+} from "../../../../src/session/analysis/causality/light-cone.ts";
 import { EventKind, isDrop } from "../../../../src/runtime/index.ts";
 import { NO_CAUSE, NO_NODE } from "../../../../src/kernel/index.ts";
-import { coneOf, extendCone, extendPast } from "../../../../src/session/analysis/causality/light-cone.ts";
 import { LogicalTime } from "../../../../src/session/analysis/causality/logical-time.ts";
 import { RunData } from "../../../../src/session/analysis/run-data.ts";
 import { infoOf } from "../run-info.ts";

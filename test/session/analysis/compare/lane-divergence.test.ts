@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { createSession, type RunInfo } from "../../../../src/session/index.ts";
-import { LaneDivergence, type LaneSide } from "../../../../src/session/analysis/compare/lane-divergence.ts";
+import { LaneDivergence, type LaneSide } from "../../../../src/session/analysis/compare/differences.ts";
 import { RunData } from "../../../../src/session/analysis/run-data.ts";
 
 const text = `

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { RunReport } from "../../../../src/session/index.ts";
 import { RunData } from "../../../../src/session/analysis/run-data.ts";
-import { mostRelevantEvent } from "../../../../src/session/analysis/key-events/most-relevant-event.ts";
+import { mostRelevantEvent } from "../../../../src/session/analysis/key-events/select-key-events.ts";
 import { infoOf } from "../run-info.ts";
 import { chunkOf } from "../records.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { recentKeyEvents } from "../../../../src/session/analysis/key-events/recent-key-events.ts";
+import { recentKeyEvents } from "../../../../src/session/analysis/key-events/select-key-events.ts";
 import { MAJOR_EVENT_KINDS } from "../../../../src/session/analysis/key-events/key-events.ts";
 import { RunData } from "../../../../src/session/analysis/run-data.ts";
 import { infoOf } from "../run-info.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Frame } from "../../../../src/session/index.ts";
-import { findEntryTransition, type LogEntry } from "../../../../src/session/analysis/trace/entry-search.ts";
+import { findEntryTransition, type LogEntry } from "../../../../src/session/analysis/trace/find-record.ts";
 import { RunData } from "../../../../src/session/analysis/run-data.ts";
 import { infoOf } from "../run-info.ts";
 import { chunkOf } from "../records.ts";

@@ -8,11 +8,10 @@ import { recordAnswer, useAnswers, type Answers } from "../../../../src/ui/run/s
 import {
   clearSubmissions,
   importSubmissions,
+  tallyAnswers,
   useClass,
 } from "../../../../src/ui/pages/answers/class-store.ts";
-import { toCsv } from "../../../../src/ui/pages/answers/export-answers.ts";
-import { resolveAnswer } from "../../../../src/ui/pages/answers/resolve-answer.ts";
-import { tallyAnswers } from "../../../../src/ui/pages/answers/tally.ts";
+import { resolveAnswer, toCsv } from "../../../../src/ui/pages/answers/answer-records.ts";
 
 const LESSON = "replication/single-point-of-failure";
 

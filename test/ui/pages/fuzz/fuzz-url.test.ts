@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { fuzzHash, parseFuzzUrl } from "../../../../src/ui/views/experiments/fuzz-url.ts";
+import { fuzzHash, parseFuzzUrl } from "../../../../src/ui/views/experiments/experiment-urls.ts";
 import { parseRoute } from "../../../../src/ui/shared/navigation/route.ts";
 
 test.each([

@@ -1,9 +1,8 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { createSession, type RunInfo } from "../../../../src/session/index.ts";
-import { differingOperation } from "../../../../src/session/analysis/compare/differing-operation.ts";
-import { PAIR, pairRun } from "../../../../src/ui/pages/gallery/pair-run.ts";
-import { findPairs, pairs } from "../../../../src/ui/pages/gallery/pairs.ts";
+import { differingOperation } from "../../../../src/session/analysis/compare/differences.ts";
+import { findPairs, PAIR, pairRun, pairs } from "../../../../src/ui/pages/gallery/pairs.ts";
 import { RunData } from "../../../../src/session/analysis/run-data.ts";
 
 const source = (name: string): { file: string; text: string } => {

@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
-import { matches, shownEntries } from "../../../../src/ui/views/scenario-list/entries.ts";
+import { matches, matchesSearch, shownEntries } from "../../../../src/ui/views/scenario-list/entries.ts";
 import { findPairs } from "../../../../src/ui/pages/gallery/pairs.ts";
-import { matchesSearch } from "../../../../src/ui/views/scenario-list/search.ts";
 
 test("matches texts that contain all search words, in any order or inflection", () => {
   const texts = ["Known bad: a vote is forgotten in a crash", undefined, "Linearizable"];

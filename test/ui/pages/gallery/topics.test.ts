@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import { expect, test } from "vitest";
-import { compareScenarios } from "../../../../src/ui/views/scenario-list/topics.ts";
+import { compareScenarios } from "../../../../src/ui/views/scenario-list/entries.ts";
 
 const UNKNOWN = "no/such-scenario";
 

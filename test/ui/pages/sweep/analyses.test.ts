@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { formatOptimizeResult } from "../../../../src/experiments/index.ts";
-import { formatCombination } from "../../../../src/ui/pages/sweep/measure-labels.ts";
+import { formatCombination } from "../../../../src/ui/pages/sweep/measure.ts";
 import {
   runOptimization,
   INITIAL_OPTIMIZATION_STATE,

@@ -1,8 +1,13 @@
 import { describe, expect, it } from "vitest";
 import type { CellSummary, SweepRow } from "../../../../src/experiments/index.ts";
 import { heatScale } from "../../../../src/ui/pages/sweep/charts/heat-scale.ts";
-import { worstCell, worstFirst, worstDecile } from "../../../../src/ui/pages/sweep/measure.ts";
-import { measureTitle, formatCellEstimate } from "../../../../src/ui/pages/sweep/measure-labels.ts";
+import {
+  formatCellEstimate,
+  measureTitle,
+  worstCell,
+  worstDecile,
+  worstFirst,
+} from "../../../../src/ui/pages/sweep/measure.ts";
 import {
   cellAt,
   needsLogScale,

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parseFactorValues } from "../../../../src/experiments/index.ts";
-import { toFactorTexts } from "../../../../src/ui/pages/sweep/sensitivity/factor-text.ts";
+import { toFactorTexts } from "../../../../src/ui/pages/sweep/form/values-form.ts";
 
 const vary = [
   ["loss", "linear(0..0.3, 7)"],

@@ -7,7 +7,7 @@ import {
   type Variations,
 } from "../../../../src/experiments/index.ts";
 import { SweepRuns } from "../../../../src/ui/pages/sweep/sweep-runs.ts";
-import { withSeeds } from "../../../../src/ui/pages/sweep/sweep-store.ts";
+import { withSeeds } from "../../../../src/ui/pages/sweep/use-sweep.ts";
 
 const vary: Variations = [
   ["loss", ["0", "0.1"]],

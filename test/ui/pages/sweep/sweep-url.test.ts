@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parseRoute } from "../../../../src/ui/shared/navigation/route.ts";
-import { parseSweepUrl, sweepHash } from "../../../../src/ui/views/experiments/sweep-url.ts";
+import { parseSweepUrl, sweepHash } from "../../../../src/ui/views/experiments/experiment-urls.ts";
 
 test.each([
   { of: "consensus/split-vote", vary: [] },

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { ThresholdResult } from "../../../../src/experiments/index.ts";
-import { loadZones } from "../../../../src/ui/pages/threshold/load-zones.ts";
+import { loadZones } from "../../../../src/ui/pages/threshold/chart-data.ts";
 
 const question = { vary: ["load", { low: 50, high: 200, unit: "/s" }] } as const;
 

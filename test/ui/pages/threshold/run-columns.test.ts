@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { columnsNear, columnPosition, runColumns } from "../../../../src/ui/pages/threshold/run-columns.ts";
+import { columnsNear, columnPosition, runColumns } from "../../../../src/ui/pages/threshold/chart-data.ts";
 
 const run = (at: number, seed: number, didHold: boolean | undefined) => ({ at, seed: String(seed), didHold });
 

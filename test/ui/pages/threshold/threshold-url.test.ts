@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { thresholdHash, parseThresholdUrl } from "../../../../src/ui/views/experiments/threshold-url.ts";
+import { thresholdHash, parseThresholdUrl } from "../../../../src/ui/views/experiments/experiment-urls.ts";
 import { parseRoute } from "../../../../src/ui/shared/navigation/route.ts";
 
 test.each([

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { createStore } from "zustand";
-import { frameLoop } from "../../../../src/ui/run/engine/frames.ts";
+import { frameLoop } from "../../../../src/ui/run/engine/pump.ts";
 import * as link from "../../../../src/ui/run/engine/connection.ts";
 import { emptyRun, type RunState } from "../../../../src/ui/run/state/run-store.ts";
 import { infoOf } from "../../../session/analysis/run-info.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createRequestTracker } from "../../../../src/ui/run/engine/request-tracker.ts";
+import { createRequestTracker } from "../../../../src/ui/run/engine/engine.ts";
 
 test("passes results and errors through", async () => {
   const answers = createRequestTracker();

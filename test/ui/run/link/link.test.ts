@@ -5,10 +5,9 @@ import { expect, test } from "vitest";
 import { validateSeed } from "../../../../src/base/index.ts";
 import type { Change, SavedRun } from "../../../../src/session/index.ts";
 import type { LinkState } from "../../../../src/ui/run/link/link-state.ts";
-import { toLinkJson } from "../../../../src/ui/run/link/link-json.ts";
+import { linkHash, toLinkJson } from "../../../../src/ui/run/link/write-link.ts";
 import { readLink, readState } from "../../../../src/ui/run/link/read-link.ts";
 import { savedFileName, readFile } from "../../../../src/ui/run/link/run-file.ts";
-import { linkHash } from "../../../../src/ui/run/link/write-link.ts";
 import { anyText } from "../../../any-text.ts";
 import { scaledRuns } from "../../../thorough.ts";
 

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { LinkState, RunPosition } from "../../../../src/ui/run/link/link-state.ts";
 import { fromReadable, versionOf, type ReadableUrlContext } from "../../../../src/ui/run/link/readable.ts";
-import { toReadable } from "../../../../src/ui/run/link/to-readable.ts";
+import { toReadable } from "../../../../src/ui/run/link/capture-state.ts";
 import { parseRoute, runHash } from "../../../../src/ui/shared/navigation/route.ts";
 
 const nodes = ["n1", "n2", "event", "c1"];

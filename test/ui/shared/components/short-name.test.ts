@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { shortName } from "../../../../src/ui/shared/components/short-name.ts";
+import { shortName } from "../../../../src/ui/shared/components/fit-text.ts";
 
 test("truncates a long name in the middle", () => {
   expect(shortName("postgres-replica-1", 18)).toBe("postgres-replica-1");

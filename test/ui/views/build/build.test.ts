@@ -1,15 +1,15 @@
 import { describe, expect, it } from "vitest";
 import type { InputError, Result } from "../../../../src/base/index.ts";
 import { dataOf, editData, parseScenario } from "../../../../src/scenario/index.ts";
-import { addComponent } from "../../../../src/ui/views/build/add-component.ts";
-import { START } from "../../../../src/ui/views/build/start.ts";
-import { componentsOf, type Change, type Data, type Kind } from "../../../../src/ui/views/build/systems.ts";
 import {
+  addComponent,
   connect,
   disconnect,
   removeComponent,
   renameComponent,
 } from "../../../../src/ui/views/build/wiring.ts";
+import { START } from "../../../../src/ui/views/build/start.ts";
+import { componentsOf, type Change, type Data, type Kind } from "../../../../src/ui/views/build/systems.ts";
 
 /** Applies edits to the text and returns the result. Throws if an edit produces an invalid scenario. */
 function after(text: string, ...moves: readonly Change[]): string {

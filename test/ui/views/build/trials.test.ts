@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { trialOf, withoutTrial, withTrial } from "../../../../src/ui/views/build/trials.ts";
+import { trialOf, withoutTrial, withTrial } from "../../../../src/ui/views/build/systems.ts";
 
 const crash = { at: "1s", crash: "store1" };
 const SECOND = 1_000_000;

@@ -3,7 +3,7 @@ import { checkHistory } from "../../../../src/checkers/report/index.ts";
 import { createAxis, defaultAxisKind } from "../../../../src/ui/views/check-report/axis.ts";
 import { layoutChart } from "../../../../src/ui/views/check-report/chart-layout.ts";
 import { drawnOperations } from "../../../../src/ui/views/check-report/drawn-operations.ts";
-import { zoomRange } from "../../../../src/ui/views/check-report/axis-range.ts";
+import { zoomRange } from "../../../../src/ui/views/check-report/use-visible-range.ts";
 import { staleReadReport, violatedLevel, withoutTimes } from "./fixtures.ts";
 
 const room = { width: 800, textSize: 12, widthOf: (words: string) => words.length * 6, hasLabels: false };

@@ -5,16 +5,17 @@ import {
   type RecordedEntry,
 } from "../../../../src/checkers/report/index.ts";
 import { createAxis } from "../../../../src/ui/views/check-report/axis.ts";
-import { laneByCaller, laneName } from "../../../../src/ui/views/check-report/caller-lanes.ts";
-import { drawnOperations, NO_WITNESS } from "../../../../src/ui/views/check-report/drawn-operations.ts";
 import {
+  laneByCaller,
+  laneName,
   layoutHistory,
   operationAt,
   placeLanes,
   type HistoryLayout,
   type PlacedLane,
 } from "../../../../src/ui/views/check-report/history-layout.ts";
-import { violatedAbove } from "../../../../src/ui/views/check-report/stronger-level.tsx";
+import { drawnOperations, NO_WITNESS } from "../../../../src/ui/views/check-report/drawn-operations.ts";
+import { violatedAbove } from "../../../../src/ui/views/check-report/check-report-view.tsx";
 
 const room = { width: 800, textSize: 12, widthOf: (words: string) => words.length * 6 };
 

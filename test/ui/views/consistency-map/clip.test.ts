@@ -1,5 +1,5 @@
 import { expect, test, vi } from "vitest";
-import { clip, clipEnd } from "../../../../src/ui/views/consistency-map/clip.ts";
+import { clip, clipEnd } from "../../../../src/ui/views/consistency-map/text-width.ts";
 
 const widthOf = (words: string): number => words.length;
 

@@ -1,10 +1,6 @@
 import { expect, test } from "vitest";
-import { MAP_MODELS } from "../../../../src/checkers/hierarchy/hierarchy.ts";
-import { layoutMap } from "../../../../src/ui/views/consistency-map/layout.ts";
-import {
-  nextModel,
-  type MapDirection,
-} from "../../../../src/ui/views/consistency-map/keyboard-navigation.ts";
+import { MAP_MODELS } from "../../../../src/checkers/hierarchy.ts";
+import { layoutMap, nextModel, type MapDirection } from "../../../../src/ui/views/consistency-map/layout.ts";
 
 const layout = layoutMap({
   width: 900,

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { MAP_EDGES, MAP_MODELS, type MapModel } from "../../../../src/checkers/hierarchy/hierarchy.ts";
+import { MAP_EDGES, MAP_MODELS, type MapModel } from "../../../../src/checkers/hierarchy.ts";
 import {
   layoutMap,
   minMapWidth,

@@ -6,7 +6,7 @@ import {
   defaultModelId,
   witnessedBy,
 } from "../../../../src/ui/views/consistency-map/model-states.ts";
-import { withImpliedResults } from "../../../../src/checkers/hierarchy/verdicts.ts";
+import { withImpliedResults } from "../../../../src/checkers/hierarchy.ts";
 
 const valid: LevelResult = { verdict: "valid", why: "an order exists" };
 const invalid: LevelResult = {

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { beforeEach, expect, test } from "vitest";
-import { deleteCourse, saveCourse, savedCourses } from "../../../../src/ui/views/courses/saved-courses.ts";
+import { deleteCourse, saveCourse, savedCourses } from "../../../../src/ui/views/courses/course-storage.ts";
 import {
   parseCourseFile,
   unpackCourse,

@@ -1,10 +1,9 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { RunInfo } from "../../../../src/session/index.ts";
-import { cachedDensity } from "../../../../src/ui/views/diagram/density-cache.ts";
-import { densityOf, type DensityQuery } from "../../../../src/ui/views/diagram/density.ts";
+import { cachedDensity, densityOf, type DensityQuery } from "../../../../src/ui/views/diagram/density.ts";
 import type { Lane } from "../../../../src/ui/views/diagram/lanes.ts";
-import { timeColumns, type TimeColumns } from "../../../../src/ui/views/diagram/time-columns.ts";
+import { timeColumns, type TimeColumns } from "../../../../src/ui/views/diagram/scene.ts";
 import { EventClasses } from "../../../../src/session/analysis/trace/event-classes.ts";
 import { EventKind, isDrop, isMessage } from "../../../../src/runtime/index.ts";
 import { NO_NODE } from "../../../../src/kernel/index.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { drawDisconnects } from "../../../../src/ui/views/diagram/drawing/draw-disconnects.ts";
+import { drawDisconnects } from "../../../../src/ui/views/diagram/drawing/draw-faults.ts";
 import { EventKind } from "../../../../src/runtime/index.ts";
 import { RunData } from "../../../../src/session/analysis/run-data.ts";
 import { infoOf } from "../../../session/analysis/run-info.ts";

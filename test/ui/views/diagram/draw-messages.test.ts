@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { drawMessages } from "../../../../src/ui/views/diagram/drawing/draw-messages.ts";
-import { SvgPath } from "../../../../src/ui/views/image-export/svg-path.ts";
+import { SvgPath } from "../../../../src/ui/views/image-export/svg-context.ts";
 import { EventKind } from "../../../../src/runtime/index.ts";
 import { RunData } from "../../../../src/session/analysis/run-data.ts";
 import { infoOf } from "../../../session/analysis/run-info.ts";

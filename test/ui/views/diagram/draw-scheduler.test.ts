@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from "vitest";
-import { DrawScheduler } from "../../../../src/ui/views/diagram/drawing/draw-scheduler.ts";
+import { DrawScheduler } from "../../../../src/ui/views/diagram/drawing/draw.ts";
 
 const frames: (() => void)[] = [];
 vi.stubGlobal("requestAnimationFrame", (run: () => void) => frames.push(run));

@@ -1,11 +1,11 @@
 import { afterEach, expect, test } from "vitest";
 import {
-  heightOfLanes,
   applyLaneScroll,
+  heightOfLanes,
+  layoutLanes,
   scrollLanes,
   useLaneWindow,
-} from "../../../../src/ui/views/diagram/lane-window.ts";
-import { layoutLanes } from "../../../../src/ui/views/diagram/lanes.ts";
+} from "../../../../src/ui/views/diagram/lanes.ts";
 import { infoOf } from "../../../session/analysis/run-info.ts";
 
 const ROOM = 150;

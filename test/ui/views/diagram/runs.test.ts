@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { drawRuns, stepOf } from "../../../../src/ui/views/diagram/runs.ts";
+import { drawRuns, stepOf } from "../../../../src/ui/views/diagram/drawing/draw-density.ts";
 
 test("paints every styled column exactly once with its own style", () => {
   fc.assert(

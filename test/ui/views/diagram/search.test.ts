@@ -4,7 +4,7 @@ import { Search } from "../../../../src/ui/views/diagram/filter/search.ts";
 import { EventKind } from "../../../../src/runtime/index.ts";
 import { NO_NODE } from "../../../../src/kernel/index.ts";
 import { RunData } from "../../../../src/session/analysis/run-data.ts";
-import { eventFilter } from "../../../../src/ui/views/tables/event-filter.ts";
+import { eventFilter } from "../../../../src/ui/views/tables/filters.ts";
 import { infoOf } from "../../../session/analysis/run-info.ts";
 import { chunkOf, type TestRecord } from "../../../session/analysis/records.ts";
 

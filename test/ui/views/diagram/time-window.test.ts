@@ -6,7 +6,7 @@ import {
   MIN_WINDOW_US,
   windowAt,
   zoomWindow,
-} from "../../../../src/ui/views/diagram/time-window.ts";
+} from "../../../../src/ui/views/diagram/view.ts";
 
 test("chooses a round default span in which messages have a visible slope", () => {
   expect(defaultSpanUs(5_000, false)).toBe(300_000);

@@ -1,6 +1,6 @@
 import { scaleLinear } from "d3";
 import { expect, test } from "vitest";
-import { visiblePhases } from "../../../../src/ui/views/diagram/visible-phases.ts";
+import { visiblePhases } from "../../../../src/ui/views/diagram/drawing/draw-lanes.ts";
 import type { Scene } from "../../../../src/ui/views/diagram/scene.ts";
 import { NodeHistory } from "../../../../src/session/analysis/trace/node-history.ts";
 

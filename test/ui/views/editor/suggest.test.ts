@@ -2,14 +2,14 @@ import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { SELECTOR_KEYWORDS } from "../../../../src/runtime/index.ts";
 import { scenarioJsonSchema } from "../../../../src/scenario/index.ts";
-import { explain } from "../../../../src/ui/views/editor/explain.ts";
+import { explain } from "../../../../src/ui/views/editor/hover-help.ts";
 import { SELECTORS } from "../../../../src/ui/views/editor/names.ts";
 import {
   entryOnLine,
   yamlLocationAt,
   completionLocations,
 } from "../../../../src/ui/views/common/yaml-location.ts";
-import { suggestionsAt } from "../../../../src/ui/views/editor/suggest.ts";
+import { suggestionsAt } from "../../../../src/ui/views/editor/completions.ts";
 import { isThorough } from "../../../thorough.ts";
 
 const schema = scenarioJsonSchema();

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import { createRun, parseScenario } from "../../../../src/scenario/index.ts";
-import { exerciseText } from "../../../../src/ui/views/exercises/exercise-text.ts";
+import { exerciseText } from "../../../../src/ui/views/exercises/open-exercise.ts";
 import { exerciseAfter, exercises, findExercise } from "../../../../src/ui/views/exercises/exercise.ts";
 import { REVEALING_SETTINGS } from "../../../../src/ui/views/common/exercise-state.ts";
 

@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { expect, test } from "vitest";
 import { findTerms, termNamed } from "../../../../src/ui/views/glossary/find-terms.ts";
 import { terms } from "../../../../src/ui/views/glossary/terms.ts";
+import { describeChecks } from "../../../../src/scenario/index.ts";
 
 test("defines each term once, in at most two sentences, with a link to an existing lesson", () => {
   const names = terms.flatMap((term) => term.names.map((name) => name.toLowerCase()));
@@ -19,8 +20,7 @@ test("defines each term once, in at most two sentences, with a link to an existi
 test("names only existing invariants", () => {
   const invariants = terms.flatMap(({ names }) => names.filter((name) => name.includes("/")));
   expect(invariants.length).toBeGreaterThan(0);
-  for (const name of invariants)
-    expect(existsSync(`src/protocols/${name.replace("/", "/invariants/")}.ts`), name).toBe(true);
+  expect(describeChecks().map(([name]) => name)).toEqual(expect.arrayContaining(invariants));
 });
 
 test("marks only the first occurrence of a term and prefers the longest match", () => {

@@ -1,7 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { SvgContext } from "../../../../src/ui/views/image-export/svg-context.ts";
-import { SvgPath } from "../../../../src/ui/views/image-export/svg-path.ts";
+import { SvgContext, SvgPath } from "../../../../src/ui/views/image-export/svg-context.ts";
 import { escapeText, svgDocument } from "../../../../src/base/index.ts";
 import { anyText } from "../../../any-text.ts";
 

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { expectedViolations } from "../../../../src/ui/run/state/expected-violations.ts";
+import { expectedViolations } from "../../../../src/ui/run/state/lesson-summary.ts";
 
 test("finds the expected violations in flow and block lists", () => {
   const text = "title: a\nchecks: [linearizable: invalid, raft/*, causal: valid]\nmetrics: [b: invalid]\n";

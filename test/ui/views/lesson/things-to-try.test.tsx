@@ -1,6 +1,6 @@
 import { renderToStaticMarkup } from "react-dom/server";
 import { expect, test } from "vitest";
-import { renderValueButton } from "../../../../src/ui/views/lesson/things-to-try.tsx";
+import { renderValueButton } from "../../../../src/ui/views/lesson/lesson-body.tsx";
 
 test("renders a button for a value that only one parameter has, pressed if it is the current value", () => {
   const params = [

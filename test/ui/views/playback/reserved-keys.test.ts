@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { controlHandlesKey } from "../../../../src/ui/views/playback/reserved-keys.ts";
+import { controlHandlesKey } from "../../../../src/ui/views/playback/keys.ts";
 
 /** Returns a fake element that matches any selector that starts with `part`. */
 const focused = (part: string): Pick<Element, "closest"> => ({

@@ -1,12 +1,14 @@
 import { expect, test } from "vitest";
 import { RunData } from "../../../../src/session/analysis/run-data.ts";
-import { formatWholePercent } from "../../../../src/ui/views/services/data/cache-labels.ts";
+import {
+  formatSystemLabels,
+  formatWholePercent,
+  queueFullScale,
+} from "../../../../src/ui/views/services/data/system-labels.ts";
 import { createLoadChart } from "../../../../src/ui/views/services/charts/binned-chart.ts";
 import { formatForScreenReader } from "../../../../src/ui/views/services/graph/pack-labels.ts";
-import { queueFullScale } from "../../../../src/ui/views/services/data/queue-labels.ts";
 import { queueLoad } from "../../../../src/session/analysis/load/component-load.ts";
 import { RunLoad } from "../../../../src/session/analysis/load/run-load.ts";
-import { formatSystemLabels } from "../../../../src/ui/views/services/system-labels.ts";
 import { loadInfo, samplesOf } from "../../../session/analysis/load/load-info.ts";
 
 const ROWS = 100;

@@ -3,9 +3,8 @@ import type { RunInfo } from "../../../../src/session/index.ts";
 import { eventKindLabel } from "../../../../src/ui/run/data/event-labels.ts";
 import { EventKind } from "../../../../src/runtime/index.ts";
 import { NO_NODE } from "../../../../src/kernel/index.ts";
-import { eventFilter } from "../../../../src/ui/views/tables/event-filter.ts";
-import { Matches } from "../../../../src/ui/views/tables/matches.ts";
-import { operationFilter } from "../../../../src/ui/views/tables/operation-filter.ts";
+import { eventFilter, operationFilter } from "../../../../src/ui/views/tables/filters.ts";
+import { Matches } from "../../../../src/ui/views/tables/use-matches.ts";
 import {
   visibleRowRange,
   scrollTopFor,

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { describeReferences } from "../../../../src/ui/views/topology/describe-references.ts";
+import { describeReferences } from "../../../../src/ui/views/topology/editing/edit-cluster.ts";
 import { parseScenario, removeNode } from "../../../../src/scenario/index.ts";
 
 const text = `lightcone: 2

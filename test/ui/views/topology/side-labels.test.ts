@@ -3,7 +3,7 @@ import {
   fitCaptionLines,
   formatSideCaption,
   type SideCount,
-} from "../../../../src/ui/views/topology/side-labels.ts";
+} from "../../../../src/ui/views/topology/partition-sides.ts";
 
 const side = (own: number, bridges: string[], total: number, needsMajority = true): SideCount => ({
   own,

@@ -5,7 +5,7 @@ import { redo, undo } from "../../../run/engine/run-controller.ts";
 import { beginPartition } from "../../../views/inject/partition-store.ts";
 import { openFuzzer, openSweep } from "../../../views/experiments/open-experiment.ts";
 import { openMap } from "../../../views/consistency-map/open-map.ts";
-import { bookmarkAndAnnounce } from "../../../views/bookmarks/add-bookmark.ts";
+import { bookmarkAndAnnounce } from "../../../views/bookmarks/bookmark-actions.ts";
 import { setShareOpen } from "../../../views/share/share-store.ts";
 import { setEditing } from "../../../views/topology/editing/edit-store.ts";
 import { pause, toEnd, toStart } from "../../../run/state/player.ts";
@@ -13,9 +13,25 @@ import { runNow } from "../../../run/state/run-store.ts";
 import { select } from "../../../run/state/selection-store.ts";
 import { setView, useView } from "../../../run/state/view-store.ts";
 import { toggleDark, toggleProjector } from "../../../shared/theme/theme-store.ts";
-import { toggleReversePlayback, playOrFocusQuestion } from "../../../views/playback/play-actions.ts";
-import { stepAndAnnounce, stepKeyEventAndAnnounce } from "../../../views/playback/step-and-announce.ts";
+import {
+  playOrFocusQuestion,
+  stepAndAnnounce,
+  stepKeyEventAndAnnounce,
+  toggleReversePlayback,
+} from "../../../views/playback/play-actions.ts";
 import type { PaletteItem } from "./item.ts";
+import type { RunInfo } from "../../../../session/index.ts";
+import { anotherSeed, runWithSeed } from "../../../views/editor/run-with-seed.ts";
+import { chooseFiles } from "../../../views/file-import/opened-file.ts";
+import { runFileName, serializeRunFile } from "../../../run/link/run-file.ts";
+import { captureLinkState, shortestHashFor } from "../../../run/link/capture-state.ts";
+import { MAX_LINK_LENGTH } from "../../../run/link/write-link.ts";
+import { announce } from "../../../shared/components/announcer.tsx";
+import { copyText } from "../../../shared/browser/copy-text.ts";
+import { saveFile } from "../../../shared/browser/save-file.ts";
+import { isFile } from "../../../shared/navigation/url.ts";
+import { saveScenario } from "../../../views/share/save-scenario.ts";
+import { toAbsoluteUrl } from "../../../views/share/use-shared.ts";
 
 /** Returns the app's commands with their keyboard shortcuts. */
 export function commandItems(isPhone: boolean): PaletteItem[] {
@@ -70,4 +86,58 @@ export function commandItems(isPhone: boolean): PaletteItem[] {
 function showVerdicts(isPhone: boolean): void {
   if (isPhone) setView({ tab: "verdicts" });
   else document.querySelector("#verdicts")?.scrollIntoView({ block: "start" });
+}
+
+/** Returns items that open files, copy links and commands, download the run, and change the seed. */
+export function shareItems(): PaletteItem[] {
+  const { info, fingerprint } = runNow();
+  const lines: readonly (readonly [title: string, detail: string, run: () => void])[] = [
+    ["Open a file", "scenario, run or trace", chooseFiles],
+    ...(info === undefined ? [] : runActions(info)),
+    ...(fingerprint === undefined
+      ? []
+      : [["Copy fingerprint", fingerprint, () => copy(fingerprint, "fingerprint")] as const]),
+  ];
+  return lines.map(([title, detail, run]) => ({
+    id: `run ${title}`,
+    kind: "run",
+    title,
+    detail,
+    run,
+  }));
+}
+
+function runActions(info: RunInfo): (readonly [title: string, detail: string, run: () => void])[] {
+  const { seed, command, fileName } = info;
+  return [
+    ["Copy link to this time", "", () => void copyLink()],
+    ["Copy command", command, () => copy(command, "command")],
+    ["Copy seed", seed, () => copy(seed, "seed")],
+    ["Another seed", `currently ${seed}`, () => void runWithSeed(anotherSeed(seed), seed)],
+    ["Download run", "", () => void downloadRun(info)],
+    ["Download scenario", fileName, () => void saveScenario(info)],
+  ];
+}
+
+function copy(text: string, what: string): void {
+  void copyText(text, `the ${what}`).then((isCopied) => isCopied && announce(`Copied the ${what}`));
+}
+
+/**
+ * Copies a link to the current state. Opens the share dialog instead if the run is still changing or the link would not
+ * work elsewhere.
+ */
+async function copyLink(): Promise<void> {
+  pause();
+  const state = await captureLinkState();
+  const link = state === undefined ? "" : toAbsoluteUrl(await shortestHashFor(state));
+  if (isFile() || link === "" || link.length > MAX_LINK_LENGTH) setShareOpen(true);
+  else copy(link, "link");
+}
+
+async function downloadRun(info: RunInfo): Promise<void> {
+  pause();
+  const state = await captureLinkState();
+  if (state === undefined) setShareOpen(true);
+  else saveFile(runFileName(info), new Blob([serializeRunFile(state)], { type: "text/yaml" }));
 }

@@ -1,26 +1,35 @@
 import {
+  formatClientOperation,
   KEY_EVENT_KINDS,
   NARRATED_KINDS,
   Operations,
-  formatClientOperation,
   outcomeAt,
-  type RunInfo,
   type KeyEvent,
-  type KeyEventKind,
   type KeyEventIndex,
+  type KeyEventKind,
   type Operation,
+  type RunInfo,
 } from "../../../../session/index.ts";
 import { formatInteger, formatSeconds } from "../../../shared/format/time.ts";
 import { formatPhase } from "../../../views/common/role-style.ts";
-import { goToBookmark } from "../../../views/bookmarks/go-to-bookmark.ts";
+import { goToBookmark } from "../../../views/bookmarks/bookmark-actions.ts";
 import { useBookmarks } from "../../../run/state/bookmarks-store.ts";
-import { goToEvent } from "../../../run/state/go-to.ts";
+import { goToEvent, pause, seek } from "../../../run/state/player.ts";
 import { playheadNow } from "../../../run/state/playhead-store.ts";
-import { pause, seek } from "../../../run/state/player.ts";
 import { runNow } from "../../../run/state/run-store.ts";
 import { select } from "../../../run/state/selection-store.ts";
 import type { PaletteItem } from "./item.ts";
-import { parseTypedPosition } from "./position.ts";
+import { parseDuration } from "../../../../base/index.ts";
+import {
+  choicesFor,
+  chooseFault,
+  inFlightTargets,
+  linkTargets,
+  MAX_LISTED_TARGETS,
+} from "../../../views/inject/choices.ts";
+import { fullFaultLabel, type FaultChoice } from "../../../views/inject/fault-entries.ts";
+import { centerFaultMenu, type FaultTarget } from "../../../views/inject/fault-menu-store.ts";
+import { groupsOf, isSystem } from "../../../run/data/groups.ts";
 
 /**
  * Maximum number of palette items per kind, so that the search is fast enough to run on every keystroke. The most
@@ -127,4 +136,52 @@ function operationItems(all: readonly Operation[], seenEvent: number): PaletteIt
 
 function createItem(kind: string, title: string, detail: string, run: () => void, at?: number): PaletteItem {
   return { id: `${kind} ${at ?? title}`, kind, title, detail, run };
+}
+
+/** A position in the run, as typed by the user. */
+export type TypedPosition = { readonly timeUs: number } | { readonly event: number };
+
+/** Parses a time (`2.1s`, `2.1`, `120ms`) or an event number (`#12,431`). Returns undefined for any other text. */
+export function parseTypedPosition(text: string): TypedPosition | undefined {
+  const typed = text.trim();
+  const number = /^#\s*(\d[\d,]*)$/.exec(typed)?.[1];
+  if (number !== undefined) return { event: Number(number.replaceAll(",", "")) };
+  if (/^\d+(\.\d+)?$/.test(typed)) return { timeUs: Number(typed) * 1e6 };
+  if (!/^[\d.]/.test(typed)) return undefined;
+  const duration = parseDuration(typed);
+  return duration.ok && duration.value >= 0 ? { timeUs: duration.value } : undefined;
+}
+
+/** Returns every fault that can be injected at the playhead, as listed in the node, link, and message menus. */
+export function faultItems(): PaletteItem[] {
+  const { info } = runNow();
+  if (info === undefined) return [];
+  const names = info.nodes.map(({ name }) => name);
+  const replicas = names.map((_, node) => node).filter((node) => info.nodes[node]!.kind === "replica");
+  const clients = names.map((_, node) => node).filter((node) => info.nodes[node]!.kind === "client");
+  const systems = groupsOf(info.nodes).filter(isSystem);
+  const targets: FaultTarget[] = [
+    ...systems.map(({ name }) => ({ kind: "system" as const, name })),
+    ...[...replicas.slice(0, MAX_LISTED_TARGETS), ...clients.slice(0, MAX_LISTED_TARGETS)].map((node) => ({
+      kind: "node" as const,
+      node,
+    })),
+    ...linkTargets(info.nodes),
+    ...inFlightTargets().map((flight) => ({ kind: "message" as const, ...flight })),
+  ];
+  const choices: FaultChoice[] = [
+    ...targets.flatMap((target) => choicesFor(target, names).flat()),
+    { label: "Heal all", yaml: "heal: all" },
+  ];
+  // Deduplicate by label, since many menus offer to heal the network.
+  const byTitle = new Map(choices.map((choice) => [fullFaultLabel(choice), choice]));
+  return Array.from(byTitle, ([title, choice]) => ({
+    id: `fault ${title}`,
+    kind: "fault",
+    title,
+    run: () => {
+      centerFaultMenu();
+      chooseFault(choice);
+    },
+  }));
 }

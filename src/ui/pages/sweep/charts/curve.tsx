@@ -2,19 +2,34 @@ import { scaleLinear, type ScaleLinear } from "d3";
 import { useRef, type ReactNode } from "react";
 import type { PreparedSweep, Variations } from "../../../../experiments/index.ts";
 import { useSize } from "../../../shared/browser/use-size.ts";
-import { bottomMargin, LABEL_GAP, labelOffset, labelWidth, leftMargin, useTextSize } from "./margins.ts";
-import { isPartial, getCellEstimate, worstDecile, type Measure, type CellEstimate } from "../measure.ts";
+import {
+  axisPositions,
+  bottomMargin,
+  cellAt,
+  isNumericAxis,
+  LABEL_GAP,
+  labelOffset,
+  labelWidth,
+  leftMargin,
+  needsLogScale,
+  useTextSize,
+  valueIndicesOf,
+} from "./layout.ts";
 import {
   axisTitle,
+  formatCellEstimate,
+  formatCombination,
   formatMeasureNumber,
+  getCellEstimate,
+  isPartial,
   isProportionMeasure,
   measureTitle,
-  formatCombination,
   shortPaths,
   shortValue,
-  formatCellEstimate,
-} from "../measure-labels.ts";
-import { cellAt, isNumericAxis, needsLogScale, valueIndicesOf, axisPositions } from "./layout.ts";
+  worstDecile,
+  type CellEstimate,
+  type Measure,
+} from "../measure.ts";
 import type { SweepRuns } from "../sweep-runs.ts";
 
 interface Props {

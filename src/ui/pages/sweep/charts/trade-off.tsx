@@ -2,9 +2,15 @@ import { scaleLinear, type ScaleLinear } from "d3";
 import { useRef, type ReactNode } from "react";
 import { paretoFront, type PreparedSweep, type TradeOffPoint } from "../../../../experiments/index.ts";
 import { useSize } from "../../../shared/browser/use-size.ts";
-import { bottomMargin, LABEL_GAP, labelOffset, labelWidth, leftMargin, useTextSize } from "./margins.ts";
-import { isMoreBetter, getCellEstimate, type Measure } from "../measure.ts";
-import { formatMeasureNumber, measureTitle, formatCombination } from "../measure-labels.ts";
+import { bottomMargin, LABEL_GAP, labelOffset, labelWidth, leftMargin, useTextSize } from "./layout.ts";
+import {
+  formatCombination,
+  formatMeasureNumber,
+  getCellEstimate,
+  isMoreBetter,
+  measureTitle,
+  type Measure,
+} from "../measure.ts";
 import type { SweepRuns } from "../sweep-runs.ts";
 
 interface Props {

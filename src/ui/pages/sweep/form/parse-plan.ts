@@ -1,6 +1,17 @@
-import { err, type Result } from "../../../../base/index.ts";
-import { countCombinations, parseValueList, type Variations } from "../../../../experiments/index.ts";
+import { err, ok, type Result } from "../../../../base/index.ts";
+import {
+  countCombinations,
+  factorValue,
+  parseFactorValues,
+  parseValueList,
+  SAMPLE_METHODS,
+  type Factor,
+  type SampleMethod,
+  type SamplePlan,
+  type Variations,
+} from "../../../../experiments/index.ts";
 import type { Settings } from "../../../shared/navigation/route.ts";
+import { toFactorTexts } from "./values-form.ts";
 
 /** Maximum number of runs in the browser. Larger sweeps have too many rows and require the command line. */
 export const MAX_SWEEP_RUNS = 100_000;
@@ -22,7 +33,7 @@ export function parseVariedValues(vary: Settings): readonly Result<readonly stri
 }
 
 /** Parses each parameter's text with `read`, after checking that its name is nonempty and unique. */
-export function parseEachParam<T>(
+function parseEachParam<T>(
   vary: Settings,
   read: (name: string, text: string) => Result<T, string>,
 ): readonly Result<T, string>[] {
@@ -45,3 +56,34 @@ export function parseSweepPlan(vary: Settings, seeds: number): Variations | unde
 }
 
 export const canVaryMore = (vary: Settings): boolean => vary.length < MAX_SCREENED_PARAMS;
+
+export const DEFAULT_SAMPLE_PLAN: SamplePlan = { method: "sobol", points: 64 };
+
+/** Formats a sampling plan in command-line syntax, such as `sobol:64`. */
+export function formatSamplePlan({ method, points }: SamplePlan): string {
+  return `${method}:${points}`;
+}
+
+/** Parses a sampling plan such as `sobol:64`. Returns undefined if it is malformed or has fewer than two points. */
+export function parseSamplePlan(text: string): SamplePlan | undefined {
+  const [, method, count] = /^([a-z]+):(\d{1,6})$/.exec(text) ?? [];
+  const points = Number(count);
+  return (SAMPLE_METHODS as readonly (string | undefined)[]).includes(method) && points >= 2
+    ? { method: method as SampleMethod, points }
+    : undefined;
+}
+
+/**
+ * Parses each varied parameter as a range or a list. For sampling, a series such as `linear(1..10, 5)` means any value
+ * from 1 to 10.
+ */
+export function parseVariedFactors(vary: Settings): readonly Result<Factor, string>[] {
+  return parseEachParam(toFactorTexts(vary), parseFactorValues);
+}
+
+/** Returns the values of a list, or the bounds of a range. */
+export function valuesOfFactor(factor: Result<Factor, string>): Result<readonly string[], string> {
+  if (!factor.ok) return factor;
+  const { value } = factor;
+  return ok(value.kind === "list" ? value.values : [0, 1].map((end) => factorValue(value, end)));
+}

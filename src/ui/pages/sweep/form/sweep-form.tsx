@@ -11,13 +11,20 @@ import {
 import { startWorkerPool, workerPoolSize, type WorkerPool } from "../../../run/worker-pool/worker-pool.ts";
 import { formatInteger } from "../../../shared/format/time.ts";
 import type { Settings } from "../../../shared/navigation/route.ts";
-import { formatTimeEstimate } from "../time-left.ts";
+import { formatTimeEstimate } from "../experiment-progress.tsx";
 import { OptimizeForm } from "../optimize/optimize-form.tsx";
-import { canVaryMore, MAX_SWEEP_RUNS, MAX_VARIED_PARAMS, parseVariedValues } from "./parse-plan.ts";
+import {
+  canVaryMore,
+  MAX_SWEEP_RUNS,
+  MAX_VARIED_PARAMS,
+  parseSamplePlan,
+  parseVariedFactors,
+  parseVariedValues,
+  valuesOfFactor,
+} from "./parse-plan.ts";
 import { ChooseSample } from "../sample/choose-sample.tsx";
-import { parseSamplePlan, parseVariedFactors, valuesOfFactor } from "../sample/sample-plan.ts";
 import { useVariations } from "../sample/use-variations.ts";
-import type { SweepUrl } from "../../../views/experiments/sweep-url.ts";
+import type { SweepUrl } from "../../../views/experiments/experiment-urls.ts";
 import { sweepCommand } from "../sweep-command.ts";
 import type { SweepScenario } from "../use-sweep-scenario.ts";
 import { initialParamValues } from "./values-form.ts";

@@ -1,5 +1,6 @@
 import type { Param } from "../../../../scenario/index.ts";
 import { parseSliderQuantity } from "../../../views/inspector/parameters/parameter-scale.ts";
+import type { Settings } from "../../../shared/navigation/route.ts";
 
 /** Form state for the values of a parameter. */
 export type ValuesForm =
@@ -76,4 +77,19 @@ export function initialParamValues({
  */
 function countForIntegerSteps(steps: number): number {
   return [5, 4, 6, 7, 8, 3].find((count) => steps % (count - 1) === 0) ?? 2;
+}
+
+/**
+ * Converts a series such as `linear(1..10, 5)` to the range `1..10`, in the syntax of `parseFactorValues`. A list is
+ * returned unchanged.
+ */
+function toFactorText(values: string): string {
+  const form = toValuesForm(values);
+  if (form.kind === "list") return form.text;
+  const range = `${form.low}..${form.high}`;
+  return form.kind === "log" ? `log(${range})` : range;
+}
+
+export function toFactorTexts(vary: Settings): Settings {
+  return vary.map(([name, values]) => [name, toFactorText(values)] as const);
 }

@@ -2,7 +2,7 @@ import { useId, type ReactNode } from "react";
 import type { Result } from "../../../../base/index.ts";
 import type { Param } from "../../../../scenario/index.ts";
 import { formatInteger } from "../../../shared/format/time.ts";
-import { shortValue } from "../measure-labels.ts";
+import { shortValue } from "../measure.ts";
 import {
   changeForm,
   initialParamValues,

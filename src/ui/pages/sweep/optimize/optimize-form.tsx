@@ -1,5 +1,5 @@
 import { useState, type ReactNode } from "react";
-import type { SweepUrl } from "../../../views/experiments/sweep-url.ts";
+import type { SweepUrl } from "../../../views/experiments/experiment-urls.ts";
 
 interface Props extends Pick<SweepUrl, "constraint" | "cost"> {
   /** Name of a varied parameter, shown as an example of a cost. */

@@ -13,13 +13,12 @@ import { formatInteger } from "../../../shared/format/time.ts";
 import { CopyButton } from "../../../shared/components/copy-button.tsx";
 import { VerdictMark } from "../../../shared/components/verdict-mark.tsx";
 import { goTo } from "../../../shared/navigation/url.ts";
-import { formatCombination } from "../measure-labels.ts";
-import type { SweepUrl } from "../../../views/experiments/sweep-url.ts";
+import { formatCombination } from "../measure.ts";
+import type { SweepUrl } from "../../../views/experiments/experiment-urls.ts";
 import { sweepCommand } from "../sweep-command.ts";
 import type { SweepScenario } from "../use-sweep-scenario.ts";
-import { useExperiment } from "../use-experiment.ts";
+import { ExperimentProgress, useExperiment } from "../experiment-progress.tsx";
 import { Warnings } from "../warnings.tsx";
-import { ExperimentProgress } from "../experiment-progress.tsx";
 import {
   runOptimization,
   MAX_RUNS_PER_COMBINATION,

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import type { SampleMethod } from "../../../../experiments/index.ts";
-import { parseSamplePlan, formatSamplePlan, DEFAULT_SAMPLE_PLAN } from "./sample-plan.ts";
+import { parseSamplePlan, formatSamplePlan, DEFAULT_SAMPLE_PLAN } from "../form/parse-plan.ts";
 
 interface Props {
   readonly sample: string | undefined;

@@ -2,17 +2,26 @@ import { useRef, type ReactNode } from "react";
 import type { PreparedSweep, Variations } from "../../../../experiments/index.ts";
 import { useSize } from "../../../shared/browser/use-size.ts";
 import { AxisValues, estimateScale } from "../charts/curve.tsx";
-import { bottomMargin, LABEL_GAP, labelOffset, leftMargin, useTextSize } from "../charts/margins.ts";
-import { isPartial, getCellEstimate, type Measure } from "../measure.ts";
+import {
+  axisPositions,
+  bottomMargin,
+  LABEL_GAP,
+  labelOffset,
+  leftMargin,
+  sortedUniqueValues,
+  useTextSize,
+} from "../charts/layout.ts";
 import {
   axisTitle,
-  formatMeasureNumber,
-  measureTitle,
-  formatCombination,
-  shortPaths,
   formatCellEstimate,
-} from "../measure-labels.ts";
-import { sortedUniqueValues, axisPositions } from "../charts/layout.ts";
+  formatCombination,
+  formatMeasureNumber,
+  getCellEstimate,
+  isPartial,
+  measureTitle,
+  shortPaths,
+  type Measure,
+} from "../measure.ts";
 import type { SweepRuns } from "../sweep-runs.ts";
 
 interface Props {

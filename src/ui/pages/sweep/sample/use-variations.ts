@@ -9,8 +9,7 @@ import {
 import { startWorkerPool } from "../../../run/worker-pool/worker-pool.ts";
 import type { Settings } from "../../../shared/navigation/route.ts";
 import { formatErrorLines } from "../sensitivity/run-sensitivity.ts";
-import { MAX_SWEEP_RUNS, parseSweepPlan } from "../form/parse-plan.ts";
-import { parseVariedFactors, parseSamplePlan } from "./sample-plan.ts";
+import { MAX_SWEEP_RUNS, parseSamplePlan, parseSweepPlan, parseVariedFactors } from "../form/parse-plan.ts";
 
 interface VariationsResult {
   /** Undefined if the plan is invalid, too large, or still pending. */

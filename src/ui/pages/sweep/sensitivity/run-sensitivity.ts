@@ -13,7 +13,7 @@ import {
 } from "../../../../experiments/index.ts";
 import type { WorkerPool } from "../../../run/worker-pool/worker-pool.ts";
 import type { Settings } from "../../../shared/navigation/route.ts";
-import { toFactorTexts } from "./factor-text.ts";
+import { toFactorTexts } from "../form/values-form.ts";
 
 /** Progress and results of a sensitivity analysis. */
 export interface SensitivityState {

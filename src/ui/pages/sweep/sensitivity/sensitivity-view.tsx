@@ -1,24 +1,33 @@
 import { useId, useState, type ReactNode } from "react";
-import { shellQuote } from "../../../../base/index.ts";
-import { constantSettings, rankFactors } from "../../../../experiments/index.ts";
+import { shellQuote, toPercent } from "../../../../base/index.ts";
+import {
+  constantSettings,
+  detectedPairs,
+  rankFactors,
+  sensitivityNotes,
+  type Estimate,
+  type Factor,
+  type SensitivityResult,
+} from "../../../../experiments/index.ts";
 import { CopyButton } from "../../../shared/components/copy-button.tsx";
 import type { Settings } from "../../../shared/navigation/route.ts";
 import { RunLength } from "../form/run-length.tsx";
-import type { SweepUrl } from "../../../views/experiments/sweep-url.ts";
+import type { SweepUrl } from "../../../views/experiments/experiment-urls.ts";
 import type { SweepScenario } from "../use-sweep-scenario.ts";
-import { useExperiment } from "../use-experiment.ts";
+import { ExperimentProgress, useExperiment } from "../experiment-progress.tsx";
 import { Warnings } from "../warnings.tsx";
-import { ExperimentProgress } from "../experiment-progress.tsx";
-import { Effects } from "./effects.tsx";
-import { toFactorTexts } from "./factor-text.ts";
+import { toFactorTexts } from "../form/values-form.ts";
 import {
-  runSensitivityAnalysis,
   INITIAL_SENSITIVITY_STATE,
-  SOBOL_SAMPLES,
   MORRIS_TRAJECTORIES,
+  runSensitivityAnalysis,
+  SOBOL_SAMPLES,
+  type SensitivityState,
 } from "./run-sensitivity.ts";
+import { formatEnds, formatMeasureValue, measureTitle, type Measure } from "../measure.ts";
+import { createUniqueKeys } from "../../../shared/components/unique-keys.ts";
 
-interface Props {
+interface SensitivityViewProps {
   readonly document: SweepScenario;
   readonly urlParams: SweepUrl;
   /** Opens the form with these parameters to vary. */
@@ -29,7 +38,7 @@ interface Props {
 const SUGGESTED_PARAM_COUNT = 2;
 
 /** Ranks parameters by their effect on each metric, for when a full sweep would take too long. */
-export function SensitivityView(props: Props): ReactNode {
+export function SensitivityView(props: SensitivityViewProps): ReactNode {
   const [effort, setEffort] = useState(1);
   const [shown, setShown] = useState(props.urlParams.show);
   return (
@@ -43,7 +52,7 @@ export function SensitivityView(props: Props): ReactNode {
   );
 }
 
-interface AnalysisProps extends Props {
+interface AnalysisProps extends SensitivityViewProps {
   /** Multiplier for the number of runs. */
   readonly effort: number;
   readonly shown: string | undefined;
@@ -149,4 +158,100 @@ function Command({
       <CopyButton text={command} itemName="command" />
     </>
   );
+}
+
+interface EffectsProps {
+  readonly factors: readonly Factor[];
+  readonly result: SensitivityResult;
+  readonly metric: string;
+  readonly units: SensitivityState["units"];
+}
+
+/** Shows how much each setting changes a metric, which settings interact, and any caveats about the results. */
+function Effects({ factors, result, metric, units }: EffectsProps): ReactNode {
+  const measure: Measure = { kind: "metric", name: metric };
+  const format = (value: number): string => formatMeasureValue(value, measure, units);
+  const rows = rankFactors(factors, result, metric, format);
+  const hasSobolIndices = result.metrics[metric]!.variance !== undefined;
+  const scale = 100 / (Math.max(...rows.map(({ size }) => size?.high ?? 0)) || 1);
+  const pairs = detectedPairs(factors, result, metric).map(
+    ({ name, index }) => `${name}: ${formatVarianceFraction(index)}`,
+  );
+  const uniqueKey = createUniqueKeys();
+  return (
+    <div className="sweep-runs-frame">
+      <table className="effects" aria-label={`What changes ${metric}`}>
+        <caption>{measureTitle(measure, units)}: largest change over the values of each setting</caption>
+        <thead>
+          <tr>
+            <th scope="col">setting</th>
+            <th scope="col">change</th>
+            <th scope="col" className="wide-only">
+              direction
+            </th>
+            {hasSobolIndices && (
+              <>
+                <th scope="col" className="number wide-only">
+                  explains alone
+                </th>
+                <th scope="col" className="number wide-only">
+                  with others
+                </th>
+              </>
+            )}
+          </tr>
+        </thead>
+        <tbody>
+          {rows.map(({ name, size, finding, firstOrder, total }) => (
+            <tr key={name}>
+              <th scope="row">{name}</th>
+              <td>
+                {size === undefined ? (
+                  finding.charAt(0).toUpperCase() + finding.slice(1)
+                ) : (
+                  <span
+                    className="effect"
+                    title={formatEnds(size.low, size.high, measure, units).join(" to ")}
+                  >
+                    <i style={{ width: `${scale * size.value}%` }} />
+                    <b style={{ left: `${scale * size.low}%`, right: `${100 - scale * size.high}%` }} />
+                    <span>{format(size.value)}</span>
+                  </span>
+                )}
+              </td>
+              <td className="wide-only">{size === undefined ? "" : finding}</td>
+              {hasSobolIndices && (
+                <>
+                  <td className="number wide-only">{formatVarianceFraction(firstOrder)}</td>
+                  <td className="number wide-only">{formatVarianceFraction(total)}</td>
+                </>
+              )}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      {hasSobolIndices && (
+        <p className="sweep-estimate">
+          {pairs.length === 0
+            ? "No interaction of two settings was detected."
+            : `Interactions: ${pairs.join("; ")}.`}
+        </p>
+      )}
+      {sensitivityNotes(factors, result, metric, format).map((note) => (
+        <p key={uniqueKey(note)} className="sweep-estimate">
+          {note}
+        </p>
+      ))}
+      <p className="quiet">
+        Method: Morris screening{hasSobolIndices && " and Sobol indices"}, with 95% intervals that include the
+        variation between seeds.
+      </p>
+    </div>
+  );
+}
+
+function formatVarianceFraction(fraction: Estimate | undefined): string {
+  return fraction === undefined
+    ? "–"
+    : `${toPercent(fraction.low, 0, Math.floor)} to ${toPercent(fraction.high, 0, Math.ceil)}%`;
 }

@@ -1,10 +1,9 @@
 import { useId, useRef, type ReactNode } from "react";
 import { useSize } from "../../../shared/browser/use-size.ts";
 import type { Operation } from "../../../../session/index.ts";
-import { useTextWidth } from "../use-text-width.ts";
+import { clip, useTextWidth } from "../text-width.ts";
 import { BAR_HEIGHT, BAR_LABEL_GAP } from "./witness-arrow.ts";
 import { layoutWitness, type PlacedBar, type PlacedJoin } from "./witness-layout.ts";
-import { clip } from "../clip.ts";
 import { barOf, drawnPart, type ResolvedWitness } from "./resolve-witness.ts";
 import "./witness.css";
 

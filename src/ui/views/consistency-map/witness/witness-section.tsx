@@ -3,7 +3,7 @@ import { showWindow } from "../../diagram/view.ts";
 import { formatInteger, formatSeconds } from "../../../shared/format/time.ts";
 import { CopyButton } from "../../../shared/components/copy-button.tsx";
 import type { Operation } from "../../../../session/index.ts";
-import { goToEvent } from "../../../run/state/go-to.ts";
+import { goToEvent } from "../../../run/state/player.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { showWitness } from "../../../run/state/witness-store.ts";
 import { setView } from "../../../run/state/view-store.ts";

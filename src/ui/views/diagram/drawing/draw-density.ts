@@ -1,10 +1,6 @@
 import type { Family } from "../../../shared/components/glyphs.ts";
-import { cachedDensity } from "../density-cache.ts";
-import type { Density } from "../density.ts";
-import { drawLosses } from "./draw-losses.ts";
-import { drawRuns, stepOf } from "../runs.ts";
-import { columnUs, countInWindow, seenX, type Scene } from "../scene.ts";
-import { timeColumns, type TimeColumns } from "../time-columns.ts";
+import { cachedDensity, type Density } from "../density.ts";
+import { columnUs, countInWindow, seenX, timeColumns, type Scene, type TimeColumns } from "../scene.ts";
 
 /**
  * Up to this many visible trace records are drawn individually. Above it, the diagram fades into the density view,
@@ -109,4 +105,95 @@ function drawHistograms(scene: Scene, { density, edges, widthPx, fraction }: Col
       stepOf(density.events[index * count + column]! / widthPx, FULL_INTENSITY_COUNT, Math.floor(maxHeight));
     drawRuns(edges, heightOf, (x, width, height) => context.fillRect(x, baseline - height, width, height));
   });
+}
+
+/** Distance from the destination lane at which a dropped message ends, in pixels. */
+const LANE_OFFSET = 6;
+const CROSS = 2.5;
+
+/**
+ * Draws dropped messages in the zoomed-out view. A time column with drops gets a cross if there is room. If nearby
+ * columns also have drops, each gets a tick whose length grows with the count.
+ */
+function drawLosses(scene: Scene, density: Density, edges: Float64Array, opacity: number): void {
+  const { context, palette, lanes } = scene;
+  context.globalAlpha = opacity;
+  context.strokeStyle = palette.fault;
+  context.lineWidth = 1;
+  context.beginPath();
+  lanes.forEach((lane, index) => {
+    const before = Math.min(LANE_OFFSET, pitchAt(scene, index) * 0.4);
+    markLosses(scene, density.lostFromAbove, index, edges, lane.y - before);
+    markLosses(scene, density.lostFromBelow, index, edges, lane.y + before);
+  });
+  context.stroke();
+}
+
+function markLosses(scene: Scene, lost: Uint32Array, lane: number, edges: Float64Array, y: number): void {
+  const { context } = scene;
+  const count = edges.length - 1;
+  const at = lane * count;
+  let lastX = -Infinity;
+  for (let column = 0; column < count; column++) {
+    if (lost[at + column] === 0) continue;
+    const x = (edges[column]! + edges[column + 1]!) / 2;
+    const next = nextLoss(lost, at, column + 1, Math.min(count, column + 8));
+    const nextX = next < 0 ? Infinity : (edges[next]! + edges[next + 1]!) / 2;
+    if (Math.min(x - lastX, nextX - x) > CROSS * 2) cross(context, x, y);
+    else {
+      const half = Math.min(CROSS, 0.5 + Math.log2(1 + lost[at + column]!) / 2);
+      context.moveTo(x, y - half);
+      context.lineTo(x, y + half);
+    }
+    lastX = x;
+  }
+}
+
+function nextLoss(lost: Uint32Array, at: number, from: number, end: number): number {
+  for (let column = from; column < end; column++) if (lost[at + column]! > 0) return column;
+  return -1;
+}
+
+function cross(context: Scene["context"], x: number, y: number): void {
+  context.moveTo(x - CROSS, y - CROSS);
+  context.lineTo(x + CROSS, y + CROSS);
+  context.moveTo(x + CROSS, y - CROSS);
+  context.lineTo(x - CROSS, y + CROSS);
+}
+
+function pitchAt(scene: Scene, index: number): number {
+  const [lane, next] = [scene.lanes[index]!, scene.lanes[index + 1] ?? scene.lanes[index - 1]];
+  return next === undefined ? LANE_OFFSET * 3 : Math.abs(next.y - lane.y);
+}
+
+/**
+ * Draws each run of adjacent columns with the same style in one call.
+ *
+ * @param edges - Column edges in pixels, one more than the number of columns.
+ * @param styleOf - Returns a column's style as a number, or 0 to draw nothing.
+ */
+export function drawRuns(
+  edges: Float64Array,
+  styleOf: (column: number) => number,
+  draw: (x: number, width: number, look: number) => void,
+): void {
+  const count = edges.length - 1;
+  let start = 0;
+  let style = 0;
+  for (let column = 0; column <= count; column++) {
+    const current = column < count ? styleOf(column) : 0;
+    if (current === style) continue;
+    const width = edges[column]! - edges[start]!;
+    if (style !== 0 && width > 0) draw(edges[start]!, width, style);
+    start = column;
+    style = current;
+  }
+}
+
+/**
+ * Maps a rate to a level from 1 to `steps` on a logarithmic scale that saturates at `full`. Returns 0 for a rate of 0.
+ */
+export function stepOf(rate: number, full: number, steps: number): number {
+  if (rate <= 0) return 0;
+  return Math.max(1, Math.min(steps, Math.ceil((steps * Math.log2(1 + rate)) / Math.log2(1 + full))));
 }

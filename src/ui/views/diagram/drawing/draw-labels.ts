@@ -1,6 +1,6 @@
 import { axisDigits, formatSeconds } from "../../../shared/format/time.ts";
 import { styleOfRole, formatPhase } from "../../common/role-style.ts";
-import { shortName } from "../../../shared/components/short-name.ts";
+import { shortName } from "../../../shared/components/fit-text.ts";
 import { Operations, outcomeAt } from "../../../../session/index.ts";
 import { visibleFaults } from "./draw-faults.ts";
 import type { Lane } from "../lanes.ts";

@@ -1,8 +1,6 @@
 import type { Lane } from "../lanes.ts";
-import { edgesOf, widthPxOf } from "./draw-density.ts";
-import { drawRuns, stepOf } from "../runs.ts";
-import { columnUs, type Scene } from "../scene.ts";
-import { timeColumns } from "../time-columns.ts";
+import { drawRuns, edgesOf, stepOf, widthPxOf } from "./draw-density.ts";
+import { columnUs, timeColumns, type Scene } from "../scene.ts";
 
 const HEIGHT = 9;
 /** Operations per pixel at which a bar reaches full intensity. */

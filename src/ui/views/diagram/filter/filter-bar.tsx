@@ -1,17 +1,25 @@
 import type { KeyboardEvent, ReactNode } from "react";
+import { Popover } from "radix-ui";
 import { formatInteger } from "../../../shared/format/time.ts";
 import { useRetry } from "../../../shared/browser/use-retry.ts";
 import { announce } from "../../../shared/components/announcer.tsx";
 import { formatEventLabel } from "../../../run/data/event-labels.ts";
-import { filterNow, setFilter, useFilter, type DiagramFilter } from "../../../run/state/filter-store.ts";
+import {
+  filterNow,
+  setFilter,
+  toggleName,
+  useFilter,
+  type DiagramFilter,
+} from "../../../run/state/filter-store.ts";
 import { playheadNow, usePlayhead } from "../../../run/state/playhead-store.ts";
 import { pause, seekEvent } from "../../../run/state/player.ts";
 import { runNow, useRun } from "../../../run/state/run-store.ts";
 import { select } from "../../../run/state/selection-store.ts";
 import { useSeenEvent } from "../../../run/state/use-seen-event.ts";
-import { useLaneWindow } from "../lane-window.ts";
-import { MessageFilter, NodeFilter } from "./filter-menus.tsx";
-import { currentSearch } from "./search-cache.ts";
+import { useLaneWindow } from "../lanes.ts";
+import { currentSearch } from "./search.ts";
+import type { TagInfo } from "../../../../session/index.ts";
+import { glyphPath } from "../../../shared/components/glyphs.ts";
 import "./filter-bar.css";
 
 /** Toolbar above the diagram: event search, message and node filters, timestamp kind, and lane height. */
@@ -169,5 +177,109 @@ function VectorOrder(): ReactNode {
     <span className="vector-order" title={names}>
       counts of {names}
     </span>
+  );
+}
+
+/** Menu for choosing which message types to draw. */
+function MessageFilter(): ReactNode {
+  const tags = useRun((state) => state.info?.tags ?? NONE);
+  const hiddenTags = useFilter((state) => state.hiddenTags);
+  const messages = tags.filter((tag) => tag.family !== "timer");
+  const hidden = messages.filter(({ name }) => hiddenTags.includes(name)).length;
+  return (
+    <Menu label="Messages" hidden={hidden} onShowAll={() => setFilter({ hiddenTags: [] })}>
+      {messages.map((tag) => (
+        <label key={tag.name} className="filter-row">
+          <input
+            type="checkbox"
+            checked={!hiddenTags.includes(tag.name)}
+            onChange={() => setFilter({ hiddenTags: toggleName(hiddenTags, tag.name) })}
+          />
+          <Glyph tag={tag} />
+          {tag.name}
+        </label>
+      ))}
+    </Menu>
+  );
+}
+
+/** Menu for hiding nodes or collapsing their lanes. */
+export function NodeFilter(): ReactNode {
+  const nodes = useRun((state) => state.info?.nodes ?? NONE);
+  const hiddenNodes = useFilter((state) => state.hiddenNodes);
+  const thinNodes = useFilter((state) => state.thinNodes);
+  const hidden = nodes.filter(({ name }) => hiddenNodes.includes(name)).length;
+  return (
+    <Menu label="Nodes" hidden={hidden} onShowAll={() => setFilter({ hiddenNodes: [], thinNodes: [] })}>
+      {nodes.map(({ name }) => (
+        <div key={name} className="filter-row">
+          <label>
+            <input
+              type="checkbox"
+              checked={!hiddenNodes.includes(name)}
+              onChange={() => setFilter({ hiddenNodes: toggleName(hiddenNodes, name) })}
+            />
+            {name}
+          </label>
+          <label className="second">
+            <input
+              type="checkbox"
+              aria-label={`${name} thin`}
+              disabled={hiddenNodes.includes(name)}
+              checked={thinNodes.includes(name)}
+              onChange={() => setFilter({ thinNodes: toggleName(thinNodes, name) })}
+            />
+            thin
+          </label>
+        </div>
+      ))}
+    </Menu>
+  );
+}
+
+const NONE: readonly never[] = [];
+
+interface MenuProps {
+  readonly label: string;
+  readonly hidden: number;
+  readonly onShowAll: () => void;
+  readonly children: ReactNode;
+}
+
+/** Popover menu whose button shows the number of hidden items. */
+function Menu({ label, hidden, onShowAll, children }: MenuProps): ReactNode {
+  return (
+    <Popover.Root>
+      <Popover.Trigger className="small filter-menu-button">
+        {label}
+        {hidden > 0 && (
+          <span className="filter-hidden">
+            − {hidden}
+            <span className="visually-hidden"> hidden</span>
+          </span>
+        )}
+      </Popover.Trigger>
+      <Popover.Portal>
+        <Popover.Content
+          className="filter-menu"
+          align="end"
+          sideOffset={4}
+          aria-label={`${label} in the diagram`}
+        >
+          {children}
+          <button type="button" className="textual xs" onClick={onShowAll}>
+            Show all
+          </button>
+        </Popover.Content>
+      </Popover.Portal>
+    </Popover.Root>
+  );
+}
+
+function Glyph({ tag }: { readonly tag: TagInfo }): ReactNode {
+  return (
+    <svg className={`message ${tag.family}`} viewBox="-6 -6 12 12" width="12" height="12" aria-hidden="true">
+      <path className={`glyph ${tag.reply ? "reply" : ""}`} d={glyphPath(tag.family, 3.8)} />
+    </svg>
   );
 }

@@ -1,12 +1,12 @@
 import {
   formatClientOperation,
   rank,
-  type RunInfo,
   type Operation,
   type RunData,
+  type RunInfo,
 } from "../../../../session/index.ts";
-import { eventFilter, type EventFilter } from "../../tables/event-filter.ts";
-import { hasWord, searchWords, tokensOf } from "../../tables/search-words.ts";
+import { eventFilter, hasWord, searchWords, tokensOf, type EventFilter } from "../../tables/filters.ts";
+import { filterNow } from "../../../run/state/filter-store.ts";
 
 /** Number of operations to search between deadline checks. */
 const BATCH_SIZE = 500;
@@ -125,4 +125,24 @@ export class Search {
   #hasAll(tokens: readonly string[]): boolean {
     return this.#words.length > 0 && this.#words.every((word) => hasWord(tokens, word));
   }
+}
+
+/** Time budget per frame for searching. */
+const BUDGET_MS = 4;
+
+const searches = new WeakMap<RunData, { readonly text: string; readonly search: Search }>();
+
+/**
+ * Advances the current search and returns it, with whether it has covered the whole run. Returns undefined if the query
+ * is empty.
+ */
+export function currentSearch(
+  info: RunInfo,
+  data: RunData,
+): { readonly search: Search; readonly isComplete: boolean } | undefined {
+  const text = filterNow().search.trim();
+  if (text === "") return undefined;
+  let cached = searches.get(data);
+  if (cached?.text !== text) searches.set(data, (cached = { text, search: new Search(info, data, text) }));
+  return { search: cached.search, isComplete: cached.search.extend(BUDGET_MS) };
 }

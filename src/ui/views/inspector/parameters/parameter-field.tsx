@@ -1,6 +1,6 @@
 import { useId, useState, type ReactNode } from "react";
 import type { InputError } from "../../../../base/index.ts";
-import { isEmbedded } from "../../../shared/navigation/is-embedded.ts";
+import { isEmbedded } from "../../../shared/navigation/url.ts";
 import { edit } from "../../../run/engine/run-controller.ts";
 import { openSweep } from "../../experiments/open-experiment.ts";
 import { announce } from "../../../shared/components/announcer.tsx";

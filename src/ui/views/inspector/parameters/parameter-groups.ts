@@ -1,5 +1,4 @@
-import { declaredAt } from "../../editor/declared-at.ts";
-import { replicasOf } from "../../editor/names.ts";
+import { declaredAt, replicasOf } from "../../editor/names.ts";
 import { schemasAt, type JsonSchema } from "../../../../session/index.ts";
 import { parseSliderQuantity } from "./parameter-scale.ts";
 import type { Setting } from "./parameter-field.tsx";

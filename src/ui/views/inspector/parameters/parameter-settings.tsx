@@ -4,7 +4,7 @@ import { pluralize } from "../../../../base/index.ts";
 import { loadScenarioSchema, useScenarioSchema } from "../../editor/scenario-schema.ts";
 import { REVEALING_SETTINGS, useIsUnsolvedExercise } from "../../common/exercise-state.ts";
 import { useRun } from "../../../run/state/run-store.ts";
-import { baselineOf } from "../baseline.ts";
+import { baselineOf } from "../user-changes.ts";
 import { ParameterField } from "./parameter-field.tsx";
 import { countOmittedGroups, settingGroups } from "./parameter-groups.ts";
 

@@ -1,7 +1,7 @@
 import { Suspense, useState, type ReactNode } from "react";
 import { onDemand } from "../../../shared/components/on-demand.tsx";
 import { useRun } from "../../../run/state/run-store.ts";
-import { baselineOf } from "../baseline.ts";
+import { baselineOf } from "../user-changes.ts";
 import { ParameterField } from "./parameter-field.tsx";
 
 /** Shows the scenario's parameters, followed by its other settings. */

@@ -15,10 +15,9 @@ import {
   type ChartedGauge,
   type RunLoad,
 } from "../../../../session/index.ts";
-import { formatWholePercent } from "../data/cache-labels.ts";
+import { formatWholePercent, queueFullScale } from "../data/system-labels.ts";
 import { binSpan, loadBins } from "../data/load-bins.ts";
 import { gaugeRow, loadRowsOf, type LoadRow, type Peaks } from "./load-rows.ts";
-import { queueFullScale } from "../data/queue-labels.ts";
 import { formatInteger, formatMean } from "../../../shared/format/time.ts";
 
 export type RowValues = ReadonlyMap<string, ReturnType<LoadRow["format"]>>;

@@ -3,7 +3,7 @@ import { useEffect, useRef, type MouseEvent, type ReactNode } from "react";
 import { formatFaultLabel } from "../../../../base/index.ts";
 import { binOf, isInstant, type TimeBins } from "../../../../session/index.ts";
 import { axisDigits, formatSeconds } from "../../../shared/format/time.ts";
-import { CHAR_WIDTH_EM, shortName } from "../../../shared/components/short-name.ts";
+import { CHAR_WIDTH_EM, shortName } from "../../../shared/components/fit-text.ts";
 import { useIsPhone } from "../../../shared/browser/use-media.ts";
 import { useSize } from "../../../shared/browser/use-size.ts";
 import { playheadNow, usePlayhead } from "../../../run/state/playhead-store.ts";

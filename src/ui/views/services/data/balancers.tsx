@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { formatInteger } from "../../../shared/format/time.ts";
-import { CHAR_WIDTH_EM, shortName } from "../../../shared/components/short-name.ts";
+import { CHAR_WIDTH_EM, shortName } from "../../../shared/components/fit-text.ts";
 import type { CallGroup, RunLoad } from "../../../../session/index.ts";
 import { GroupButton } from "../group-button.tsx";
 import type { Box, CallLoopLayout } from "../graph/graph-layout.ts";

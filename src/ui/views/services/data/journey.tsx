@@ -1,9 +1,9 @@
-import { useMemo, useState, type ReactNode } from "react";
-import type { FollowQuery, Operation } from "../../../../session/index.ts";
+import { useEffect, useMemo, useState, type ReactNode } from "react";
+import type { FollowQuery, FollowResult, Operation } from "../../../../session/index.ts";
 import { usePlayhead } from "../../../run/state/playhead-store.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { HopList } from "../hop-list.tsx";
-import { useFollowed } from "../use-followed.ts";
+import { traceRequests } from "../../../run/engine/run-controller.ts";
 
 interface Props {
   readonly operation: Operation;
@@ -68,3 +68,22 @@ function KeyRequests({ operation }: Props): ReactNode {
 }
 
 const selectionOf = ({ index }: Operation) => ({ kind: "operation", index }) as const;
+
+/** Fetches a request's hops incrementally as playback advances. `query` must be referentially stable. */
+function useFollowed(query: FollowQuery): FollowResult | undefined {
+  const [found, setFound] = useState<{ readonly query: FollowQuery; readonly result: FollowResult }>();
+  const before = found?.query === query ? found.result : undefined;
+  const untilEvent = before?.untilEvent ?? -1;
+  const isBehind = usePlayhead((state) => state.seenEvent > untilEvent);
+  useEffect(() => {
+    if (!isBehind) return;
+    let isStale = false;
+    void traceRequests(before === undefined ? query : { ...query, before }).then((result) => {
+      if (!isStale && result !== undefined) setFound({ query, result });
+    });
+    return () => {
+      isStale = true;
+    };
+  }, [query, before, isBehind]);
+  return before;
+}

@@ -5,16 +5,17 @@ import { useIsPhone } from "../../../shared/browser/use-media.ts";
 import { usePlayhead } from "../../../run/state/playhead-store.ts";
 import { useSelection } from "../../../run/state/selection-store.ts";
 import { useTheme } from "../../../shared/theme/theme-store.ts";
-import { CallCards } from "./call-cards.tsx";
 import { abridgeGroups } from "../data/shown-groups.ts";
-import type { CallGroup, RunLoad } from "../../../../session/index.ts";
+import { queueLoad, type CallGroup, type RunLoad } from "../../../../session/index.ts";
 import { CallLoop } from "./call-loop.tsx";
-import { layoutCards } from "./card-layout.ts";
+import { layoutCards, type CallLine, type CardLayout } from "./card-layout.ts";
 import { formatForScreenReader } from "./pack-labels.ts";
 import { NO_COUNTS } from "../data/load-labels.ts";
 import { layoutCallLoop } from "./graph-layout.ts";
-import { formatSystemLabels } from "../system-labels.ts";
+import { formatSystemLabels } from "../data/system-labels.ts";
 import { useLoad, type LoadNow } from "../data/use-load.ts";
+import { GroupCard } from "./group-card.tsx";
+import { createUniqueKeys } from "../../../shared/components/unique-keys.ts";
 
 /** Topology view for a run with services. Shows systems, clients, and the recent mean rates between them. */
 export function CallGraphView(): ReactNode {
@@ -98,4 +99,64 @@ function summaryOf(load: RunLoad, groups: readonly CallGroup[], row: number, tim
       return `${name}: ${offeredText} requests per second, ${retriesText} of them retries, ${formatMean(rejected)} rejected, ${formatMean(served)} served`;
     })
     .join(". ");
+}
+
+interface Props extends LoadNow {
+  readonly layout: CardLayout;
+}
+
+/** Draws a multi-service call graph, with a card per group and a line per call edge. */
+function CallCards({ load, row, timeUs, layout: { cards, lines, textSize } }: Props): ReactNode {
+  const uniqueKey = createUniqueKeys();
+  return (
+    <>
+      <g aria-hidden="true">
+        {lines.map((line) => (
+          <Line
+            key={uniqueKey(`${line.from} ${line.to}`)}
+            line={line}
+            isStuck={isStalled(load, line.from, row)}
+          />
+        ))}
+      </g>
+      {cards.map((card) => (
+        <GroupCard key={card.group.name} {...{ card, load, row, timeUs, textSize }} />
+      ))}
+    </>
+  );
+}
+
+/** Returns whether a service or queue is stalled, completing no downstream calls. */
+function isStalled(load: RunLoad, name: string, row: number): boolean {
+  const group = load.group(name);
+  if (group?.kind === "queue") {
+    const { waiting, acknowledged } = queueLoad(load, group, row);
+    return waiting > 0 && acknowledged === 0;
+  }
+  if (group?.kind !== "service") return false;
+  const { served, failed } = load.service(name, row);
+  return served + failed === 0;
+}
+
+/** Arrowhead size, in pixels. */
+const TIP = 6;
+
+function Line({
+  line: { points },
+  isStuck,
+}: {
+  readonly line: CallLine;
+  readonly isStuck: boolean;
+}): ReactNode {
+  const end = points.at(-1)!;
+  const route = [...points.slice(0, -1), { x: end.x - TIP, y: end.y }];
+  return (
+    <>
+      <path
+        className={`call-line ${isStuck ? "stuck" : ""}`}
+        d={`M${route.map(({ x, y }) => `${x} ${y}`).join("L")}`}
+      />
+      <path className="call-tip" d={`M${end.x} ${end.y}l${-TIP - 1} ${-TIP / 2}v${TIP}z`} />
+    </>
+  );
 }

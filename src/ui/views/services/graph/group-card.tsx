@@ -1,30 +1,32 @@
 import type { ReactNode } from "react";
 import { formatInteger, formatMean } from "../../../shared/format/time.ts";
-import { CHAR_WIDTH_EM, shortName } from "../../../shared/components/short-name.ts";
+import { CHAR_WIDTH_EM, shortName } from "../../../shared/components/fit-text.ts";
 import { useRun } from "../../../run/state/run-store.ts";
 import { isActiveLeader, type CallGroup, type RunLoad } from "../../../../session/index.ts";
 import { LINE, type Card } from "./card-layout.ts";
-import { ClientBars } from "./client-bars.tsx";
-import { exchangeOf, formatGoodput } from "../exchange.ts";
+import { exchangeOf, formatGoodput, type Exchange } from "../exchange.ts";
 import { GroupButton } from "../group-button.tsx";
-import { NodeRow } from "./node-row.tsx";
 import { OPEN_BUTTON_CHARS, OpenButton } from "../open-button.tsx";
-import { packLabels, formatForScreenReader, type LabelVariants } from "./pack-labels.ts";
+import { formatForScreenReader, packLabels, type LabelVariants } from "./pack-labels.ts";
 import { systemAt } from "../data/system-state.ts";
-import { NO_COUNTS, withoutTotals, describeStopped } from "../data/load-labels.ts";
+import { describeStopped, NO_COUNTS, withoutTotals } from "../data/load-labels.ts";
 import { ServiceRows } from "../charts/service-rows.tsx";
 import { SystemDrawing } from "./system-drawing.tsx";
-import { formatSystemLabels } from "../system-labels.ts";
+import { formatSystemLabels } from "../data/system-labels.ts";
 import type { LoadNow } from "../data/use-load.ts";
 import { createUniqueKeys } from "../../../shared/components/unique-keys.ts";
+import { CallStart } from "../data/call-start.tsx";
+import { scaleTop } from "../charts/scale-top.ts";
+import type { Box } from "./graph-layout.ts";
+import { crossPath } from "../../../shared/components/glyphs.ts";
 
-interface Props extends LoadNow {
+interface GroupCardProps extends LoadNow {
   readonly card: Card;
   readonly textSize: number;
 }
 
 /** Draws one group in the call graph: its name, a bar for its load, and as many labels as fit. */
-export function GroupCard({ card, textSize: size, ...now }: Props): ReactNode {
+export function GroupCard({ card, textSize: size, ...now }: GroupCardProps): ReactNode {
   const { group, box, bar, lines } = card;
   const maxChars = Math.floor((box.x1 - box.x0) / (size * CHAR_WIDTH_EM));
   const { drawing, labels } = useContent(card, now);
@@ -164,4 +166,62 @@ function formatServiceLabels({
     rejected === 0 ? [] : [`${formatMean(rejected)} rejected`],
     capacity === undefined ? [] : [`capacity ≈ ${formatMean(capacity)}/s`, `≈ ${formatMean(capacity)}/s`],
   ];
+}
+
+interface ClientBarsProps {
+  readonly flows: Exchange;
+  /** Highest request rate at any service, which sets the scale. */
+  readonly peak: number;
+  readonly box: Box;
+}
+
+/** Draws bars for the clients' new requests and retries, with goodput below. Length is proportional to rate. */
+function ClientBars({ flows, peak, box: { x0, x1, y0, y1 } }: ClientBarsProps): ReactNode {
+  const { first, retries, inTime } = flows;
+  const scale = (x1 - x0) / scaleTop(peak);
+  const thickness = Math.max(3, Math.min(12, (y1 - y0) / 3));
+  const middle = (y0 + y1) / 2;
+  const bar = (className: string, from: number, rate: number, y: number): ReactNode =>
+    rate > 0 && (
+      <path className={className} d={`M${x0 + from * scale} ${y}h${rate * scale}`} strokeWidth={thickness} />
+    );
+  return (
+    <>
+      <CallStart x0={x0 + (first + retries) * scale} x1={x1} y={middle} />
+      {bar("flow", 0, first, middle)}
+      {bar("flow retry", first, retries, middle)}
+      {bar("flow good", 0, inTime, middle + thickness + 1)}
+    </>
+  );
+}
+
+interface NodeRowProps {
+  readonly marks: readonly string[];
+  readonly box: Box;
+  /** Whether the nodes call another system. */
+  readonly isCalling?: boolean;
+}
+
+/** Maximum radius of a node's circle, in pixels. */
+const MAX_RADIUS = 6;
+
+/** Draws a system's nodes in a row. A `leader` is filled, and an `out` node is crossed out. */
+function NodeRow({ marks, box: { x0, x1, y0, y1 }, isCalling = false }: NodeRowProps): ReactNode {
+  const pitch = Math.min(MAX_RADIUS * 3, (x1 - x0) / marks.length);
+  const radius = Math.min(MAX_RADIUS, pitch * 0.4, (y1 - y0) / 2);
+  const middle = (y0 + y1) / 2;
+  return (
+    <>
+      {isCalling && <CallStart x0={x0 + marks.length * pitch} x1={x1} y={middle} />}
+      {marks.map((mark, index) => (
+        // Node order is stable.
+        // oxlint-disable-next-line react/no-array-index-key
+        <g key={index} transform={`translate(${x0 + radius + 1 + index * pitch} ${middle})`}>
+          <circle className={`store-node ${mark === "out" ? "down" : ""}`} r={radius} />
+          {mark === "leader" && <circle className="store-leader" r={Math.max(1.6, radius - 2)} />}
+          {mark === "out" && <path className="ejected" d={crossPath(radius * 0.7)} />}
+        </g>
+      ))}
+    </>
+  );
 }

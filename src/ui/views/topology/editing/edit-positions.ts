@@ -1,6 +1,6 @@
 import type { RunInfo } from "../../../../session/index.ts";
 import type { RelativePosition } from "./edit-store.ts";
-import { CHAR_WIDTH_EM } from "../../../shared/components/short-name.ts";
+import { CHAR_WIDTH_EM } from "../../../shared/components/fit-text.ts";
 import {
   NAME_LINE,
   type LabelSide,

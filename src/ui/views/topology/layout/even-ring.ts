@@ -1,4 +1,4 @@
-import { evenAngles } from "./ring.ts";
+import { evenAngles } from "./ring-layout.ts";
 import type { Column, Point } from "./topology-layout.ts";
 
 /** Number of ellipse samples. It is low because the rings are small and many candidates are tried. */

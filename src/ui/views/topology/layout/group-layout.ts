@@ -1,9 +1,9 @@
-import { CHAR_WIDTH_EM } from "../../../shared/components/short-name.ts";
+import { CHAR_WIDTH_EM } from "../../../shared/components/fit-text.ts";
 import type { NodeGroup } from "../../../run/data/groups.ts";
 import { placeClients, layoutClientStrip, type ClientStrip } from "../client-strip.ts";
 import { evenRing } from "./even-ring.ts";
 import { zonesOf, type Cell, type GroupPart, type Sides, type Zone } from "../group-zones.ts";
-import { nameSizeIn } from "./name-size.ts";
+import { nameSizeIn, type LabelSide, type Point, type TopologyLayout } from "./topology-layout.ts";
 import {
   layoutWithSideLabels,
   isCrowded,
@@ -11,8 +11,6 @@ import {
   type Placement,
   type RingConstraints,
 } from "./ring-layout.ts";
-
-import type { LabelSide, Point, TopologyLayout } from "./topology-layout.ts";
 
 /**
  * Input for laying out several systems. Each system is a ring or row with its clients next to it, in a grid chosen to

@@ -1,8 +1,7 @@
 import { beforeAll, expect, test, vi } from "vitest";
-import { commandItems } from "../../../../../src/ui/pages/run/palette/commands.ts";
-import { faultItems } from "../../../../../src/ui/pages/run/palette/fault-items.ts";
+import { commandItems, shareItems } from "../../../../../src/ui/pages/run/palette/commands.ts";
+import { faultItems } from "../../../../../src/ui/pages/run/palette/run-items.ts";
 import { searchPaletteItems } from "../../../../../src/ui/pages/run/palette/item.ts";
-import { shareItems } from "../../../../../src/ui/pages/run/palette/share-items.ts";
 import { EventKind } from "../../../../../src/runtime/index.ts";
 import { RunData } from "../../../../../src/session/analysis/run-data.ts";
 import { usePlayhead } from "../../../../../src/ui/run/state/playhead-store.ts";

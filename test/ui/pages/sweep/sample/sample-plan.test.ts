@@ -4,9 +4,9 @@ import {
   parseSamplePlan,
   formatSamplePlan,
   valuesOfFactor,
-} from "../../../../../src/ui/pages/sweep/sample/sample-plan.ts";
+} from "../../../../../src/ui/pages/sweep/form/parse-plan.ts";
 import { sortedUniqueValues } from "../../../../../src/ui/pages/sweep/charts/layout.ts";
-import { parseSweepUrl, sweepHash } from "../../../../../src/ui/views/experiments/sweep-url.ts";
+import { parseSweepUrl, sweepHash } from "../../../../../src/ui/views/experiments/experiment-urls.ts";
 import { sweepCommand } from "../../../../../src/ui/pages/sweep/sweep-command.ts";
 
 const vary = [

@@ -1,0 +1,23 @@
+import stdlibExp from "@stdlib/math-base-special-exp";
+import stdlibLn from "@stdlib/math-base-special-ln";
+import stdlibPow from "@stdlib/math-base-special-pow";
+
+/**
+ * Deterministic transcendental functions. `Math.log`, `Math.exp` and `Math.pow` differ in the last bit between
+ * JavaScript engines, which would make runs diverge. These implementations use only basic arithmetic and give
+ * bit-identical results everywhere.
+ */
+
+/** Returns the natural logarithm of x. */
+export const ln: (x: number) => number = stdlibLn;
+
+/** Returns e raised to the power x. */
+export const exp: (x: number) => number = stdlibExp;
+
+/** Returns x raised to the power y. */
+export const pow: (x: number, y: number) => number = stdlibPow;
+
+/** Returns the number in [min, max] that is nearest to `value`. */
+export function clamp(value: number, min: number, max: number): number {
+  return Math.min(max, Math.max(min, value));
+}

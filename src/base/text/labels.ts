@@ -1,0 +1,90 @@
+/**
+ * The parts of a fault description after its kind: the target, the arguments, and a suffix with the duration and
+ * affected nodes.
+ */
+interface FaultParts {
+  readonly target: string;
+  readonly args: string;
+  readonly suffix: string;
+}
+
+/** Formatters for fault kinds whose scenario keywords do not read as English. Other kinds are displayed unchanged. */
+const FORMATTERS: Readonly<Record<string, (told: FaultParts) => string>> = {
+  "clock-step": ({ target, args, suffix }) => `clock of ${target} steps ${args}${suffix}`,
+  "clock-drift": ({ target, args, suffix }) =>
+    `clock of ${target} ${args === "none" ? "stops drifting" : `runs ${args}`}${suffix}`,
+  "slow-node": ({ target, args, suffix }) => `slow CPU ${target} ${args}${suffix}`,
+  "disk-stall": ({ target, suffix }) => `disk of ${target} stalls${suffix}`,
+  "disk-slow": ({ target, args, suffix }) => `slow disk ${target} ${args}${suffix}`,
+  "disk-lose-writes": ({ target, suffix }) => `disk of ${target} loses writes${suffix}`,
+  reseed: ({ target }) => `switch to seed ${target}`,
+  "drop-message": ({ target, suffix }) => `drop ${target}${suffix}`,
+  "delay-message": ({ target, args, suffix }) => `delay ${target} ${args}${suffix}`,
+};
+
+/** Patterns that match the arguments after the target, by fault kind. */
+const ARGUMENT_PATTERNS: Readonly<Record<string, RegExp>> = {
+  "clock-step": / [+-]\S+$/,
+  "clock-drift": / (none|[\d.]+(%| ppm) \w+)$/,
+  "slow-node": / [×+].*$/,
+  "disk-slow": / [×+].*$/,
+  "delay-message": / by \S+$/,
+};
+
+/**
+ * Formats a fault description for the UI. For example, `clock-step n2 +1s` becomes `clock of n2 steps +1 s`, and
+ * `drop-message Vote n1 to n2 sent at 2.1s` becomes `drop Vote n1 to n2`. Unrecognized text is preserved.
+ */
+export function formatFaultLabel(description: string): string {
+  const text = withoutRedundantNode(description);
+  const [, ended, after, nodes = ""] = /^end of (.*) for (\S+?)( \[.*\])?$/.exec(text) ?? [];
+  if (ended !== undefined) return withUnits(formatFaultEnd(ended, after!)) + nodes;
+  const [, kind = "", details = "", suffix = ""] =
+    /^(\S+) (.*?)((?: for \S+)?(?: \[.*\])?)$/.exec(text) ?? [];
+  const formatter = Object.hasOwn(FORMATTERS, kind) ? FORMATTERS[kind]! : undefined;
+  if (formatter === undefined) return kind === "operation" ? text : withUnits(text);
+  const parts = details.replace(/ sent at \S+/, "");
+  const rest = ARGUMENT_PATTERNS[kind]?.exec(parts)?.[0] ?? "";
+  return withUnits(
+    formatter({ target: parts.slice(0, parts.length - rest.length), args: rest.trim(), suffix }),
+  );
+}
+
+/** Formats the end of a fault, such as `partition n1 | n2 ends after 1200ms`. */
+function formatFaultEnd(ended: string, after: string): string {
+  const isPlain = !Object.hasOwn(FORMATTERS, ended.split(" ", 1)[0]!);
+  return isPlain ? `${ended} ends after ${after}` : `end of ${ended} after ${after}`;
+}
+
+/** Drops the redundant node list of a single-node service: `pause store [store1]` becomes `pause store`. */
+function withoutRedundantNode(text: string): string {
+  const [, before, service] = /^(.*) \[(\S*\D)1\]$/.exec(text) ?? [];
+  return before?.split(" ").includes(service!) === true ? before : text;
+}
+
+/**
+ * Formats the durations in a text: `500ms` becomes `500 ms`, and `1500ms` becomes `1.5 s`. Does not match inside names.
+ */
+function withUnits(text: string): string {
+  return text.replace(
+    /(^|[\s+-])(\d+(?:\.\d+)?)(us|ms|s|min|h)(?=[\s,]|$)/g,
+    (_, before: string, count: string, unit: string) =>
+      unit === "ms" && Number(count) >= 1000
+        ? `${before}${Number(count) / 1000} s`
+        : `${before}${count} ${unit}`,
+  );
+}
+
+/** Describes in one sentence how a node's connection to a peer ended. `reason` is the engine's disconnect reason. */
+export function formatDisconnect(node: string, peer: string, reason: string): string {
+  if (reason === "refused") return `${node}: ${peer} refuses the connection`;
+  if (reason === "silent") return `${node} closes its connection to ${peer}, which is not responding`;
+  return `${node}: the connection to ${peer} is closed`;
+}
+
+/** Formats a setting for display. A JSON value is shown without quotes, such as `{at: 14s, change: orders}`. */
+export function formatSettingLabel(name: string, value: string): string {
+  const plain =
+    value.startsWith("{") || value.startsWith("[") ? value.replaceAll(/"([^",:{}[\]]*)"/gu, "$1") : value;
+  return `${name}: ${plain.replaceAll(/([:,])(?=\S)/gu, "$1 ")}`;
+}

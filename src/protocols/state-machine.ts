@@ -1,0 +1,105 @@
+import { PersistentMap } from "../base/index.ts";
+import { toCanonicalJson, type ClientRequest, type ClientResponse, type Value } from "../runtime/index.ts";
+
+/**
+ * A key-value store as a deterministic state machine, in plain data. The same commands in the same order produce the
+ * same store on every replica. A key that was never written holds null.
+ *
+ * | operation | value | result |
+ * |---|---|---|
+ * | `read` | none | ok, with the key's value |
+ * | `write` | new value | ok |
+ * | `cas` | [expected, new] | ok, or fail without an error if the key holds another value |
+ */
+export type KeyValue = PersistentMap<string, Value>;
+
+export interface Outcome {
+  outcome: "ok" | "fail";
+  value: Value;
+}
+
+export function createKeyValue(): KeyValue {
+  return new PersistentMap();
+}
+
+/** Returns the error for a request that the store can never execute, or undefined if the request is valid. */
+export function requestErrorOf(request: ClientRequest): string | undefined {
+  if (request.f === "read" || request.f === "write") return undefined;
+  if (request.f !== "cas") return "unknown-operation";
+  return Array.isArray(request.value) && request.value.length === 2 ? undefined : "cas-takes-a-pair";
+}
+
+export function readKey(store: KeyValue, key: string): Value {
+  return store.get(key) ?? null;
+}
+
+/** Executes a valid request and stores its outcome in the last argument. */
+export function execute(store: KeyValue, request: ClientRequest, result: Outcome): void {
+  result.outcome = "ok";
+  result.value = request.value;
+  if (request.f === "write") store.set(request.key, request.value);
+  else if (request.f === "read") result.value = readKey(store, request.key);
+  else compareAndSet(store, request.key, request.value as readonly [Value, Value], result);
+}
+
+function compareAndSet(
+  store: KeyValue,
+  key: string,
+  [expected, fresh]: readonly [Value, Value],
+  result: Outcome,
+): void {
+  if (isSame(readKey(store, key), expected)) store.set(key, fresh);
+  else result.outcome = "fail";
+}
+
+function isSame(a: Value, b: Value): boolean {
+  return (
+    a === b || (typeof a === "object" && typeof b === "object" && toCanonicalJson(a) === toCanonicalJson(b))
+  );
+}
+
+/** Returns a short summary of a request, such as `x 7`, `x 3 to 4` or `x ?`. */
+export function describeRequest({ f, key, value }: ClientRequest): string {
+  if (f === "read") return `${key} ?`;
+  if (f === "cas" && Array.isArray(value))
+    return `${key} ${value.map((one) => toCanonicalJson(one as Value)).join(" to ")}`;
+  return `${key} ${toCanonicalJson(value)}`;
+}
+
+/**
+ * A key-value store that executes each request only once, however often it is sent. The session table is part of the
+ * replicated state machine, so all replicas agree on it (Ongaro's thesis §6.3).
+ *
+ * Request IDs increase within a session and only the latest request is in flight, so one stored result per session is
+ * enough. Sessions never expire.
+ */
+export interface SessionStore {
+  readonly store: KeyValue;
+  readonly sessions: PersistentMap<number, StoredResult>;
+}
+
+/** The ID and result of a session's latest executed request. */
+export interface StoredResult extends Readonly<Outcome> {
+  readonly id: number;
+}
+
+export function createSessionStore(): SessionStore {
+  return { store: createKeyValue(), sessions: new PersistentMap() };
+}
+
+/**
+ * Executes a request unless it is a duplicate, and returns its result in either case. Returns undefined for a request
+ * older than the session's latest, because its client is no longer waiting.
+ */
+export function executeOnce(machine: SessionStore, request: ClientRequest): StoredResult | undefined {
+  const known = machine.sessions.get(request.session);
+  if (known !== undefined && request.id <= known.id) return request.id === known.id ? known : undefined;
+  const result = { id: request.id, outcome: "ok" as const, value: null };
+  execute(machine.store, request, result);
+  machine.sessions.set(request.session, result);
+  return result;
+}
+
+export function toResponse({ session, id }: ClientRequest, { outcome, value }: Outcome): ClientResponse {
+  return { session, id, outcome, value };
+}

@@ -1,0 +1,91 @@
+import { withReceiverTime } from "../rpc/index.ts";
+import {
+  failureOutcome,
+  type Cancel,
+  type ClientReply,
+  type ClientRequest,
+  type ClientResponse,
+  type Context,
+  type NodeId,
+} from "../runtime/index.ts";
+
+/** The fields of a response that a service chooses. The rest are copied from the request. */
+export type ServiceResponse = Pick<
+  ClientResponse,
+  "outcome" | "value" | "error" | "retryAfterUs" | "isStateless"
+>;
+
+/**
+ * Sends a response with a latency breakdown. Unlike `Context.respond`, it allocates no intermediate object, because it
+ * is on the hot path.
+ */
+export function respond(
+  client: NodeId,
+  request: ClientRequest,
+  result: ServiceResponse,
+  ctx: Context,
+  time?: readonly number[],
+): void {
+  const { session, id, attempt } = request;
+  const spent = time === undefined ? undefined : withReceiverTime(time, request);
+  const { value, error, retryAfterUs, isStateless } = result;
+  // A failure is indeterminate if another copy of the request may succeed. That does not apply to an unsupported
+  // operation, which fails for every copy.
+  const outcome =
+    result.outcome === "fail" && error !== "unsupported" ? failureOutcome(request) : result.outcome;
+  const reply: { -readonly [field in keyof ClientReply]: ClientReply[field] } =
+    isStateless === true
+      ? { kind: "Response", session, id, outcome, spent, isStateless }
+      : value === undefined
+        ? { kind: "Response", session, id, outcome, spent }
+        : { kind: "Response", session, id, outcome, value, spent };
+  if (error !== undefined) reply.error = error;
+  if (retryAfterUs !== undefined) reply.retryAfterUs = retryAfterUs;
+  if (outcome !== "ok" && request.copy !== undefined) reply.copy = request.copy;
+  if (attempt !== undefined) reply.attempt = attempt;
+  ctx.send<ClientReply>(client, reply);
+}
+
+/**
+ * Records a response to an at-most-once delivery. Returns whether the delivery's outcome is now final: either the
+ * response is a success, or no other copy of the request can still succeed.
+ *
+ * @param failedCopies - For each request that the network duplicated, by id, the copy that has failed so far.
+ */
+export function isFinalResponse(failedCopies: Map<number, number>, { id, copy }: ClientReply): boolean {
+  if (copy !== undefined && (failedCopies.get(id) ?? copy) === copy) {
+    failedCopies.set(id, copy);
+    return false;
+  }
+  failedCopies.delete(id);
+  return true;
+}
+
+/** Returns a key for an attempt in flight. Keys repeat every 64 attempts, and across the calls of a session. */
+export function attemptKey({ session, attempt = 1 }: ClientRequest | Cancel): number {
+  return session * 64 + (attempt % 64);
+}
+
+/**
+ * Returns a request's propagated deadline in microseconds on the monotonic clock, or Infinity if it has none. The
+ * request carries its remaining time budget, which is counted from its arrival at the node.
+ *
+ * @param readUs - The time at which the program received the request. This is later than the arrival if the node was
+ *   paused or its CPU was busy.
+ */
+export function deadlineOf(request: ClientRequest, readUs: number): number {
+  const { deadlineUs, queuedUs = 0, cpuUs = 0 } = request;
+  return deadlineUs === undefined ? Infinity : readUs - queuedUs - cpuUs + deadlineUs;
+}
+
+/** Returns a request's tenant. A client that names none is its own tenant. */
+export function tenantOf(client: NodeId, { tenant }: Pick<ClientRequest, "tenant">): string {
+  return tenant ?? String(client);
+}
+
+/** Tenant weights by name. */
+export type Weights = Readonly<Record<string, number>>;
+
+export function weightOf(weights: Weights, tenant: string): number {
+  return Object.hasOwn(weights, tenant) ? weights[tenant]! : 1;
+}

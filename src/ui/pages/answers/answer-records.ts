@@ -1,0 +1,68 @@
+import { csvFormatRow } from "d3-dsv";
+import { details } from "virtual:gallery-details";
+import type { Answers, GivenAnswer, Question } from "../../run/state/answers-store.ts";
+import { findScenario } from "../../shared/catalog/scenarios.ts";
+import { findExercise } from "../../views/exercises/exercise.ts";
+import { exerciseHash } from "../../views/common/exercise-state.ts";
+import { runHash } from "../../shared/navigation/route.ts";
+
+const COLUMNS = ["class", "student", "lesson", "question", "answer", "right", "reason"] as const;
+
+type Row = Readonly<Record<(typeof COLUMNS)[number], string>>;
+
+/** Returns one human-readable row per answer. */
+function rowsOf(all: readonly Answers[]): Row[] {
+  return all.flatMap(({ student, group, given }) =>
+    given.map((answer) => {
+      const { title, question, choice, isRight } = resolveAnswer(answer);
+      return {
+        class: group,
+        student,
+        lesson: title,
+        question: question?.question ?? "",
+        answer: choice,
+        right: question === undefined ? "" : isRight ? "yes" : "no",
+        reason: answer.reason,
+      };
+    }),
+  );
+}
+
+export function toCsv(all: readonly Answers[]): string {
+  const lines = rowsOf(all).map((row) => csvFormatRow(COLUMNS.map((column) => escapeFormula(row[column]))));
+  return `${[csvFormatRow(COLUMNS), ...lines].join("\r\n")}\r\n`;
+}
+
+export function toJson(all: readonly Answers[]): string {
+  return `${JSON.stringify(rowsOf(all), undefined, 2)}\n`;
+}
+
+/** Escapes values that a spreadsheet would evaluate as formulas. */
+function escapeFormula(value: string): string {
+  return /^[=+@-]/.test(value) ? `'${value}` : value;
+}
+
+/** An answer with its display text. `question` is undefined if this build does not include the lesson. */
+export interface ResolvedAnswer {
+  readonly title: string;
+  /** The URL fragment of the lesson; undefined if the question is not in the gallery. */
+  readonly hash: string | undefined;
+  readonly question: Question | undefined;
+  readonly choice: string;
+  readonly isRight: boolean;
+}
+
+export function resolveAnswer({ lesson, choice, question: customQuestion }: GivenAnswer): ResolvedAnswer {
+  // An answer that carries its own question does not belong to a built-in lesson. Its `lesson` is then only a title and
+  // must not be looked up, even if a built-in lesson has that name.
+  const exercise = customQuestion === undefined ? findExercise(lesson.replace(/^mistake\//, "")) : undefined;
+  const scenario = customQuestion === undefined ? findScenario(lesson) : undefined;
+  const question = customQuestion ?? exercise?.question ?? details[lesson]?.predict;
+  return {
+    title: exercise?.title ?? scenario?.title ?? lesson,
+    hash: exercise === undefined ? scenario && runHash({ name: lesson }) : exerciseHash(exercise.name),
+    question,
+    choice: question?.choices[choice - 1] ?? `answer ${choice}`,
+    isRight: question?.answer === choice,
+  };
+}

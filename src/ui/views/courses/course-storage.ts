@@ -1,0 +1,33 @@
+import type { Course } from "virtual:gallery-details";
+import { createPersistedStore } from "../../shared/browser/persisted-store.ts";
+import { migrateSavedCourses } from "../../../scenario/migrate/v1-web-app.ts";
+
+/** Names of the lessons that the user has completed. */
+export const useCompletedLessons = createPersistedStore<{ readonly names: readonly string[] }>(
+  "lightcone-read",
+  { names: [] },
+);
+
+export function markLessonCompleted(name: string): void {
+  const { names } = useCompletedLessons.getState();
+  if (!names.includes(name)) useCompletedLessons.setState({ names: [...names, name] });
+}
+
+/** Courses that the user has created or opened, newest first. */
+export const useSavedCourses = createPersistedStore<{ readonly courses: readonly Course[] }>(
+  "lightcone-paths",
+  { courses: [] },
+  migrateSavedCourses,
+);
+
+export const savedCourses = (): readonly Course[] => useSavedCourses.getState().courses;
+
+export function saveCourse(course: Course): void {
+  useSavedCourses.setState({
+    courses: [course, ...savedCourses().filter(({ name }) => name !== course.name)],
+  });
+}
+
+export function deleteCourse(name: string): void {
+  useSavedCourses.setState({ courses: savedCourses().filter((course) => course.name !== name) });
+}

@@ -1,0 +1,116 @@
+import type { ScenarioRef } from "../../run/worker-pool/run-source.ts";
+import { parseRunUrlParams, type Settings } from "../../shared/navigation/route.ts";
+import { migrateSweepQuery } from "../../../scenario/migrate/v1-names.ts";
+
+export function fuzzHash({ of, seed, set = [] }: ScenarioRef): string {
+  const query = new URLSearchParams();
+  if (seed !== undefined) query.set("seed", seed);
+  for (const [path, value] of set) query.append("set", `${path}=${value}`);
+  const text = query.toString();
+  return `#/fuzz/${of}${text === "" ? "" : `?${text}`}`;
+}
+
+/** Parses the path after `#/fuzz/` and its query string. Inverse of `fuzzHash`. */
+export function parseFuzzUrl(of: string, query: string): ScenarioRef {
+  const { seed, set } = parseRunUrlParams(of, query);
+  return { of, ...(seed === undefined ? {} : { seed }), ...(set === undefined ? {} : { set }) };
+}
+
+/** URL state of a sweep: the scenario, the varied settings, and the displayed result. */
+export interface SweepUrl extends ScenarioRef {
+  /** Parameters or scenario paths, with their values in the syntax of `parseValueList`. */
+  readonly vary: Settings;
+  /** Limits the sweep to a sample of the combinations, like `--sample`. */
+  readonly sample?: string;
+  /** Metrics to measure in addition to those in the scenario. */
+  readonly metrics?: readonly string[];
+  /**
+   * Number of runs per combination. Opening a URL that has this field starts the runs, so it is absent until the user
+   * starts the sweep.
+   */
+  readonly seeds?: number;
+  /** Column name of the displayed metric, check or claim. */
+  readonly show?: string;
+  /** Second metric, plotted against `show` in a trade-off chart. */
+  readonly against?: string;
+  /** Zero-based index of the selected combination. */
+  readonly cell?: number;
+  /** Constraint and cost for finding the cheapest combination instead of running a sweep. */
+  readonly constraint?: string;
+  readonly cost?: string;
+  /** Whether to run a sensitivity analysis instead of a sweep. */
+  readonly sensitivity?: true;
+}
+
+export function sweepHash({ of, seed, set = [], vary, metrics = [], ...rest }: SweepUrl): string {
+  const query = new URLSearchParams();
+  if (seed !== undefined) query.set("seed", seed);
+  for (const [path, value] of set) query.append("set", `${path}=${value}`);
+  for (const [path, values] of vary) query.append("vary", `${path}=${values}`);
+  for (const metric of metrics) query.append("metric", metric);
+  for (const [name, value] of Object.entries(rest))
+    if (value !== undefined && value !== "") query.set(name, String(value));
+  // Without the format version, metric names are read as version 1 names.
+  if (["metric", "show", "against", "constraint", "cost"].some((name) => query.has(name)))
+    query.set("lightcone", "2");
+  const text = query.toString();
+  return `#/sweep/${of}${text === "" ? "" : `?${text}`}`;
+}
+
+/** Parses the path after `#/sweep/` and its query string. Inverse of `sweepHash`. */
+export function parseSweepUrl(of: string, query: string): SweepUrl {
+  const { seed, set } = parseRunUrlParams(of, query);
+  const fields = new URLSearchParams(migrateSweepQuery([...new URLSearchParams(query)]));
+  const vary = fields.getAll("vary").flatMap((text): [string, string][] => {
+    const at = text.indexOf("=");
+    return at > 0 ? [[text.slice(0, at), text.slice(at + 1)]] : [];
+  });
+  const metrics = fields.getAll("metric");
+  const [seeds, cell] = [countOf(fields.get("seeds")), countOf(fields.get("cell"))];
+  const textFields = (["sample", "show", "against", "constraint", "cost"] as const).flatMap((name) => {
+    const text = fields.get(name);
+    return text === null ? [] : [[name, text] as const];
+  });
+  return {
+    of,
+    vary,
+    ...(seed === undefined ? {} : { seed }),
+    ...(set === undefined ? {} : { set }),
+    ...(metrics.length === 0 ? {} : { metrics }),
+    ...(seeds === undefined || seeds === 0 ? {} : { seeds }),
+    ...(cell === undefined ? {} : { cell }),
+    ...Object.fromEntries(textFields),
+    ...(fields.has("sensitivity") ? { sensitivity: true } : {}),
+  };
+}
+
+function countOf(text: string | null): number | undefined {
+  return text !== null && /^\d{1,9}$/.test(text) ? Number(text) : undefined;
+}
+
+/** URL state of a search for the highest load at which a scenario recovers on its own. */
+export interface ThresholdUrl extends ScenarioRef {
+  /** Range of loads to search, such as `100/s..900/s`. */
+  readonly range?: string;
+}
+
+export function thresholdHash({ of, seed, set = [], range }: ThresholdUrl): string {
+  const query = new URLSearchParams();
+  if (seed !== undefined) query.set("seed", seed);
+  for (const [path, value] of set) query.append("set", `${path}=${value}`);
+  if (range !== undefined) query.set("range", range);
+  const text = query.toString();
+  return `#/threshold/${of}${text === "" ? "" : `?${text}`}`;
+}
+
+/** Parses the path after `#/threshold/` and its query string. Inverse of `thresholdHash`. */
+export function parseThresholdUrl(of: string, query: string): ThresholdUrl {
+  const { seed, set } = parseRunUrlParams(of, query);
+  const range = new URLSearchParams(query).get("range");
+  return {
+    of,
+    ...(seed === undefined ? {} : { seed }),
+    ...(set === undefined ? {} : { set }),
+    ...(range === null ? {} : { range }),
+  };
+}

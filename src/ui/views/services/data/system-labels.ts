@@ -1,0 +1,168 @@
+import {
+  cacheLoad,
+  hitRatio,
+  queueLoad,
+  streamLoad,
+  type CacheLoad,
+  type CallGroup,
+  type QueueLoad,
+  type RunLoad,
+  type StreamLoad,
+} from "../../../../session/index.ts";
+import type { LabelVariants } from "../graph/pack-labels.ts";
+import { formatTime, toPercent } from "../../../../base/index.ts";
+import { formatInteger, formatMean } from "../../../shared/format/time.ts";
+import type { SampledFact } from "./load-labels.ts";
+import { scaleTop } from "../charts/scale-top.ts";
+
+/**
+ * Returns the labels of a cache, queue, or stream at the metrics sample with index `row`, most important first. Returns
+ * undefined for other groups.
+ */
+export function formatSystemLabels(
+  load: RunLoad,
+  group: CallGroup,
+  row: number,
+): readonly LabelVariants[] | undefined {
+  if (group.kind === "cache") return formatCacheLabels(cacheLoad(load, group, row));
+  if (group.kind === "queue") return formatQueueLabels(queueLoad(load, group, row));
+  return group.kind === "stream" ? formatStreamLabels(streamLoad(load, group, row)) : undefined;
+}
+
+/** Formats a fraction as a whole percentage, without rounding to 0% or 100%. */
+export function formatWholePercent(fraction: number | undefined): string {
+  if (fraction === undefined) return "–";
+  const rounded = toPercent(fraction, 0);
+  if (rounded === 100 && fraction < 1) return "> 99%";
+  return rounded === 0 && fraction > 0 ? "< 1%" : `${rounded}%`;
+}
+
+function formatCacheLabels(now: CacheLoad): readonly LabelVariants[] {
+  const { misses, stale, evicted, unwritten } = now;
+  const ratio = hitRatio(now);
+  const [percent, missesText, staleText, evictedText] = [
+    formatWholePercent(ratio),
+    ...[misses, stale, evicted].map(formatMean),
+  ];
+  return [
+    ratio === undefined ? ["no reads"] : [`${percent} hit ratio`, `${percent} hits`, percent],
+    misses === 0 ? [] : [`${missesText} misses/s`, `${missesText} misses`],
+    stale === 0 ? [] : [`${staleText} stale`],
+    unwritten < 0.5
+      ? []
+      : [`${formatInteger(unwritten)} not written yet`, `${formatInteger(unwritten)} unwritten`],
+    evicted === 0 ? [] : [`${evictedText} evicted`],
+  ];
+}
+
+export function cacheFacts(now: CacheLoad): readonly SampledFact[] {
+  // A cache that is down reports zero capacity.
+  const entries = now.capacity > 0 ? `${formatInteger(now.entries)} of ${formatInteger(now.capacity)}` : "–";
+  const rate = (value: number): string => `${formatMean(value)}/s`;
+  return [
+    { label: "entries", isGauge: true, value: entries, isLong: true },
+    { label: "hits", value: rate(now.hits + now.stale) },
+    { label: "misses", value: rate(now.misses) },
+    { label: "stale", value: rate(now.stale) },
+    { label: "evicted", value: rate(now.evicted) },
+    { label: "writes", value: rate(now.writes) },
+    ...(now.unwritten > 0
+      ? [{ label: "not written yet", isGauge: true, value: formatInteger(now.unwritten) }]
+      : []),
+  ];
+}
+
+/**
+ * If a queue's capacity is at least this many times its longest length so far, the capacity is not used as the scale of
+ * the drawing.
+ */
+const MAX_CAPACITY_RATIO = 100;
+
+/**
+ * Returns the queue length that fills the drawing. This is the queue's capacity, unless the queue is unbounded or its
+ * capacity dwarfs `longest`. In those cases, it is `longest` rounded up.
+ */
+export function queueFullScale(
+  { capacity }: Pick<QueueLoad, "capacity">,
+  longest: number,
+): { readonly full: number; readonly isBound: boolean } {
+  const isBound = capacity > 0 && capacity < MAX_CAPACITY_RATIO * Math.max(1, longest);
+  return { full: isBound ? capacity : scaleTop(longest), isBound };
+}
+
+function formatQueueLabels(now: QueueLoad): readonly LabelVariants[] {
+  const { waiting, out, blocked, dead, redelivered, ageUs } = now;
+  const [waitingText, inFlight, deadLetters, redeliveredText] = [waiting, out, dead, redelivered].map(
+    formatMean,
+  );
+  const rejectedOrDropped = now.rejected + now.dropped;
+  const age = formatTime(ageUs);
+  return [
+    waiting < 0.5 ? ["empty"] : [`${waitingText} queued`],
+    ageUs <= 0 || waiting < 0.5 ? [] : [`oldest: ${age}`, `age ${age}`],
+    out < 0.5 ? [] : [`${inFlight} with consumers`, `${inFlight} out`],
+    blocked < 0.5 ? [] : [`${formatInteger(blocked)} senders blocked`, `${formatInteger(blocked)} blocked`],
+    rejectedOrDropped === 0 ? [] : [`${formatMean(rejectedOrDropped)} rejected`],
+    now.lost === 0 ? [] : [`${formatInteger(now.lost)} lost`],
+    dead < 0.5 ? [] : [dead === 1 ? "1 dead letter" : `${deadLetters} dead letters`, `${deadLetters} dead`],
+    redelivered === 0 ? [] : [`${redeliveredText} redelivered`, `${redeliveredText} again`],
+  ];
+}
+
+export function queueFacts(now: QueueLoad): readonly SampledFact[] {
+  const rate = (value: number): string => `${formatMean(value)}/s`;
+  const capacitySuffix =
+    now.capacity > 0 && now.waiting <= now.capacity ? ` of ${formatInteger(now.capacity)}` : "";
+  return [
+    {
+      label: "waiting",
+      isGauge: true,
+      value: `${formatInteger(now.waiting)}${capacitySuffix}`,
+      isLong: true,
+    },
+    {
+      label: "oldest message age",
+      isGauge: true,
+      value: now.ageUs > 0 ? formatTime(now.ageUs) : "–",
+      isLong: true,
+    },
+    { label: "with consumers", isGauge: true, value: formatInteger(now.out), isLong: true },
+    { label: "arrivals", value: rate(now.arrived) },
+    { label: "done", value: rate(now.acknowledged) },
+    { label: "redelivered", value: rate(now.redelivered) },
+    { label: "rejected", value: rate(now.rejected) },
+    { label: "dropped", value: rate(now.dropped) },
+    { label: "dead letters", value: formatInteger(now.dead) },
+    ...(now.lost > 0 ? [{ label: "lost", value: formatInteger(now.lost) }] : []),
+    ...(now.blocked > 0 ? [{ label: "blocked", isGauge: true, value: formatInteger(now.blocked) }] : []),
+  ];
+}
+
+function formatStreamLabels({ lag, ageUs, redelivered, lost }: StreamLoad): readonly LabelVariants[] {
+  const [lagText, redeliveredText, lostText] = [lag, redelivered, lost].map(formatMean);
+  const age = formatTime(ageUs);
+  return [
+    lag < 0.5 ? ["no lag"] : [`${lagText} behind`],
+    lag < 0.5 ? [] : [`oldest: ${age}`, `age ${age}`],
+    redelivered === 0 ? [] : [`${redeliveredText} redelivered`, `${redeliveredText} again`],
+    lost < 0.5 ? [] : [`${lostText} lost`],
+  ];
+}
+
+export function streamFacts(now: StreamLoad): readonly SampledFact[] {
+  const rate = (value: number): string => `${formatMean(value)}/s`;
+  return [
+    { label: "lag", isGauge: true, value: formatInteger(now.lag), isLong: true },
+    {
+      label: "oldest message age",
+      isGauge: true,
+      value: now.lag > 0 ? formatTime(now.ageUs) : "–",
+      isLong: true,
+    },
+    { label: "arrivals", value: rate(now.arrived) },
+    { label: "processed", value: rate(now.processed) },
+    { label: "redelivered", value: rate(now.redelivered) },
+    { label: "lost", value: formatInteger(now.lost) },
+    { label: "rebalances so far", value: formatInteger(now.rebalances), isLong: true },
+  ];
+}
