@@ -12,13 +12,13 @@ clients:
 network: { latency: 500us }
 run: { until: 30s }
 params:
-  evicts: { path: services.cache.eviction, choices: [lru, sieve, s3-fifo, fifo], label: eviction policy }
+  eviction: { path: services.cache.eviction, choices: [lru, sieve, s3-fifo, fifo], label: eviction policy }
 metrics: [latency mean of people from 5s to 10s, latency mean of people from 11s to 20s, latency mean of people from 22s]
 claims:
   - { description: "The report raises the mean latency above 12 ms.", expect: "metric(latency mean of people, from=11s, to=20s) > 12ms" }
   - { description: "Before the report, the mean latency is below 9 ms.", expect: "metric(latency mean of people, from=5s, to=10s) < 9ms" }
-  - { description: "With SIEVE, the mean latency stays below 7.5 ms during the report.", with: { evicts: sieve }, expect: "metric(latency mean of people, from=11s, to=20s) < 7.5ms" }
-  - { description: "With S3-FIFO, it also stays below 7.5 ms.", with: { evicts: s3-fifo }, expect: "metric(latency mean of people, from=11s, to=20s) < 7.5ms" }
-  - { description: "FIFO is worse than LRU.", with: { evicts: fifo }, expect: "metric(latency mean of people, from=11s, to=20s) > 14ms" }
+  - { description: "With SIEVE, the mean latency stays below 7.5 ms during the report.", with: { eviction: sieve }, expect: "metric(latency mean of people, from=11s, to=20s) < 7.5ms" }
+  - { description: "With S3-FIFO, it also stays below 7.5 ms.", with: { eviction: s3-fifo }, expect: "metric(latency mean of people, from=11s, to=20s) < 7.5ms" }
+  - { description: "FIFO is worse than LRU.", with: { eviction: fifo }, expect: "metric(latency mean of people, from=11s, to=20s) > 14ms" }
 lesson: ./scan-resistance.md
 next: caches/hot-key

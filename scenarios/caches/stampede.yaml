@@ -12,13 +12,13 @@ network: { latency: 500us }
 run: { until: 60s }
 params:
   singleFlight: { path: services.cache.singleFlight, choices: [false, true], label: single flight }
-  stale: { path: services.cache.staleWhileRevalidate, choices: [0s, 5s], label: stale-while-revalidate }
+  staleWhileRevalidate: { path: services.cache.staleWhileRevalidate, choices: [0s, 5s], label: stale-while-revalidate }
 metrics: [cache-fetches, latency max from 5s]
 claims:
   - { description: "The page is rendered more than 250 times in one minute.", expect: "metric(cache-fetches) > 250" }
   - { description: "With single flight, it is rendered six times.", with: { singleFlight: true }, expect: "metric(cache-fetches) == 6" }
   - { description: "With single flight, some requests still wait for 500 ms.", with: { singleFlight: true }, expect: "metric(latency max, from=5s) > 500ms" }
-  - { description: "With stale-while-revalidate, no request waits once the cache is filled.", with: { stale: 5s }, expect: "metric(latency max, from=5s) < 5ms" }
+  - { description: "With stale-while-revalidate, no request waits once the cache is filled.", with: { staleWhileRevalidate: 5s }, expect: "metric(latency max, from=5s) < 5ms" }
   - { description: "If only two pages can be rendered concurrently, no request succeeds after 30 s.", with: { services.pages.concurrency: 2 }, expect: "metric(operations-ok, from=30s) == 0" }
 lesson: ./stampede.md
 next: caches/cold-cache

@@ -12,12 +12,12 @@ clients:
 network: { latency: 500us }
 run: { until: 60s }
 params:
-  jitter: { path: services.cache.ttlJitter, choices: [0%, 50%], label: TTL jitter }
+  ttlJitter: { path: services.cache.ttlJitter, choices: [0%, 50%], label: TTL jitter }
 metrics: [latency p99 of checkout from 10s to 20s, latency p99 of checkout from 20s to 25s, latency p99 of checkout from 40s to 45s]
 claims:
   - { description: "Normally, the p99 latency of checkout is below 30 ms.", expect: "metric(latency p99 of checkout, from=10s, to=20s) < 30ms" }
   - { description: "When the entries expire, it exceeds 200 ms.", expect: "metric(latency p99 of checkout, from=20s, to=25s) > 200ms" }
   - { description: "At the next expiration, it still exceeds 60 ms.", expect: "metric(latency p99 of checkout, from=40s, to=45s) > 60ms" }
-  - { description: "With TTL jitter, there is no latency spike.", with: { jitter: 50% }, expect: "metric(latency p99 of checkout, from=20s, to=25s) < 40ms" }
+  - { description: "With TTL jitter, there is no latency spike.", with: { ttlJitter: 50% }, expect: "metric(latency p99 of checkout, from=20s, to=25s) < 40ms" }
 lesson: ./synchronized-expiry.md
 next: caches/purge-storm

@@ -14,14 +14,14 @@ faults:
   - { at: 5s, crash: cache1, for: 500ms }
 run: { until: 10s }
 params:
-  writes: { path: services.cache.writePolicy, choices: [write-behind, write-through], label: write policy }
+  writePolicy: { path: services.cache.writePolicy, choices: [write-behind, write-through], label: write policy }
 checks: [linearizable: invalid]
 metrics: [lost-updates, stale-reads, write-latency p50]
 claims:
   - { description: "More than 20 acknowledged writes are lost.", expect: "metric(lost-updates) > 20" }
   - { description: "Clients read values that had been overwritten.", expect: "metric(stale-reads) > 0" }
   - { description: "A write takes 10 ms, one round trip to the cache.", expect: "metric(write-latency p50) <= 10ms" }
-  - { description: "With write-through, no write is lost.", with: { writes: write-through }, expect: "metric(lost-updates) == 0" }
-  - { description: "With write-through, a write takes twice as long.", with: { writes: write-through }, expect: "metric(write-latency p50) >= 20ms" }
+  - { description: "With write-through, no write is lost.", with: { writePolicy: write-through }, expect: "metric(lost-updates) == 0" }
+  - { description: "With write-through, a write takes twice as long.", with: { writePolicy: write-through }, expect: "metric(write-latency p50) >= 20ms" }
 lesson: ./write-behind.md
 next: messages/unbounded-queue

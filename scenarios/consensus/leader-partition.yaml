@@ -28,7 +28,7 @@ seed: 42
 params:
   latency: { path: network.latency, choices: ["1ms", "lognormal(5ms, 0.4)", "lognormal(20ms, 0.4)"], label: latency }
   electionTimeout: { path: cluster.options.electionTimeout, choices: ["150ms..300ms", "300ms..600ms", "1s..2s"] }
-  heartbeat: { path: cluster.options.heartbeatInterval, range: [20ms, 140ms] }
+  heartbeatInterval: { path: cluster.options.heartbeatInterval, range: [20ms, 140ms] }
   loss: { path: network.loss, range: [0, 0.3] }
 checks: [linearizable, raft/*]
 metrics: [elections, leaderless, max-term, operations-ok, operations-info, latency p99]

@@ -25,7 +25,7 @@ faults:
 run: { until: 4s }
 seed: 5
 params:
-  sync: { path: cluster.disk.fsyncLatency, choices: ["0", 5ms, 20ms, 60ms], label: fsync latency }
+  fsyncLatency: { path: cluster.disk.fsyncLatency, choices: ["0", 5ms, 20ms, 60ms], label: fsync latency }
 checks: [linearizable, raft/*]
 metrics: [elections, leaderless, operations-ok, operations-info]
 predict:

@@ -24,7 +24,7 @@ run: { until: 2s }
 seed: 1
 params:
   conflicts: { path: cluster.options.conflicts, choices: [arrival, lww], label: conflict resolution }
-  bob: { path: "workload.script[1].at", choices: [110ms, 130ms, 150ms], label: time of bob's write }
+  writeTime: { path: "workload.script[1].at", choices: [110ms, 130ms, 150ms], label: time of bob's write }
 checks: [causal-memory, causal, causal-convergence: invalid, convergence: invalid, causal/*]
 metrics: [operations-ok, read-latency mean]
 predict:
@@ -40,7 +40,7 @@ claims:
   - { description: "Causal consistency holds, and each client sees a single order of all writes.", expect: "check(causal) == valid and check(causal-memory) == valid" }
   - { description: "The two clients see different orders.", expect: "check(causal-convergence) == invalid" }
   - { description: "The replicas end with different values.", expect: "check(convergence) == invalid" }
-  - { description: "If bob writes at 150 ms, all replicas keep his value.", with: { bob: 150ms }, expect: 'result(ann, 3) == "hill" and result(bob, 3) == "hill" and check(convergence) == valid' }
+  - { description: "If bob writes at 150 ms, all replicas keep his value.", with: { writeTime: 150ms }, expect: 'result(ann, 3) == "hill" and result(bob, 3) == "hill" and check(convergence) == valid' }
 lesson: ./causal-divergence.md
 next: consistency/lww-clock-skew
 view: { selected: n1 }

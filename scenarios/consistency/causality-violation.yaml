@@ -26,7 +26,7 @@ run: { until: 1s }
 seed: 1
 params:
   dependencies: { path: cluster.options.dependencies, choices: [false, true], label: wait for dependencies }
-  distance: { path: "network.links[0].latency", choices: [5ms, 100ms, 300ms], label: latency from n1 to n3 }
+  linkLatency: { path: "network.links[0].latency", choices: [5ms, 100ms, 300ms], label: latency from n1 to n3 }
 checks: [causal: invalid, writes-follow-reads: invalid, read-your-writes, monotonic-reads, causal/*, causal/causal-order: invalid]
 metrics: [operations-ok, read-latency mean]
 predict:

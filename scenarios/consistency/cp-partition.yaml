@@ -29,7 +29,7 @@ faults:
 run: { until: 10s }
 seed: 1
 params:
-  length: { path: "faults[0].for", choices: [100ms, 1s, 4s], label: partition duration }
+  partitionDuration: { path: "faults[0].for", choices: [100ms, 1s, 4s], label: partition duration }
 checks: [linearizable, convergence, raft/*]
 metrics: [availability, operations-ok, operations-info, operations-fail, stale-reads, latency p99]
 predict:

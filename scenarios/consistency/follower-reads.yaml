@@ -24,7 +24,7 @@ run: { until: 1500ms }
 seed: 1
 params:
   reads: { path: cluster.options.reads, choices: [local, read-index], label: reads }
-  distance: { path: "network.links[0].latency", choices: [5ms, 100ms, 250ms], label: latency from n1 to n3 }
+  linkLatency: { path: "network.links[0].latency", choices: [5ms, 100ms, 250ms], label: latency from n1 to n3 }
 checks: [linearizable: invalid, sequential, raft/*]
 metrics: [stale-reads, read-latency mean, operations-ok]
 predict:

@@ -26,7 +26,7 @@ run: { until: 1s }
 seed: 1
 params:
   session: { path: workload.session, choices: [token, none], label: session state }
-  reads: { path: workload.readTarget, choices: [n1, n2, n3], label: c1's read replica }
+  readTarget: { path: workload.readTarget, choices: [n1, n2, n3], label: c1's read replica }
 checks: [read-your-writes, monotonic-reads, causal, causal/*]
 metrics: [read-latency mean, write-latency mean, operations-ok]
 predict:

@@ -14,8 +14,8 @@ faults:
   - { at: 20s, pause: bank, for: 10s }
 run: { until: 120s }
 params:
-  maxPoll: { path: services.orders.consumerGroups.billing.maxPollInterval, choices: [2s, 30s], label: max poll interval }
-  inFlight: { path: services.orders.consumerGroups.billing.maxPollRecords, choices: [10, 50], label: max poll records }
+  maxPollInterval: { path: services.orders.consumerGroups.billing.maxPollInterval, choices: [2s, 30s], label: max poll interval }
+  maxPollRecords: { path: services.orders.consumerGroups.billing.maxPollRecords, choices: [10, 50], label: max poll records }
 metrics: [consumer-lag max, rebalances, messages-processed, messages-redelivered]
 predict:
   question: "The database resumes at 30 s, with a lag of 1,000 orders. 90 arrive per second, and the workers can process 135. When do they catch up?"
@@ -36,10 +36,10 @@ claims:
   - description: There are more than 2,000 duplicate charges.
     expect: metric(updates-duplicated) > 2000
   - description: With a max poll interval of 30 s, there is no rebalance. The workers process about 135 orders per second and catch up within 30 s.
-    with: { maxPoll: 30s }
+    with: { maxPollInterval: 30s }
     expect: metric(rebalances) == 0 and metric(messages-processed, from=31s, to=41s) > 1300 and metric(consumer-lag max, from=60s) < 20
   - description: With at most ten orders per partition and poll, rebalances occur only during the outage, and the workers catch up.
-    with: { inFlight: 10 }
+    with: { maxPollRecords: 10 }
     expect: metric(rebalances, from=35s) == 0 and metric(consumer-lag max, from=70s) < 20
 lesson: ./consumer-lag.md
 next: messages/dual-write

@@ -14,14 +14,14 @@ faults:
   - { at: 4s, pause: workers1, for: 3s }
 run: { until: 14s }
 params:
-  remembers: { path: services.bank.options.idempotency, choices: [1ms, 500ms, 1min], label: idempotency key retention }
+  idempotency: { path: services.bank.options.idempotency, choices: [1ms, 500ms, 1min], label: idempotency key retention }
 checks: [at-least-once, at-most-once: invalid]
 metrics: [updates-undelivered, updates-duplicated]
 claims:
   - { description: "No payment is lost.", expect: "metric(updates-undelivered) == 0" }
   - { description: "One customer pays twice.", expect: "metric(updates-duplicated) == 1" }
   - { description: "The workers catch up within a second after the pause.", expect: "metric(recovery-time) < 1s" }
-  - { description: "If the bank stores idempotency keys for a minute, no customer pays twice.", with: { remembers: 1min }, expect: "metric(updates-duplicated) == 0" }
-  - { description: "Storing them for 500 ms is not enough.", with: { remembers: 500ms }, expect: "metric(updates-duplicated) == 1" }
+  - { description: "If the bank stores idempotency keys for a minute, no customer pays twice.", with: { idempotency: 1min }, expect: "metric(updates-duplicated) == 0" }
+  - { description: "Storing them for 500 ms is not enough.", with: { idempotency: 500ms }, expect: "metric(updates-duplicated) == 1" }
 lesson: ./duplicate-delivery.md
 next: messages/consumer-lag

@@ -17,7 +17,7 @@ faults:
   - { at: 7s, crash: events1, for: 1s }
 run: { until: 30s }
 params:
-  remembers: { path: services.warehouse.options.idempotency, choices: [1ms, 1min], label: idempotency key retention }
+  idempotency: { path: services.warehouse.options.idempotency, choices: [1ms, 1min], label: idempotency key retention }
 checks: [at-least-once, at-most-once, ordered-delivery]
 metrics: [updates-undelivered, updates-duplicated of warehouse, updates-reordered]
 claims:
@@ -25,6 +25,6 @@ claims:
   - { description: "Each order is processed once.", expect: "metric(updates-duplicated) == 0" }
   - { description: "Orders arrive in the sequence in which they were written.", expect: "metric(updates-reordered) == 0" }
   - { description: "The shop recovers, and the database publishes its backlog.", expect: "metric(recovered) == 1 and metric(recovery-time) > 9s and metric(recovery-time) < 10s" }
-  - { description: "Without deduplication, the warehouse processes some orders twice.", with: { remembers: 1ms }, expect: "metric(updates-duplicated of warehouse) > 0" }
+  - { description: "Without deduplication, the warehouse processes some orders twice.", with: { idempotency: 1ms }, expect: "metric(updates-duplicated of warehouse) > 0" }
 lesson: ./outbox.md
 next: messages/projection-lag

@@ -12,15 +12,15 @@ clients:
 network: { latency: 2ms }
 run: { until: 15s }
 params:
-  deliveries: { path: services.orders.maxDeliveries, choices: [1000000, 5], label: max deliveries }
-  back: { path: services.orders.requeue, choices: [head, tail], label: requeue position }
+  maxDeliveries: { path: services.orders.maxDeliveries, choices: [1000000, 5], label: max deliveries }
+  requeue: { path: services.orders.requeue, choices: [head, tail], label: requeue position }
 checks: [at-least-once]
 metrics: [queue-length max, updates-undelivered, queue-age max]
 claims:
   - { description: "The poison message blocks the queue: about 150 messages are waiting at the end.", expect: "metric(queue-length max) > 140" }
-  - { description: "With a limit of five deliveries, the message is dead-lettered and the queue stays short.", with: { deliveries: 5 }, expect: "metric(queue-length max) < 10" }
-  - { description: "With that limit, no other message waits longer than 100 ms.", with: { deliveries: 5 }, expect: "metric(queue-age max) < 100ms" }
-  - { description: "If the poison message is requeued at the tail, the queue stays short.", with: { back: tail }, expect: "metric(queue-length max) < 10" }
-  - { description: "But it is still in the queue at the end, 12 s after it arrived.", with: { back: tail }, expect: "metric(queue-age max) > 11.9s" }
+  - { description: "With a limit of five deliveries, the message is dead-lettered and the queue stays short.", with: { maxDeliveries: 5 }, expect: "metric(queue-length max) < 10" }
+  - { description: "With that limit, no other message waits longer than 100 ms.", with: { maxDeliveries: 5 }, expect: "metric(queue-age max) < 100ms" }
+  - { description: "If the poison message is requeued at the tail, the queue stays short.", with: { requeue: tail }, expect: "metric(queue-length max) < 10" }
+  - { description: "But it is still in the queue at the end, 12 s after it arrived.", with: { requeue: tail }, expect: "metric(queue-age max) > 11.9s" }
 lesson: ./poison-message.md
 next: messages/retry-reordering

@@ -12,12 +12,12 @@ clients:
 network: { latency: 2ms }
 run: { until: 12s }
 params:
-  every: { path: services.orders.options.cdc.pollInterval, choices: [200ms, 1ms], label: poll interval }
+  pollInterval: { path: services.orders.options.cdc.pollInterval, choices: [200ms, 1ms], label: poll interval }
 checks: [read-your-writes: invalid, monotonic-reads, at-least-once]
 metrics: [stale-reads, updates-undelivered of view]
 claims:
   - { description: "After writing a value, clients can still read the previous one.", expect: "check(read-your-writes) == invalid" }
   - { description: "No write is lost on the way to the view.", expect: "metric(updates-undelivered of view) == 0" }
   - { description: "Reads are monotonic: a client never sees an older value after a newer one.", expect: "check(monotonic-reads) == valid" }
-  - { description: "With a 1 ms poll interval, read-your-writes holds in this run.", with: { every: 1ms }, expect: "check(read-your-writes) == valid" }
+  - { description: "With a 1 ms poll interval, read-your-writes holds in this run.", with: { pollInterval: 1ms }, expect: "check(read-your-writes) == valid" }
 lesson: ./projection-lag.md

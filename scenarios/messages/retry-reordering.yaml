@@ -14,14 +14,14 @@ faults:
   - { at: 4s, crash: accounts1, for: 400ms }
 run: { until: 14s }
 params:
-  perKey: { path: services.events.orderByKey, choices: [false, true], label: order by key }
-  back: { path: services.events.requeue, choices: [tail, original], label: requeue position }
+  orderByKey: { path: services.events.orderByKey, choices: [false, true], label: order by key }
+  requeue: { path: services.events.requeue, choices: [tail, original], label: requeue position }
 checks: [at-least-once, ordered-delivery: invalid]
 metrics: [updates-reordered, updates-undelivered, updates-duplicated]
 claims:
   - { description: "Four payments are applied after later payments to the same account.", expect: "metric(updates-reordered) == 4" }
   - { description: "No payment is lost.", expect: "metric(updates-undelivered) == 0" }
-  - { description: "If failed messages return to their original position, no payment is reordered.", with: { back: original }, expect: "metric(updates-reordered) == 0" }
-  - { description: "With one message at a time per account, no payment is reordered.", with: { perKey: true }, expect: "metric(updates-reordered) == 0" }
+  - { description: "If failed messages return to their original position, no payment is reordered.", with: { requeue: original }, expect: "metric(updates-reordered) == 0" }
+  - { description: "With one message at a time per account, no payment is reordered.", with: { orderByKey: true }, expect: "metric(updates-reordered) == 0" }
 lesson: ./retry-reordering.md
 next: messages/duplicate-delivery

@@ -11,13 +11,13 @@ clients:
 network: { latency: 1ms }
 run: { until: 60s }
 params:
-  room: { path: services.jobs.maxLength, choices: [1000000, 50], label: max queue length }
+  maxLength: { path: services.jobs.maxLength, choices: [1000000, 50], label: max queue length }
 metrics: [queue-length max, queue-age max, requests-rejected, latency p99]
 claims:
   - { description: "After a minute, more than 1,000 jobs are queued.", expect: "metric(queue-length max) > 1000" }
   - { description: "The oldest job has waited for more than nine seconds.", expect: "metric(queue-age max) > 9s" }
   - { description: "Producers see no sign of overload: every job is accepted within 2 ms.", expect: "metric(latency p99) <= 2ms" }
-  - { description: "With a maximum length of 50, no job waits longer than 0.6 s.", with: { room: 50 }, expect: "metric(queue-age max) < 600ms" }
-  - { description: "Instead, about 1,100 jobs are rejected, and their producers receive an error.", with: { room: 50 }, expect: "metric(requests-rejected) > 1000" }
+  - { description: "With a maximum length of 50, no job waits longer than 0.6 s.", with: { maxLength: 50 }, expect: "metric(queue-age max) < 600ms" }
+  - { description: "Instead, about 1,100 jobs are rejected, and their producers receive an error.", with: { maxLength: 50 }, expect: "metric(requests-rejected) > 1000" }
 lesson: ./unbounded-queue.md
 next: messages/backpressure

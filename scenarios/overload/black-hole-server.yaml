@@ -12,13 +12,13 @@ clients:
 network: { latency: 500us }
 run: { until: 30s }
 params:
-  rule: { path: services.gateway.algorithm, choices: [least-connections, power-of-two-choices, round-robin], label: load-balancing algorithm }
-  ejects: { path: services.gateway.passiveHealthCheck, choices: ["{ on: [throttled] }"], label: passive health check }
+  algorithm: { path: services.gateway.algorithm, choices: [least-connections, power-of-two-choices, round-robin], label: load-balancing algorithm }
+  passiveHealthCheck: { path: services.gateway.passiveHealthCheck, choices: ["{ on: [throttled] }"], label: passive health check }
 metrics: [requests-served of shop1, requests-served of shop2, requests-served of shop3, requests-served of shop4, requests-throttled of shop5, operations-ok, operations-fail]
 claims:
   - { description: "More than half of all requests fail, although four of the five servers are healthy.", expect: "metric(operations-fail) > metric(operations) * 0.5" }
-  - { description: "With round robin, only the broken server's share fails: one request in five.", with: { rule: round-robin }, expect: "metric(operations-fail) > metric(operations) * 0.18 and metric(operations-fail) < metric(operations) * 0.22" }
-  - { description: "With a passive health check that ejects the broken server, fewer than 20 requests fail.", with: { ejects: { on: [throttled] } }, expect: "metric(operations-fail) < 20" }
+  - { description: "With round robin, only the broken server's share fails: one request in five.", with: { algorithm: round-robin }, expect: "metric(operations-fail) > metric(operations) * 0.18 and metric(operations-fail) < metric(operations) * 0.22" }
+  - { description: "With a passive health check that ejects the broken server, fewer than 20 requests fail.", with: { passiveHealthCheck: { on: [throttled] } }, expect: "metric(operations-fail) < 20" }
 lesson: ./black-hole-server.md
 next: overload/thread-pool-exhaustion
 view: { selected: shop5 }

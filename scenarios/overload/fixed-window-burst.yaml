@@ -10,14 +10,14 @@ clients:
 network: { latency: 500us }
 run: { until: 6s }
 params:
-  by: { path: services.api.rateLimit.algorithm, choices: [fixed-window, sliding-window, sliding-log, token-bucket], label: rate-limiting algorithm }
+  algorithm: { path: services.api.rateLimit.algorithm, choices: [fixed-window, sliding-window, sliding-log, token-bucket], label: rate-limiting algorithm }
 metrics: [requests-served from 1800ms to 2500ms, requests-throttled from 1800ms to 2500ms]
 claims:
   - { description: "Nearly 200 requests are admitted within 700 ms.", expect: "metric(requests-served, from=1800ms, to=2500ms) > 190" }
   - { description: "Requests are admitted again within a second after the burst.", expect: "metric(recovery-time) < 1s" }
-  - { description: "A sliding log admits at most 100 requests in any second.", with: { by: sliding-log }, expect: "metric(requests-served, from=1800ms, to=2500ms) <= 100" }
-  - { description: "A sliding window halves the excess without storing a log.", with: { by: sliding-window }, expect: "metric(requests-served, from=1800ms, to=2500ms) < 160" }
-  - { description: "A token bucket admits 100 requests, plus one for each token refilled during the burst.", with: { by: token-bucket }, expect: "metric(requests-served, from=1800ms, to=2500ms) > 160 and metric(requests-served, from=1800ms, to=2500ms) < 175" }
+  - { description: "A sliding log admits at most 100 requests in any second.", with: { algorithm: sliding-log }, expect: "metric(requests-served, from=1800ms, to=2500ms) <= 100" }
+  - { description: "A sliding window halves the excess without storing a log.", with: { algorithm: sliding-window }, expect: "metric(requests-served, from=1800ms, to=2500ms) < 160" }
+  - { description: "A token bucket admits 100 requests, plus one for each token refilled during the burst.", with: { algorithm: token-bucket }, expect: "metric(requests-served, from=1800ms, to=2500ms) > 160 and metric(requests-served, from=1800ms, to=2500ms) < 175" }
 lesson: ./fixed-window-burst.md
 next: overload/health-check-cascade
 view: { from: 1.5s, speed: 0.25 }

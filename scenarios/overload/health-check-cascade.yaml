@@ -13,14 +13,14 @@ faults:
   - { at: 10s, pause: shop2, for: 5s }
 run: { until: 60s }
 params:
-  patience: { path: services.gateway.healthCheck.timeout, choices: [300ms, 3s], label: health check timeout }
+  healthCheckTimeout: { path: services.gateway.healthCheck.timeout, choices: [300ms, 3s], label: health check timeout }
   load: { path: clients.people.rate, range: [100/s, 380/s], label: request rate }
 metrics: [recovered, recovery-time, operations-ok from 25s to 44s, operations from 25s to 44s]
 claims:
   - { description: "The shop does not recover, although no client retries.", expect: "metric(recovered) == 0" }
   - { description: "At 14.3 s the balancer ejects two more servers.", expect: "count(health, from=14.2s, to=14.4s) == 2" }
   - { description: "With seed 2, the cascade also starts without the pause.", with: { seed: 2, faults: [] }, expect: "count(health) > 20 and metric(availability) < 0.9" }
-  - { description: "With a 3 s health check timeout, healthy servers stay in service and the shop recovers.", with: { patience: 3s }, expect: "metric(recovered) == 1" }
+  - { description: "With a 3 s health check timeout, healthy servers stay in service and the shop recovers.", with: { healthCheckTimeout: 3s }, expect: "metric(recovered) == 1" }
   - { description: "At 280 requests per second, three servers are enough, and the shop recovers.", with: { load: 280/s }, expect: "count(health) == 2 and metric(recovered) == 1" }
 lesson: ./health-check-cascade.md
 next: overload/outlier-ejection

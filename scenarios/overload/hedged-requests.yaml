@@ -10,15 +10,15 @@ clients:
 network: { latency: 500us }
 run: { until: 15s, record: metrics }
 params:
-  hedge: { path: clients.people.policy.hedging, choices: ["{ delay: 50ms }", "{ delay: 5ms }"], label: hedging }
+  hedging: { path: clients.people.policy.hedging, choices: ["{ delay: 50ms }", "{ delay: 5ms }"], label: hedging }
   load: { path: clients.people.rate, choices: [300/s, 2000/s], label: request rate }
 metrics: [latency p50, latency p99, attempts, operations, utilization]
 claims:
   - { description: "The p99 latency is half a second.", expect: "metric(latency p99) > 490ms" }
-  - { description: "With a hedge after 50 ms, the p99 latency is below 80 ms, for less than five percent more requests.", with: { hedge: { delay: 50ms } }, expect: "metric(latency p99) < 80ms and metric(attempts) < metric(operations) * 1.05" }
+  - { description: "With a hedge after 50 ms, the p99 latency is below 80 ms, for less than five percent more requests.", with: { hedging: { delay: 50ms } }, expect: "metric(latency p99) < 80ms and metric(attempts) < metric(operations) * 1.05" }
   - { description: "At peak load, the median latency without hedging is below 30 ms, and the p90 is above 50 ms.", with: { load: 2000/s }, expect: "metric(latency p50) < 30ms and metric(latency p90) > 50ms" }
-  - { description: "At peak load, a hedge after 5 ms causes an outage.", with: { load: 2000/s, hedge: { delay: 5ms } }, expect: "metric(latency p50) > 1s" }
-  - { description: "A hedge after 50 ms also causes an outage at peak load.", with: { load: 2000/s, hedge: { delay: 50ms } }, expect: "metric(latency p50) > 1s" }
-  - { description: "So does a hedge after 140 ms, the 95th percentile at peak load.", with: { load: 2000/s, hedge: { delay: 140ms } }, expect: "metric(latency p50, from=10s, to=11s) > 1s" }
+  - { description: "At peak load, a hedge after 5 ms causes an outage.", with: { load: 2000/s, hedging: { delay: 5ms } }, expect: "metric(latency p50) > 1s" }
+  - { description: "A hedge after 50 ms also causes an outage at peak load.", with: { load: 2000/s, hedging: { delay: 50ms } }, expect: "metric(latency p50) > 1s" }
+  - { description: "So does a hedge after 140 ms, the 95th percentile at peak load.", with: { load: 2000/s, hedging: { delay: 140ms } }, expect: "metric(latency p50, from=10s, to=11s) > 1s" }
 lesson: ./hedged-requests.md
 next: overload/power-of-two-choices

@@ -10,12 +10,12 @@ clients:
 network: { latency: 500us }
 run: { until: 40s }
 params:
-  queue: { path: services.support.queueDiscipline, choices: [fifo, lifo], label: queue discipline }
-  shed: { path: services.support.loadShedding, choices: [codel, timeout], label: load shedding }
+  queueDiscipline: { path: services.support.queueDiscipline, choices: [fifo, lifo], label: queue discipline }
+  loadShedding: { path: services.support.loadShedding, choices: [codel, timeout], label: load shedding }
 metrics: [operations-ok from 20s to 39s, operations from 20s to 39s, latency p50 from 20s to 39s]
 claims:
   - { description: "With FIFO, no request is served in time after the first few seconds.", expect: "metric(operations-ok, from=6s, to=39s) == 0" }
-  - { description: "With LIFO, about three in four requests are served in time.", with: { queue: lifo }, expect: "metric(operations-ok, from=20s, to=39s) > metric(operations, from=20s, to=39s) * 0.7" }
-  - { description: "With CoDel load shedding, about three in four are also served in time.", with: { shed: codel }, expect: "metric(operations-ok, from=20s, to=39s) > metric(operations, from=20s, to=39s) * 0.65" }
+  - { description: "With LIFO, about three in four requests are served in time.", with: { queueDiscipline: lifo }, expect: "metric(operations-ok, from=20s, to=39s) > metric(operations, from=20s, to=39s) * 0.7" }
+  - { description: "With CoDel load shedding, about three in four are also served in time.", with: { loadShedding: codel }, expect: "metric(operations-ok, from=20s, to=39s) > metric(operations, from=20s, to=39s) * 0.65" }
 lesson: ./lifo-under-overload.md
 next: overload/deadline-propagation

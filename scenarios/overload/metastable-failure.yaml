@@ -15,7 +15,7 @@ faults:
 run: { until: 30s }
 params:
   load: { path: clients.people.rate, range: [50/s, 220/s], label: request rate }
-  attempts: { path: clients.people.policy.retry.maxAttempts, choices: [1, 2, 3], label: max attempts }
+  maxAttempts: { path: clients.people.policy.retry.maxAttempts, choices: [1, 2, 3], label: max attempts }
 metrics: [recovered, recovery-time, wasted-work, leaderless of store from 4s, goodput from 24s]
 claims:
   - { description: "The store has no leader for less than two seconds.", expect: "metric(leaderless of store, from=4s) < 2s" }

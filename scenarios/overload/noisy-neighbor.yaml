@@ -13,15 +13,15 @@ faults:
   - { at: 10s, load: big, to: 400/s, for: 10s }
 run: { until: 75s }
 params:
-  queue: { path: services.api.queueDiscipline, choices: [fifo, fair], label: queue discipline }
-  limit: { path: services.api.rateLimit, choices: ["{ rate: 120/s, per: tenant }"], label: rate limit }
+  queueDiscipline: { path: services.api.queueDiscipline, choices: [fifo, fair], label: queue discipline }
+  rateLimit: { path: services.api.rateLimit, choices: ["{ rate: 120/s, per: tenant }"], label: rate limit }
 metrics: [operations-ok of small from 12s to 20s, operations-ok of big from 12s to 20s, latency p99 of small from 12s to 20s]
 claims:
   - { description: "From two seconds into the batch job, no request from either tenant succeeds.", expect: "metric(operations-ok of small, from=12s, to=20s) == 0 and metric(operations-ok of big, from=12s, to=20s) == 0" }
   - { description: "After the batch job, the backlog takes about 40 s to drain.", expect: "metric(recovery-time) > 35s and metric(recovery-time) < 45s" }
-  - { description: "With fair queueing, no request from the small tenant fails.", with: { queue: fair }, expect: "metric(operations-fail of small) == 0" }
-  - { description: "The small tenant's median latency rises from 38 ms to 46 ms.", with: { queue: fair }, expect: "metric(latency p50 of small, to=10s) > 37.5ms and metric(latency p50 of small, from=10s, to=20s) < 46.5ms" }
-  - { description: "A per-tenant rate limit protects both tenants.", with: { limit: { rate: 120/s, per: tenant } }, expect: "metric(operations-fail of small) == 0 and metric(operations-ok of big, from=12s, to=20s) > 900" }
+  - { description: "With fair queueing, no request from the small tenant fails.", with: { queueDiscipline: fair }, expect: "metric(operations-fail of small) == 0" }
+  - { description: "The small tenant's median latency rises from 38 ms to 46 ms.", with: { queueDiscipline: fair }, expect: "metric(latency p50 of small, to=10s) > 37.5ms and metric(latency p50 of small, from=10s, to=20s) < 46.5ms" }
+  - { description: "A per-tenant rate limit protects both tenants.", with: { rateLimit: { rate: 120/s, per: tenant } }, expect: "metric(operations-fail of small) == 0 and metric(operations-ok of big, from=12s, to=20s) > 900" }
   - { description: "The burn rate alert fires at 37 s, 27 s into the incident.", expect: "metric(time-to-detect 1h) == 27s" }
 lesson: ./noisy-neighbor.md
 next: overload/fixed-window-burst

@@ -14,7 +14,7 @@ faults:
 run: { until: 20s }
 params:
   servers: { path: services.shop.replicas, choices: [1, 2], label: servers }
-  ejects: { path: services.front.passiveHealthCheck.ejectionDuration, choices: [1s, 11s], label: ejection duration }
+  ejectionDuration: { path: services.front.passiveHealthCheck.ejectionDuration, choices: [1s, 11s], label: ejection duration }
 metrics: [recovery-time, operations-fail]
 predict:
   question: "Both servers crash at 5 s and restart 0.8 s later. When do requests succeed again?"
@@ -32,7 +32,7 @@ claims:
     with: { servers: 1 }
     expect: metric(operations-fail, from=6s, to=19s) == 0
   - description: With an ejection duration of 1 s, the outage lasts about one second.
-    with: { ejects: 1s }
+    with: { ejectionDuration: 1s }
     expect: metric(operations-fail, from=6.2s, to=19s) == 0
 lesson: ./outlier-ejection.md
 next: overload/load-shedding

@@ -15,19 +15,19 @@ faults:
   - { at: 14s, disabled: true, load: people, to: 150/s } # placeholder that a mitigation replaces
 run: { until: 35s }
 params:
-  remedy: { path: "faults[1]", label: mitigation }
+  mitigation: { path: "faults[1]", label: mitigation }
 metrics: [recovered, recovery-time, wasted-work, goodput from 28s]
 claims:
   - { description: "Without a mitigation, the shop does not recover.", expect: "metric(recovered) == 0" }
-  - { description: "1. Clients stop retrying.", with: { remedy: { at: 14s, reconfigure: people, to: { policy: { timeout: 1s } } } }, expect: "metric(recovered) == 1" }
-  - { description: "2. A retry budget allows one retry per ten requests.", with: { remedy: { at: 14s, reconfigure: people, to: { policy: { timeout: 1s, retry: { maxAttempts: 3 }, retryBudget: { maxTokens: 100, retryCost: 10 } } } } }, expect: "metric(recovered) == 1" }
-  - { description: "3. A circuit breaker opens for 5 s when half of the requests fail.", with: { remedy: { at: 14s, reconfigure: people, to: { policy: { timeout: 1s, retry: { maxAttempts: 3 }, circuitBreaker: { openDuration: 5s } } } } }, expect: "metric(recovered) == 1" }
-  - { description: "4. Clients raise their timeout to 3 s.", with: { remedy: { at: 14s, reconfigure: people, to: { policy: { timeout: 3s, retry: { maxAttempts: 3 } } } } }, expect: "metric(recovered) == 1" }
-  - { description: "5. The queue is bounded so that the queueing delay stays below the client timeout.", with: { remedy: { at: 14s, reconfigure: orders, to: { maxInFlight: 40 } } }, expect: "metric(recovered) == 1" }
-  - { description: "6. A queue timeout rejects requests that have waited for 300 ms.", with: { remedy: { at: 14s, reconfigure: orders, to: { queueTimeout: 300ms } } }, expect: "metric(recovered) == 1" }
-  - { description: "7. A LIFO queue serves the newest request first.", with: { remedy: { at: 14s, reconfigure: orders, to: { queueDiscipline: lifo } } }, expect: "metric(recovered) == 1" }
-  - { description: "8. Only a quarter of the traffic is admitted for 5 s.", with: { remedy: { at: 14s, load: people, to: 40/s, for: 5s } }, expect: "metric(recovered) == 1" }
-  - { description: "A longer backoff does not help: the same number of retries arrive, only later.", with: { remedy: { at: 14s, reconfigure: people, to: { policy: { timeout: 1s, retry: { maxAttempts: 3, initialBackoff: 2s } } } } }, expect: "metric(recovered) == 0" }
-  - { description: "Raising concurrency by 25% does not help either.", with: { remedy: { at: 14s, reconfigure: orders, to: { concurrency: 5 } } }, expect: "metric(recovered) == 0" }
+  - { description: "1. Clients stop retrying.", with: { mitigation: { at: 14s, reconfigure: people, to: { policy: { timeout: 1s } } } }, expect: "metric(recovered) == 1" }
+  - { description: "2. A retry budget allows one retry per ten requests.", with: { mitigation: { at: 14s, reconfigure: people, to: { policy: { timeout: 1s, retry: { maxAttempts: 3 }, retryBudget: { maxTokens: 100, retryCost: 10 } } } } }, expect: "metric(recovered) == 1" }
+  - { description: "3. A circuit breaker opens for 5 s when half of the requests fail.", with: { mitigation: { at: 14s, reconfigure: people, to: { policy: { timeout: 1s, retry: { maxAttempts: 3 }, circuitBreaker: { openDuration: 5s } } } } }, expect: "metric(recovered) == 1" }
+  - { description: "4. Clients raise their timeout to 3 s.", with: { mitigation: { at: 14s, reconfigure: people, to: { policy: { timeout: 3s, retry: { maxAttempts: 3 } } } } }, expect: "metric(recovered) == 1" }
+  - { description: "5. The queue is bounded so that the queueing delay stays below the client timeout.", with: { mitigation: { at: 14s, reconfigure: orders, to: { maxInFlight: 40 } } }, expect: "metric(recovered) == 1" }
+  - { description: "6. A queue timeout rejects requests that have waited for 300 ms.", with: { mitigation: { at: 14s, reconfigure: orders, to: { queueTimeout: 300ms } } }, expect: "metric(recovered) == 1" }
+  - { description: "7. A LIFO queue serves the newest request first.", with: { mitigation: { at: 14s, reconfigure: orders, to: { queueDiscipline: lifo } } }, expect: "metric(recovered) == 1" }
+  - { description: "8. Only a quarter of the traffic is admitted for 5 s.", with: { mitigation: { at: 14s, load: people, to: 40/s, for: 5s } }, expect: "metric(recovered) == 1" }
+  - { description: "A longer backoff does not help: the same number of retries arrive, only later.", with: { mitigation: { at: 14s, reconfigure: people, to: { policy: { timeout: 1s, retry: { maxAttempts: 3, initialBackoff: 2s } } } } }, expect: "metric(recovered) == 0" }
+  - { description: "Raising concurrency by 25% does not help either.", with: { mitigation: { at: 14s, reconfigure: orders, to: { concurrency: 5 } } }, expect: "metric(recovered) == 0" }
 lesson: ./retry-storm-mitigations.md
 next: overload/aggressive-timeouts

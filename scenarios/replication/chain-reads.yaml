@@ -20,7 +20,7 @@ seed: 2
 params:
   servers: { path: cluster.nodes, choices: [5, 6, 7, 9], label: nodes including the master }
   reads: { path: cluster.options.reads, choices: [tail, any], label: reads served by }
-  asked: { path: workload.readTarget, choices: [leader-hint, random], label: read target }
+  readTarget: { path: workload.readTarget, choices: [leader-hint, random], label: read target }
   latency: { path: network.latency, choices: [1ms, 5ms, 20ms] }
 checks: [linearizable, chain/*]
 metrics: [read-latency p50, write-latency p50, read-latency min, write-latency min, operations-ok]

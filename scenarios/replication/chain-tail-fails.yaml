@@ -26,7 +26,7 @@ faults:
 run: { until: 3.5s }
 seed: 1
 params:
-  who: { path: "faults[0].crash", choices: [n2, n3, n4, n1], label: node to crash }
+  crashedNode: { path: "faults[0].crash", choices: [n2, n3, n4, n1], label: node to crash }
   timeout: { path: cluster.options.failureTimeout, choices: [150ms, 300ms, 600ms], label: failure timeout }
 checks: [linearizable, chain/*]
 metrics: [operations-ok, operations-info, write-latency max, read-latency max]

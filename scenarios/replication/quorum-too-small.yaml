@@ -18,7 +18,7 @@ run: { until: 10s }
 seed: 1
 params:
   r: { path: cluster.options.r, choices: [1, 2, 3], label: read quorum (r) }
-  spread: { path: "network.links[0].latencyByMessage.Write", choices: [1ms, 50ms, 500ms, 2s], label: replication lag }
+  replicationLag: { path: "network.links[0].latencyByMessage.Write", choices: [1ms, 50ms, 500ms, 2s], label: replication lag }
   readRepair: { path: cluster.options.readRepair, choices: [true, false], label: read repair }
 checks: [linearizable: invalid, quorum/*]
 metrics: [fresh-reads, staleness-versions p50, staleness-versions p99, staleness p50, stale-reads, read-latency mean]

@@ -28,7 +28,7 @@ run: { until: 4s }
 seed: 1
 params:
   crash: { path: "faults[0].at", choices: [1s, 1010ms], label: time of the crash }
-  sync: { path: cluster.disk.fsyncLatency, choices: ["0", 5ms, 20ms], label: fsync latency }
+  fsyncLatency: { path: cluster.disk.fsyncLatency, choices: ["0", 5ms, 20ms], label: fsync latency }
 checks: [linearizable]
 metrics: [operations-ok, operations-info, operations-fail, read-latency mean, write-latency mean]
 predict:

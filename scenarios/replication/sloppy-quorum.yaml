@@ -26,7 +26,7 @@ faults:
 run: { until: 8s }
 seed: 1
 params:
-  sloppy: { path: cluster.options.sloppy, choices: [true, false], label: sloppy }
+  sloppy: { path: cluster.options.sloppy, choices: [true, false], label: sloppy quorum }
   crash: { path: "faults[1].at", choices: [5s, 6.8s], label: time when n4 and n5 crash }
 checks: [linearizable: invalid, quorum/*]
 metrics: [stale-reads, operations-ok, operations-info, operations-fail]

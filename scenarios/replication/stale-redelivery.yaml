@@ -25,8 +25,8 @@ faults:
 run: { until: 5s }
 seed: 1
 params:
-  perKey: { path: services.changes.orderByKey, choices: [false, true], label: order by key }
-  lease: { path: services.changes.visibilityTimeout, choices: [500ms, 2s], label: visibility timeout }
+  orderByKey: { path: services.changes.orderByKey, choices: [false, true], label: order by key }
+  visibilityTimeout: { path: services.changes.visibilityTimeout, choices: [500ms, 2s], label: visibility timeout }
 checks: []
 metrics: [operations-ok]
 predict:
@@ -39,8 +39,8 @@ predict:
 claims:
   - { description: "The index applies the deletion.", expect: "outcome(reader1, 1) == ok and result(reader1, 1) == none" }
   - { description: "Two seconds later, the row is back in the index but not in the database.", expect: "result(reader1, 2) == 1 and outcome(editor1, 3) == ok and result(editor1, 3) == none" }
-  - { description: "With per-key ordering, the deletion is delayed but is applied last.", with: { perKey: true }, expect: "result(reader1, 1) == 1 and outcome(reader1, 2) == ok and result(reader1, 2) == none" }
-  - { description: "A write that is redelivered before the deletion is harmless.", with: { lease: 500ms }, expect: "outcome(reader1, 2) == ok and result(reader1, 2) == none" }
+  - { description: "With per-key ordering, the deletion is delayed but is applied last.", with: { orderByKey: true }, expect: "result(reader1, 1) == 1 and outcome(reader1, 2) == ok and result(reader1, 2) == none" }
+  - { description: "A write that is redelivered before the deletion is harmless.", with: { visibilityTimeout: 500ms }, expect: "outcome(reader1, 2) == ok and result(reader1, 2) == none" }
 lesson: ./stale-redelivery.md
 next: replication/text-merge
 view: { selected: search1 }

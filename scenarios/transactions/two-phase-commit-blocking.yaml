@@ -14,7 +14,7 @@ faults:
 modelCheck: { maxCrashes: 1, eventually: [committed + aborted >= 2] }
 run: { until: 3500ms }
 params:
-  crash: { path: "faults[0].at", choices: [10ms, 35ms, 100ms], label: coordinator crashes at }
+  crash: { path: "faults[0].at", choices: [10ms, 35ms, 100ms], label: time of the coordinator's crash }
 checks: [two-phase-commit/*]
 predict:
   question: n2, n3 and n4 are prepared. At 35 ms the coordinator n1 crashes. What do the three do?

@@ -21,8 +21,8 @@ workload:
 run: { until: 700ms }
 seed: 1
 params:
-  wait: { path: cluster.options.commitWait, choices: [true, false], label: commit wait }
-  uncertainty: { path: cluster.options.clockUncertainty, choices: [5ms, 20ms, 50ms] }
+  commitWait: { path: cluster.options.commitWait, choices: [true, false], label: commit wait }
+  clockUncertainty: { path: cluster.options.clockUncertainty, choices: [5ms, 20ms, 50ms] }
   offset: { path: cluster.clocks.n2.offset, choices: ["0", -18ms, -40ms], label: clock offset of n2 }
 checks: [serializable, strict-serializable: invalid, spanner/*]
 metrics: [latency max]

@@ -23,7 +23,7 @@ seed: 1
 params:
   isolation:
     { path: cluster.options.isolation, choices: [read-committed, snapshot-isolation, serializable] }
-  later: { path: "workload.script[2].at", choices: [490ms, 510ms, 580ms], label: Ben begins }
+  startTime: { path: "workload.script[2].at", choices: [490ms, 510ms, 580ms], label: start of Ben's transaction }
 checks: [snapshot-isolation, serializable, strict-serializable, transactional/*]
 predict:
   question: Both have read both entries, and hold shared locks. Now Ann wants to write hers. What happens?

@@ -23,7 +23,7 @@ seed: 1
 params:
   isolation:
     { path: cluster.options.isolation, choices: [read-committed, snapshot-isolation, serializable] }
-  step: { path: cluster.options.operationTime, choices: [1ms, 20ms], label: time per operation }
+  operationTime: { path: cluster.options.operationTime, choices: [1ms, 20ms], label: time per operation }
 checks: [snapshot-isolation, serializable: invalid, transactional/*]
 predict:
   question: At least one doctor must be on duty. Ann and Ben each read that the other is on duty, and both leave, 10 ms apart. Who is on duty at 1 s?

@@ -16,7 +16,7 @@ params:
   electionTimeout: { path: cluster.options.electionTimeout }
   latency: { path: network.latency, label: one-way latency }
   nodes: { path: cluster.nodes, choices: [3, 5, 7, 9] }
-  down: { path: cluster.initiallyDown, range: [0, 4], label: servers down }
+  initiallyDown: { path: cluster.initiallyDown, range: [0, 4], label: servers down }
 checks: [raft/election-safety]
 metrics: [time-to-leader, elections, split-votes]
 claims:

@@ -28,7 +28,7 @@ params:
     path: cluster.options.electionTimeout
     choices: [150ms..151ms, 150ms..155ms, 150ms..175ms, 150ms..200ms, 150ms..300ms, 12ms..24ms, 25ms..50ms, 50ms..100ms, 100ms..200ms]
     label: election timeout
-  heartbeat: { path: cluster.options.heartbeatInterval }
+  heartbeatInterval: { path: cluster.options.heartbeatInterval }
   latency: { path: network.latency, label: one-way latency }
 checks: [raft/election-safety]
 metrics: [time-to-leader-known, time-to-leader, elections, split-votes]

@@ -5,7 +5,7 @@ summary: Latency and freshness of partial quorums, compared with the paper's mod
 keywords: [PBS, eventual consistency]
 # Bailis et al., VLDB 2012: W, A, R, S are the delays of a write, its acknowledgment, a read and its response, drawn
 # independently (the WARS model). n4 stores no data and coordinates; a write completes with the w-th acknowledgment, a
-# read with the r-th response. Each key is written once, and read `after` the write completes.
+# read with the r-th response. Each key is written once, and read `thinkTime` after the write completes.
 cluster:
   nodes: 4
   program: quorum
@@ -22,7 +22,7 @@ run: { until: 4s }
 params:
   r: { path: cluster.options.r, choices: [1, 2, 3], label: R }
   w: { path: cluster.options.w, choices: [1, 2, 3], label: W }
-  after: { path: workload.thinkTime, choices: ["0s", "1ms", "5ms", "10ms"], label: read after }
+  thinkTime: { path: workload.thinkTime, choices: ["0s", "1ms", "5ms", "10ms"], label: delay before the read }
 checks: []
 metrics: [read-latency p50, read-latency p99.9, write-latency p50, write-latency p99.9, fresh-reads]
 claims:

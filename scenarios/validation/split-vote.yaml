@@ -17,7 +17,7 @@ params:
   latency: { path: network.latency, range: [0ms, 75ms], label: one-way latency }
   electionTimeout: { path: cluster.options.electionTimeout }
   nodes: { path: cluster.nodes, choices: [3, 5, 7, 9] }
-  down: { path: cluster.initiallyDown, range: [0, 4] }
+  initiallyDown: { path: cluster.initiallyDown, range: [0, 4] }
 checks: [raft/election-safety]
 metrics: [first-election-split, time-to-leader, elections, split-votes]
 claims:

@@ -58,6 +58,7 @@ export {
   type SkippedFault,
 } from "./evaluate/skipped-faults.ts";
 export { migrateGaugeName } from "./migrate/v1-names.ts";
+export { findParam } from "./migrate/v1-params.ts";
 export { scenarioFromData } from "./parse/parse-data.ts";
 export { migrateSource, parseScenario, type ParseOptions } from "./parse/parse-scenario.ts";
 export { parsePath, withValueAt } from "./parse/source-location.ts";

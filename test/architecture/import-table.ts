@@ -68,7 +68,7 @@ export const engineLayers: readonly string[] = [
  * The tables of old names. They import only each other and `base`, so a front end can use them directly without
  * loading the engine.
  */
-const OLD_NAMES = /^src\/scenario\/migrate\/v1-(?:commands|names|scenarios|web-app)\.ts$/;
+const OLD_NAMES = /^src\/scenario\/migrate\/v1-(?:commands|names|params|scenarios|web-app)\.ts$/;
 
 /** Returns the layer of a path relative to the root, or undefined if it has none. */
 export function layerOf(path: string): string | undefined {

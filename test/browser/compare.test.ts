@@ -99,7 +99,7 @@ browserTest(
     await waitForFingerprint(page);
     await choose(page);
     const dialog = page.getByRole("dialog");
-    await dialog.getByRole("combobox", { name: "Parameter" }).selectOption({ label: "heartbeat" });
+    await dialog.getByRole("combobox", { name: "Parameter" }).selectOption({ label: "heartbeatInterval" });
     await dialog.getByRole("textbox", { name: "Value" }).fill("often");
     await begin(page);
     await dialog.getByRole("alert").waitFor();

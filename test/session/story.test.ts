@@ -35,7 +35,7 @@ test("explains a stale read with the fault, both leaders and the location of the
 });
 
 test("does not present the leaders of different systems as rivals", async () => {
-  const story = await storyOf("messages/outbox", "at-most-once", [["remembers", "1ms"]]);
+  const story = await storyOf("messages/outbox", "at-most-once", [["idempotency", "1ms"]]);
   expect(story.filter((line) => line.includes("leads"))).toEqual(["0 warehouse1 leads", "6 database1 leads"]);
 });
 

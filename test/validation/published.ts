@@ -58,7 +58,7 @@ export const published: readonly Published[] = [
  */
 function splitVote(up: number, share: number): Published {
   const set: Settings = [
-    ["down", String(5 - up)],
+    ["initiallyDown", String(5 - up)],
     ["latency", `${share * 150}ms`],
   ];
   return {
@@ -107,7 +107,7 @@ function availSim(down: number, numbers: { mean: number; median: number; p99: nu
     sweep: {
       file: `${folder}/availsim-wan.yaml`,
       set: [
-        ["down", String(down)],
+        ["initiallyDown", String(down)],
         ["run.until", "6s"],
       ],
       seeds: 10_000,

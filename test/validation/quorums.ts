@@ -73,7 +73,7 @@ function freshAfter(law: "ssd" | "disk", after: string, expected: number): Publi
     sweep: {
       file: `${folder}/quorums-${law}.yaml`,
       set: [
-        ["after", after],
+        ["thinkTime", after],
         ["run.until", law === "ssd" ? "60s" : "260s"],
       ],
       seeds: 1,

@@ -1,6 +1,7 @@
 import type { InputError, Result } from "../../base/index.ts";
 import { err, formatDuration, ok, recordOf } from "../../base/index.ts";
 import {
+  findParam,
   columnsOf,
   createRun,
   delayClaim,
@@ -165,7 +166,7 @@ export function fixedDurationUs(
   { params, untilUs }: Pick<Scenario, "params" | "untilUs">,
   varied: readonly string[],
 ): number | undefined {
-  const paths = varied.map((key) => params.find(({ name }) => name === key)?.path ?? key);
+  const paths = varied.map((key) => findParam(params, key)?.path ?? key);
   return paths.includes("run.until") ? undefined : untilUs;
 }
 

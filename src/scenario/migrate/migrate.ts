@@ -17,7 +17,7 @@ import {
 import { err, ok, pushAll, type InputError, type Result } from "../../base/index.ts";
 import { parseYaml, type YamlText } from "../parse/yaml-text.ts";
 import { formatPath, parsePath, valueAtPath, withValueAt, type Path } from "../parse/source-location.ts";
-import { paramPaths, type SettingText } from "../settings/settings.ts";
+import { findParamPath, type SettingText } from "../settings/settings.ts";
 import { ownValue, SCENARIO, type Rule } from "./v1-table.ts";
 
 /** A scenario converted to version 2. */
@@ -207,7 +207,7 @@ function migrateValueText(
  * parameter is returned unchanged.
  */
 function resolveSetting(name: string, value: unknown, data: unknown): { path: string; rule: Rule } {
-  const param = paramPaths(data).get(name);
+  const param = findParamPath(data, name);
   const old = parsePath(param ?? name) ?? [];
   const path: Path[number][] = [];
   let rule = SCENARIO;
@@ -258,7 +258,7 @@ function visitSettings(map: unknown, pass: Pass): void {
         : String(plain),
       "",
     );
-    const target = parsePath(paramPaths(data).get(name) ?? name) ?? [name];
+    const target = parsePath(findParamPath(data, name) ?? name) ?? [name];
     if (parsed.ok) data = withValueAt(data, target, parsed.value.data);
   }
 }

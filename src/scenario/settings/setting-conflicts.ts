@@ -3,6 +3,7 @@ import { parsePath, type Path } from "../parse/source-location.ts";
 import { parseSettingValue } from "./setting-value.ts";
 import { paramPaths, type SettingText } from "./settings.ts";
 import { readYaml } from "../parse/yaml-text.ts";
+import { findParam } from "../migrate/v1-params.ts";
 
 /** The settings that a command applies after the user's `--set` values. */
 export interface LaterSettings {
@@ -97,7 +98,7 @@ function paramsOf(text: string, file: string): NamedPath[] | undefined {
 }
 
 function resolve(name: string, params: readonly NamedPath[]): Path {
-  return parsePath(params.find((param) => param.name === name)?.path ?? name) ?? [name];
+  return parsePath(findParam(params, name)?.path ?? name) ?? [name];
 }
 
 /** Returns whether one path is a prefix of the other. */

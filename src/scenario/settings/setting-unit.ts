@@ -4,6 +4,7 @@ import { parsePath } from "../parse/source-location.ts";
 import type { Scenario } from "../scenario.ts";
 import type { JsonSchema } from "../schema/schema-walk.ts";
 import { readYaml } from "../parse/yaml-text.ts";
+import { findParam } from "../migrate/v1-params.ts";
 
 /** The unit in which a setting's values are tabulated. `number` is a count, a factor or a fraction (`1%` is 0.01). */
 export type SettingUnit = "ms" | "per s" | "bytes" | "bytes per s" | "number";
@@ -39,7 +40,7 @@ export function settingQuantities(
   if (names.length === 0) return [];
   const yaml = readYaml(text, file);
   return names.map((name) => {
-    const path = parsePath(params.find((param) => param.name === name)?.path ?? name);
+    const path = parsePath(findParam(params, name)?.path ?? name);
     const forms = (yaml.ok && path !== undefined ? schemasAt(path, yaml.value.data) : []).flatMap(unitsOf);
     const unit = (Object.keys(PARSERS) as SettingUnit[]).find((one) => forms.includes(one));
     return unit && { unit, isPlainNumber: forms.every((form) => form === "number") };

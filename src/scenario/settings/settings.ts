@@ -3,6 +3,7 @@ import { keysAt, knownPaths, schemasAt } from "../schema/json-schema.ts";
 import { formatPath, hasPath, parsePath, valueAtPath, type Path } from "../parse/source-location.ts";
 import type { ScenarioData } from "../parse/yaml-text.ts";
 import { findTermAlias } from "../schema/aliases.ts";
+import { findParam } from "../migrate/v1-params.ts";
 
 /** A `path=value` argument: a parameter name or scenario path, and the value as YAML. */
 export type SettingText = readonly [path: string, value: string];
@@ -21,8 +22,7 @@ export function findSetting(yaml: ScenarioData, name: string): Path | SettingErr
 export type SettingError = Pick<InputError, "problem" | "found" | "accepted" | "nearest">;
 
 function findPath(yaml: ScenarioData, name: string): Path | undefined {
-  const params = paramPaths(yaml.data);
-  const path = parsePath(params.get(name) ?? name);
+  const path = parsePath(findParamPath(yaml.data, name) ?? name);
   if (path === undefined) return undefined;
   return isKnownPath(yaml, path) ? path : undefined;
 }
@@ -61,6 +61,12 @@ export function paramPaths(data: unknown): Map<string, string> {
     if (isRecord(param) && typeof param["path"] === "string") found.set(name, param["path"]);
   }
   return found;
+}
+
+/** Returns the path of the parameter `name`, or undefined if the scenario has no such parameter. */
+export function findParamPath(data: unknown, name: string): string | undefined {
+  const params = Array.from(paramPaths(data), ([key, path]) => ({ name: key, path }));
+  return findParam(params, name)?.path;
 }
 
 function unknownPath(yaml: ScenarioData, name: string): SettingError {

@@ -1,10 +1,16 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
+import { findParam } from "../../../src/scenario/migrate/v1-params.ts";
 import { migrateScenarioName } from "../../../src/scenario/migrate/v1-scenarios.ts";
 import { lineOf } from "../../../src/scenario/compile/fault-lines.ts";
 import { parseFaultYaml } from "../../../src/scenario/edit/edit-faults.ts";
-import { migrateSource, parseScenario, type Scenario } from "../../../src/scenario/index.ts";
+import {
+  findSettingConflicts,
+  migrateSource,
+  parseScenario,
+  type Scenario,
+} from "../../../src/scenario/index.ts";
 import { open } from "../open.ts";
 
 const V1_GALLERY = "test/scenario/migrate/fixtures/v1-gallery";
@@ -38,13 +44,17 @@ describe("the version 1 gallery", () => {
   );
 
   /** Everything that determines the fingerprint, which test/scenarios checks for the current gallery, and the results. */
-  function modelOf({ document, params, checks, metrics }: Scenario): unknown {
+  function modelOf({ document, params, checks, metrics }: Scenario, successor: Scenario): unknown {
+    const currentName = (name: string): string => findParam(successor.params, name)?.name ?? name;
     const { cluster, services, network, workload, clients, faults, nemesis, modelCheck, run, seed } =
       document;
     return {
       model: { cluster, services, network, workload, clients, faults, nemesis, modelCheck, run, seed },
-      params: params.map((param) => ({ ...param, label: undefined })),
-      claims: document.claims.map((claim) => [claim.with, claim.expect]),
+      params: params.map((param) => ({ ...param, name: currentName(param.name), label: undefined })),
+      claims: document.claims.map((claim) => [
+        Object.entries(claim.with ?? {}).map(([name, value]) => [currentName(name), value]),
+        claim.expect,
+      ]),
       checks,
       metrics,
     };
@@ -55,10 +65,11 @@ describe("the version 1 gallery", () => {
   it.each(files)("%s loads as its successor and keeps its comments", (file) => {
     const text = readFileSync(`${V1_GALLERY}/${file}`, "utf8");
     const name = migrateScenarioName(file.replaceAll("\\", "/").slice(0, -".yaml".length));
-    const current = modelOf(open(readFileSync(`scenarios/${name}.yaml`, "utf8")));
+    const successor = open(readFileSync(`scenarios/${name}.yaml`, "utf8"));
+    const current = modelOf(successor, successor);
     const migrated = migrate(text)!;
-    expect(modelOf(open(text))).toEqual(current);
-    expect(modelOf(open(migrated))).toEqual(current);
+    expect(modelOf(open(text), successor)).toEqual(current);
+    expect(modelOf(open(migrated), successor)).toEqual(current);
     expect(migrated.match(/(?:^|\s)# .*/gm)).toEqual(text.match(/(?:^|\s)# .*/gm));
     expect(migrate(migrated)).toBeUndefined();
   });
@@ -255,6 +266,33 @@ describe("settings and faults from links and command lines", () => {
         },
       },
       clients: { users: { count: 2 } },
+    });
+  });
+
+  it("accept the version 1 name and value of a gallery parameter", () => {
+    const text = readFileSync("scenarios/overload/fixed-window-burst.yaml", "utf8");
+    expect(open(text, [["by", "log"]]).written).toHaveProperty(
+      "services.api.rateLimit.algorithm",
+      "sliding-log",
+    );
+    expect(
+      findSettingConflicts(
+        { text, file: "test.yaml", set: [["algorithm", "sliding-log"]] },
+        { varied: ["by"] },
+      ),
+    ).toMatchObject([{ problem: "the same setting is given twice: --vary by overrides it" }]);
+  });
+
+  it("prefer a parameter that has the old name", () => {
+    const params =
+      "params: { maxInFlight: { path: services.api.maxInFlight }, room: { path: services.api.concurrency } }";
+    const { written } = open(scenario(2, "{}", params), [["room", "4"]]);
+    expect(written).toHaveProperty("services.api", { concurrency: 4 });
+  });
+
+  it("reject an old parameter name if the scenario lacks the new one", () => {
+    expect(parseScenario(scenario(2, "{}"), "test.yaml", { set: [["room", "4"]] })).toMatchObject({
+      error: [{ problem: 'the scenario has no parameter and no path "room"' }],
     });
   });
 

@@ -30,6 +30,7 @@ import { SAMPLE_METHOD_LABELS } from "./sample/choose-sample.tsx";
 import { formatTimeEstimate } from "./experiment-progress.tsx";
 import { sweepCommand, sweepRecord } from "./sweep-command.ts";
 import "./sweep.css";
+import { findParam } from "../../../scenario/migrate/v1-params.ts";
 
 /** Runs a parameter sweep: every combination of values, each with many seeds. */
 export function SweepPage({ of, query }: { readonly of: string; readonly query: string }): ReactNode {
@@ -198,7 +199,7 @@ function initialDraft({ params }: SweepScenario, urlParams: SweepUrl): Draft {
 
   /** Fills in default values, since a link from a slider specifies only the parameter name. */
   function withValues([name, text]: Draft["vary"][number]): Draft["vary"][number] {
-    const declared = params.find((one) => one.name === name);
+    const declared = findParam(params, name);
     return [name, text === "" && declared !== undefined ? initialParamValues(declared) : text];
   }
 }
@@ -215,10 +216,9 @@ function SweepDetails({ document, urlParams, sweep, onChange }: Props): ReactNod
   const { vary, sample, seeds = 1 } = urlParams;
   const plan = parseSamplePlan(sample ?? "");
   const { params, faults, from } = document;
-  const pathOf = (name: string): string => params.find((one) => one.name === name)?.path ?? name;
-  const isVaried = (name: string): boolean => vary.some(([other]) => other === name);
+  const pathOf = (name: string): string => findParam(params, name)?.path ?? name;
   const fixedParams = params
-    .filter(({ name, path }) => !isVaried(name) && !isVaried(path))
+    .filter(({ path }) => vary.every(([name]) => pathOf(name) !== path))
     .map(({ name, value }) => [name, value] as const);
   // If a fault setting is varied, the faults differ between combinations.
   const areFaultsFixed = vary.every(([name]) => !pathOf(name).startsWith("faults"));

@@ -1,5 +1,6 @@
 import type { RunInfo } from "../../../session/index.ts";
 import type { RunState } from "../../run/state/run-store.ts";
+import { findParam } from "../../../scenario/migrate/v1-params.ts";
 
 /**
  * Returns the parts of the scenario that the user changed, as phrases that follow "you changed", such as `the faults`.
@@ -11,7 +12,7 @@ export function describeUserChanges(
   originalSeed?: string,
 ): readonly string[] {
   const values = set.map(([path]) => {
-    const param = params.find((one) => one.path === path || one.name === path);
+    const param = params.find((one) => one.path === path) ?? findParam(params, path);
     return param?.label === undefined ? `the ${param?.name ?? path}` : `“${param.label}”`;
   });
   const edits: string[] = [];

@@ -30,6 +30,7 @@ import type { SweepScenario } from "../use-sweep-scenario.ts";
 import { initialParamValues } from "./values-form.ts";
 import { VaryField } from "./vary-field.tsx";
 import { InvalidInputError, type Result } from "../../../../base/index.ts";
+import { findParam } from "../../../../scenario/migrate/v1-params.ts";
 
 /** State of the sweep form before the runs start. */
 export interface Draft {
@@ -78,7 +79,7 @@ export function SweepForm({
     sample === undefined ? parseVariedValues(vary) : parseVariedFactors(vary).map(valuesOfFactor);
   const { variations: plan, error } = useVariations(document.from.source, vary, seeds, sample);
   const preview = usePreview(document.from.source, plan, metricsOf(draft));
-  const unvariedParam = params.find(({ name }) => !vary.some(([other]) => other === name));
+  const unvariedParam = params.find((param) => !vary.some(([name]) => findParam(params, name) === param));
   const isReady = plan !== undefined && preview?.prepared?.ok === true;
   return (
     <form

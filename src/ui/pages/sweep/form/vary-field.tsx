@@ -10,6 +10,7 @@ import {
   toValuesForm,
   type ValuesForm,
 } from "./values-form.ts";
+import { findParam } from "../../../../scenario/migrate/v1-params.ts";
 
 interface Props {
   /** A parameter name or a path in the scenario. */
@@ -48,7 +49,7 @@ export function VaryField({
 }: Props): ReactNode {
   const id = useId();
   const form = toValuesForm(text);
-  const param = params.find((one) => one.name === name);
+  const param = findParam(params, name);
   const write = (next: ValuesForm): void => onChange([name, fromValuesForm(next)]);
   const rename = (next: string): void => {
     const chosen = params.find((one) => one.name === next);
