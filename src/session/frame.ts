@@ -100,8 +100,8 @@ function withHeldRequests(
       ...description.rows
         .filter(([label]) => label !== "waiting")
         .map((row) =>
-          row[0] === "in flight" && names.includes("in flight")
-            ? (["in flight", `${measured[names.indexOf("in flight")]! + released}, ${held}`] as const)
+          row[0] === "in flight" && names.includes("in-flight")
+            ? (["in flight", `${measured[names.indexOf("in-flight")]! + released}, ${held}`] as const)
             : row,
         ),
     ],

@@ -5,19 +5,19 @@ import type { ClientState } from "./client.ts";
 
 /** The counters and gauges of a client. Hedges and timeouts are counted only if it has a policy. */
 export const clientMeasures: Readonly<Record<string, Measure>> = {
-  begun: { description: "operations started", kind: "counter" },
+  started: { description: "operations started", kind: "counter" },
   ok: { description: "operations that succeeded", kind: "counter" },
   failed: { description: "operations that failed and definitely did not take effect", kind: "counter" },
   unknown: { description: "operations whose outcome is unknown", kind: "counter" },
   attempts: { description: "requests sent", kind: "counter" },
   resent: { description: "attempts after the first, counted when they are sent", kind: "counter" },
-  "completed attempts": { description: "attempts of the requests that have completed", kind: "counter" },
+  "completed-attempts": { description: "attempts of the requests that have completed", kind: "counter" },
   retries: { description: "retries of failed requests", kind: "counter" },
   hedges: { description: "hedged requests", kind: "counter" },
   timeouts: { description: "requests that timed out", kind: "counter" },
   timely: { description: "successful responses received in time", kind: "counter" },
   late: { description: "successful responses received after the request was abandoned", kind: "counter" },
-  kept: {
+  "rejected-locally": {
     description:
       "requests rejected locally by the circuit breaker, rate limit, bulkhead, adaptive throttling or retry budget",
     kind: "counter",
@@ -26,7 +26,7 @@ export const clientMeasures: Readonly<Record<string, Measure>> = {
     description: "target rate in operations per second; 0 for a closed-loop client",
     kind: "gauge",
   },
-  "burst in use": {
+  "burst-usage": {
     description: "requests sent in excess of the sustained rate limit",
     kind: "gauge",
     role: "burst",

@@ -146,8 +146,8 @@ function metricsOutOfRange({ untilUs }: Scenario, { metrics: values, operations 
 /** Counters of requests that have left a node. */
 export const OUTCOMES = [
   "served",
-  "answered",
-  "refused",
+  "responses",
+  "rejected",
   "throttled",
   "shed",
   "expired",
@@ -183,7 +183,9 @@ function measuresOutOfRange({ samples, nodes }: Cluster): string[] {
           "arrived",
           `not conserved: ${program.name}: ${name} has completed more requests than arrived by ${timeUs} µs`,
         );
-      if (["slots", "cores"].some((kind) => sum([`time in ${kind}`]) > sum([`time of ${kind}`]) + 1e-6))
+      if (
+        ["slot", "core"].some((kind) => sum([`busy-${kind}-time`]) > sum([`available-${kind}-time`]) + 1e-6)
+      )
         failures.set(
           "busy",
           `out of range: ${program.name} busy time: ${name} exceeds concurrency × elapsed time at ${timeUs} µs`,

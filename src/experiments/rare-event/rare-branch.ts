@@ -85,7 +85,7 @@ const NOTED_REACTIONS: Readonly<Record<string, { description: string; perNote: n
  */
 const FEEDBACK_MEASURES: Readonly<Record<string, string>> = {
   retries: "a retry by",
-  repeated: "a retried request at",
+  "arrived-retries": "a retried request at",
   redelivered: "a redelivery by",
 };
 

@@ -128,12 +128,12 @@ export interface Measure {
    *
    * - `dropped`, `lost`, `dead-lettered`: accepted messages that will not be processed. Each message counts in at most
    *   one of them.
-   * - `refused`: sends that were rejected. The sender is notified and may retry.
+   * - `rejected`: sends that were rejected. The sender is notified and may retry.
    * - `unflushed`: acknowledged writes that were lost in a crash before they were forwarded.
    * - `unconfirmed`: deliveries that got no response and whose message is no longer held. They may or may not have been
    *   processed.
    */
-  readonly outcome?: "dropped" | "lost" | "dead-lettered" | "refused" | "unflushed" | "unconfirmed";
+  readonly outcome?: "dropped" | "lost" | "dead-lettered" | "rejected" | "unflushed" | "unconfirmed";
   /**
    * How `measureNode` accounts for requests that wait for the paused node, which its program has not seen yet.
    *

@@ -66,7 +66,7 @@ export interface SampleColumn {
   /**
    * The name of one of the program's measures, or of one that the cluster maintains for a replica:
    *
-   * - `offered`, `offered retries`: counters of the requests sent to it.
+   * - `offered`, `offered-retries`: counters of the requests sent to it.
    * - `queued`: a gauge of all requests that wait in the program's own queue, for a pause to end, or for the CPU.
    * - `delayed`: a counter of the requests that found it paused or its CPU busy. Absent if the program measures
    *   `waited`.
@@ -137,7 +137,7 @@ export class Samples {
       .filter(({ program }) => program.metrics?.measures?.["arrived"] !== undefined)
       .map(({ id }) => id);
     for (const node of this.#offered)
-      columns.push({ node, name: "offered" }, { node, name: "offered retries" });
+      columns.push({ node, name: "offered" }, { node, name: "offered-retries" });
     this.#queued = replicas.map(({ id }) => ({ id, waiting: waitingColumns.get(id) }));
     for (const { id } of this.#queued) columns.push({ node: id, name: "queued" });
     this.#delayed = replicas

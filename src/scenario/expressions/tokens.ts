@@ -26,7 +26,7 @@ export interface Lexicon {
   /** What the expression is called in error messages, such as "claim". */
   readonly noun: string;
   /**
-   * The variables. A name may contain any characters, as in `faults[0].for` or `in flight`, and the longest match wins.
+   * The variables. A name may contain any characters, as in `faults[0].for` or `queue-length`, and the longest match wins.
    * If there is no list, a bare word is a literal, such as `valid` or `n1`.
    */
   readonly names?: readonly string[];

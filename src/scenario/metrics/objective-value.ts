@@ -467,7 +467,7 @@ function countMessages(system: string, timeUs: number, { cluster, untilUs }: Run
     // A queue's backlog excludes messages whose `deliveryDelay` has not elapsed.
     const isWaiting = node.program.forwarding?.isAsync ? name === "queue-length" : role === "backlog";
     if (feeding.has(node.spec.group) && (isWaiting || role === "in-flight")) counts.queued += valueOf();
-    if ((node.spec.group ?? node.name) !== system || outcome === "refused") return;
+    if ((node.spec.group ?? node.name) !== system || outcome === "rejected") return;
     if (role === "dropped") counts.total += valueOf();
     if (outcome !== undefined) counts[outcome === "unconfirmed" ? outcome : "distinct"] += valueOf();
   });

@@ -120,7 +120,7 @@ export const serviceMetrics: readonly Metric[] = [
   ),
   counterMetric(
     "requests-retried",
-    "repeated",
+    "arrived-retries",
     "The `requests` that were retries, hedges or redeliveries of their caller or of a balancer on their way. The calls that a service or cache makes for such a request are new requests, and so is a change that an outbox publishes again after its own restart. Duplicates made by the network are not retries.",
   ),
   {
@@ -140,7 +140,7 @@ export const serviceMetrics: readonly Metric[] = [
   ),
   counterMetric(
     "requests-rejected",
-    "refused",
+    "rejected",
     "Requests that a service or a queue rejected because it was full.",
   ),
   counterMetric(
@@ -227,12 +227,12 @@ export const serviceMetrics: readonly Metric[] = [
       "The mean fraction of slots in use, while their replicas were not down. The slots of a paused replica stay as they were. It is weighted by slot time, so a service with many slots can hide a saturated one with few. It ignores `cores`; see `cpu-utilization`.",
     ),
     isFraction: true,
-    compute: (view) => fractionInUse(view, "slots"),
+    compute: (view) => fractionInUse(view, "slot"),
     note: describeBusierCores,
     whyUnknown: (view) =>
-      counterIncrease(view, "time of slots") === null
+      counterIncrease(view, "available-slot-time") === null
         ? 'it measures the slots of services, and none of these nodes has slots; "queue-length max" shows the requests that wait for a CPU'
-        : whyUnavailable(view, "slots"),
+        : whyUnavailable(view, "slot"),
   },
   {
     ...sampledMetricFields(
@@ -240,13 +240,13 @@ export const serviceMetrics: readonly Metric[] = [
       "The mean fraction of the `cores` of services in use, while their replicas were not down. A request uses a core for its `serviceTime`, including the time that `slow-node` with a `factor`, `contention`, `warmUp`, `coldStart` and `pauses` add to it, but not while it waits for a call. A paused replica uses none. Without `cores`, each slot has a core. It is weighted by core time. CPU time per event is not measured: the metric is unknown for nodes with `cpuPerEvent`, and leaves out the `add` of `slow-node`.",
     ),
     isFraction: true,
-    compute: (view) => (hasEventCost(view) ? null : fractionInUse(view, "cores")),
+    compute: (view) => (hasEventCost(view) ? null : fractionInUse(view, "core")),
     whyUnknown: (view) =>
-      counterIncrease(view, "time of cores") === null
+      counterIncrease(view, "available-core-time") === null
         ? "it measures the cores of services, and none of these nodes has cores"
         : hasEventCost(view)
           ? "it measures the `serviceTime` of services, but these nodes also spend `cpuPerEvent` time on each event"
-          : whyUnavailable(view, "cores"),
+          : whyUnavailable(view, "core"),
   },
   {
     ...sampledMetricFields(
@@ -254,7 +254,7 @@ export const serviceMetrics: readonly Metric[] = [
       "The mean number of requests in flight at services: running, queued, waiting for a call, or waiting for a pause to end. A request that waits for the node's `cpuPerEvent` has not entered yet.",
     ),
     compute(view) {
-      const inFlightUs = counterIncrease(view, "time inside");
+      const inFlightUs = counterIncrease(view, "in-flight-time");
       return inFlightUs === null || view.untilUs === view.fromUs
         ? null
         : inFlightUs / (view.untilUs - view.fromUs);
@@ -287,15 +287,15 @@ export const serviceMetrics: readonly Metric[] = [
   ),
 ];
 
-function fractionInUse(view: RunView, resource: "slots" | "cores", nodeIds = view.replicas): number | null {
-  const available = counterIncrease(view, `time of ${resource}`, nodeIds);
+function fractionInUse(view: RunView, resource: "slot" | "core", nodeIds = view.replicas): number | null {
+  const available = counterIncrease(view, `available-${resource}-time`, nodeIds);
   return available === null || available === 0
     ? null
-    : counterIncrease(view, `time in ${resource}`, nodeIds)! / available;
+    : counterIncrease(view, `busy-${resource}-time`, nodeIds)! / available;
 }
 
-function whyUnavailable(view: RunView, resource: "slots" | "cores"): string | undefined {
-  return counterIncrease(view, `time of ${resource}`) === 0 && view.untilUs > view.fromUs
+function whyUnavailable(view: RunView, resource: "slot" | "core"): string | undefined {
+  return counterIncrease(view, `available-${resource}-time`) === 0 && view.untilUs > view.fromUs
     ? "the replicas were down throughout this time span"
     : undefined;
 }
@@ -313,8 +313,8 @@ function hasEventCost({ cluster, replicas }: RunView): boolean {
 function describeBusierCores(view: RunView): string {
   const notes = callingTiers(view).flatMap((tier) => {
     const ids = new Set(Array.from(tier).filter((id) => view.replicas?.has(id) !== false));
-    const cores = fractionInUse(view, "cores", ids);
-    if (cores === null || cores <= fractionInUse(view, "slots", ids)!) return [];
+    const cores = fractionInUse(view, "core", ids);
+    if (cores === null || cores <= fractionInUse(view, "slot", ids)!) return [];
     const { spec, name } = view.cluster.nodes[Array.from(ids)[0]!]!;
     return `the cores of "${spec.group ?? name}" are ${formatPercent(cores)} busy`;
   });

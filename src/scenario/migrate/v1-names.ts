@@ -66,8 +66,23 @@ const GAUGES: ReadonlyMap<string, string> = new Map(
     lag: "consumer-lag",
     alive: "healthy",
     room: "limit",
+    slots: "concurrency",
+    out: "in-flight-deliveries",
     "dead letters": "dead-letters",
+    "in flight": "in-flight",
+    "waiting for cpu": "run-queue-length",
+    "waiting for pool": "bulkhead-queue-length",
+    "burst in use": "burst-usage",
+    "unconfirmed flushes": "unconfirmed-flushes",
+    "overdue age": "overdue-age",
+    "unacknowledged age": "unacknowledged-age",
   }),
+);
+
+/** Matches the name at the start of each term of a sum. Names with spaces come first, so that they match as a whole. */
+const GAUGE_IN_SUM = new RegExp(
+  String.raw`(?<=(?:^|\+)\s*)(?:${[...GAUGES.keys()].filter((name) => name.includes(" ")).join("|")}|[a-z-]+)`,
+  "g",
 );
 
 const CHECKS: ReadonlyMap<string, string> = new Map(
@@ -122,7 +137,7 @@ export function migrateGaugeName(text: string): string {
 
 /** Converts the gauges in a sum, such as `waiting + busy of orders`. */
 export function migrateGaugeSum(text: string): string {
-  return text.replaceAll(/(?<=(?:^|\+)\s*)(?:dead letters|[a-z-]+)/g, migrateGaugeName);
+  return text.replaceAll(GAUGE_IN_SUM, migrateGaugeName);
 }
 
 /** Converts the name of a check, such as `abd/tags-rise`. Returns any other text unchanged. */

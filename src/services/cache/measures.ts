@@ -10,7 +10,7 @@ const gauge = (description: string, of: Measured["of"]): Measured => ({ kind: "g
 export const cacheMeasures = {
   hits: counter("reads served from memory with a fresh value", ({ hits }) => hits),
   misses: counter("reads that required the backing store", ({ misses }) => misses),
-  joined: counter("misses that joined a fetch already in flight", ({ joined }) => joined),
+  coalesced: counter("misses that joined a fetch already in flight", ({ joined }) => joined),
   stale: counter("reads served with an expired value", ({ stale }) => stale),
   fetched: counter(
     "reads sent to the backing store, including retries",
@@ -36,11 +36,11 @@ export const cacheMeasures = {
     ),
     outcome: "unflushed",
   },
-  "unconfirmed flushes": {
+  "unconfirmed-flushes": {
     ...gauge("keys whose flush had not succeeded at a crash", ({ crashLosses }) => crashLosses.unconfirmed),
     outcome: "unconfirmed",
   },
-  "rejected flushes": {
+  "rejected-flushes": {
     ...counter("flushes that ended with an error", ({ rejectedFlushes }) => rejectedFlushes),
     role: "dropped",
   },
@@ -48,7 +48,7 @@ export const cacheMeasures = {
     ...gauge("keys whose flush has failed or outlasted a round", ({ overdue }) => overdue.size),
     role: "backlog",
   },
-  "overdue age": {
+  "overdue-age": {
     ...gauge(
       "time for which the oldest overdue key has been overdue, µs",
       ({ overdue }, nowUs) => nowUs - (overdue.values().next().value ?? nowUs),
@@ -71,6 +71,6 @@ export function countCrashLosses({ unwritten, overdue, crashLosses }: CacheState
 }
 
 export function measureDownCache({ unflushed, unconfirmed }: CrashLosses): readonly number[] {
-  const values: Partial<Record<string, number>> = { unflushed, "unconfirmed flushes": unconfirmed };
+  const values: Partial<Record<string, number>> = { unflushed, "unconfirmed-flushes": unconfirmed };
   return Object.keys(cacheMeasures).map((name) => values[name] ?? 0);
 }

@@ -105,11 +105,11 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
   metrics: {
     measures: {
       arrived: { ...counter("requests that arrived"), whilePaused: "arrivals" },
-      repeated: { ...counter("arrivals that were retries"), whilePaused: "retries" },
+      "arrived-retries": { ...counter("arrivals that were retries"), whilePaused: "retries" },
       throttled: counter("requests over the rate limit"),
       retried: counter("retries on the same or another backend"),
       failed: counter("requests that no backend served"),
-      answered: counter("requests that received a response"),
+      responses: counter("requests that received a response"),
       timely: counter("successful responses received in time"),
       late: counter("successful responses received after the request was abandoned"),
       ejections: counter("backends ejected by an active or a passive health check"),
@@ -120,12 +120,12 @@ export const balancer: Program<BalancerState, ClientRequest | ClientReply | Canc
         whilePaused: "requests",
         of: ({ waitingLoad }: BalancerState) => waitingLoad,
       },
-      "in flight": {
+      "in-flight": {
         kind: "gauge",
         description: "requests in flight at nodes, or waiting to be retried at the same node",
       },
       healthy: { kind: "gauge", description: "backends in rotation" },
-      "burst in use": {
+      "burst-usage": {
         kind: "gauge",
         description: "requests admitted in excess of the sustained rate limit",
         role: "burst",

@@ -17,7 +17,7 @@ export const queueMeasures = {
     ...counter("requests that arrived, including retries", ({ counts }) => counts.arrived),
     whilePaused: "arrivals",
   },
-  repeated: {
+  "arrived-retries": {
     ...counter("arrivals that were retries", ({ counts }) => counts.repeated),
     whilePaused: "retries",
   },
@@ -37,12 +37,12 @@ export const queueMeasures = {
     "deliveries of messages that had been delivered before",
     ({ counts }) => counts.redelivered,
   ),
-  rejected: counter("deliveries that ended with an error", ({ counts }) => counts.rejected),
-  unanswered: counter("deliveries that timed out", ({ counts }) => counts.expired),
-  refused: {
+  "failed-deliveries": counter("deliveries that ended with an error", ({ counts }) => counts.rejected),
+  "timed-out-deliveries": counter("deliveries that timed out", ({ counts }) => counts.expired),
+  rejected: {
     ...counter("messages rejected because the queue was full", ({ counts }) => counts.refused),
     role: "dropped",
-    outcome: "refused",
+    outcome: "rejected",
   },
   dropped: {
     ...counter(
@@ -88,7 +88,7 @@ export const queueMeasures = {
   limit: gauge("maximum queue length, or 0 if unbounded", ({ options: { maxLength } }) =>
     maxLength === Infinity ? 0 : maxLength,
   ),
-  out: gauge(
+  "in-flight-deliveries": gauge(
     "messages in flight at consumers",
     ({ deliveries }) => deliveries.items.length - deliveries.free.length,
   ),
@@ -112,7 +112,7 @@ export const queueMeasures = {
   age: gauge("age of the oldest message that is waiting or unacknowledged, µs", ({ enqueuedUsById }, nowUs) =>
     ageOfFirst(enqueuedUsById, nowUs),
   ),
-  "unacknowledged age": {
+  "unacknowledged-age": {
     ...gauge(
       "time for which the oldest message, waiting or delivered, has been due, µs",
       ({ enqueuedUsById, awaitingResponse, options }, nowUs) =>
@@ -226,7 +226,7 @@ export function measureDownQueue(accounting: QueueAccounting, nowUs: number): re
     limit: options.maxLength === Infinity ? 0 : options.maxLength,
     "dead-letters": deadLetters,
     age,
-    "unacknowledged age": Math.max(0, age - options.deliveryDelay),
+    "unacknowledged-age": Math.max(0, age - options.deliveryDelay),
   } satisfies Partial<Record<keyof typeof queueMeasures, number>>;
   return Object.keys(queueMeasures).map((name) => values[name] ?? 0);
 }

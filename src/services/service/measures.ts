@@ -15,7 +15,7 @@ export const serviceMeasures = {
     ...counter("requests that arrived, including retries", ({ arrived }) => arrived),
     whilePaused: "arrivals",
   },
-  repeated: {
+  "arrived-retries": {
     ...counter("arrivals that were retries", ({ repeated }) => repeated),
     whilePaused: "retries",
   },
@@ -23,7 +23,7 @@ export const serviceMeasures = {
     ...counter("requests that had to wait for a slot or for a pause to end", ({ waited }) => waited),
     whilePaused: "arrivals",
   },
-  refused: {
+  rejected: {
     ...counter("requests rejected because the queue was full", ({ refused }) => refused),
     role: "dropped",
   },
@@ -56,7 +56,7 @@ export const serviceMeasures = {
     role: "backlog",
     whilePaused: "requests",
   },
-  "in flight": {
+  "in-flight": {
     ...gauge(
       "requests in the service: queued, running, or waiting for a call",
       ({ occupancy }) => occupancy.inSystem,
@@ -64,20 +64,20 @@ export const serviceMeasures = {
     role: "in-flight",
     whilePaused: "requests",
   },
-  "waiting for cpu": {
+  "run-queue-length": {
     ...gauge("running requests beyond the number of cores", ({ processorSharing, options, checks }) => {
       const running = (processorSharing?.weightClasses ?? []).reduce((sum, { count }) => sum + count, 0);
       return Math.max(0, running - Math.max(options.cores ?? Infinity, checks.inUse.inSystem));
     }),
     role: "backlog",
   },
-  "waiting for pool": {
+  "bulkhead-queue-length": {
     ...gauge("calls queued at a bulkhead", ({ downstream }) =>
       downstream.reduce((sum, { caller }) => sum + (caller.layers?.waiting ?? 0), 0),
     ),
     role: "backlog",
   },
-  "burst in use": {
+  "burst-usage": {
     ...gauge(
       "requests admitted in excess of the sustained rate limit",
       ({ limiter, options, downstream }, nowUs) =>
@@ -89,28 +89,30 @@ export const serviceMeasures = {
     role: "burst",
   },
   active: gauge("slots in use", ({ inUse }) => inUse.inSystem),
-  slots: gauge("slots", ({ capacity }) => capacity.inSystem),
+  concurrency: gauge("requests that can run concurrently", ({ capacity }) => capacity.inSystem),
   limit: gauge("limit on requests in flight, or 0 if unbounded", (state) => inFlightLimit(state) ?? 0),
-  "time inside": {
+  "in-flight-time": {
     ...counter("total time that requests have spent in the service, µs", ({ occupancy }, nowUs) =>
       areaUntil(occupancy, nowUs),
     ),
     whilePaused: "time",
   },
   departed: counter("admitted requests that have left the service", ({ sojourn }) => sojourn.count),
-  "time of departed": counter(
+  "residence-time": counter(
     "total time that departed requests spent in the service, µs",
     ({ sojourn }) => sojourn.sum,
   ),
-  "time of slots": counter("available slot time, µs", ({ capacity }, nowUs) => areaUntil(capacity, nowUs)),
-  "time in slots": counter("slot time in use, µs", ({ inUse }, nowUs) => areaUntil(inUse, nowUs)),
-  "time in checks": counter("slot time used by health checks, µs", ({ checks }, nowUs) =>
+  "available-slot-time": counter("available slot time, µs", ({ capacity }, nowUs) =>
+    areaUntil(capacity, nowUs),
+  ),
+  "busy-slot-time": counter("slot time in use, µs", ({ inUse }, nowUs) => areaUntil(inUse, nowUs)),
+  "health-check-time": counter("slot time used by health checks, µs", ({ checks }, nowUs) =>
     areaUntil(checks.inUse, nowUs),
   ),
-  "time of cores": counter("available core time, µs", ({ options: { cores }, capacity }, nowUs) =>
+  "available-core-time": counter("available core time, µs", ({ options: { cores }, capacity }, nowUs) =>
     cores === undefined ? areaUntil(capacity, nowUs) : cores * (nowUs - capacity.startUs),
   ),
-  "time in cores": {
+  "busy-core-time": {
     ...counter("core time in use, µs", ({ busyCores }, nowUs) => areaUntil(busyCores, nowUs)),
     stopsWhilePaused: true,
   },

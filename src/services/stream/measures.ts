@@ -34,7 +34,7 @@ export const streamMeasures = {
     whilePaused: "arrivals",
     of: ({ arrived }) => arrived,
   },
-  repeated: {
+  "arrived-retries": {
     kind: "counter",
     description: "arrivals that were retries",
     whilePaused: "retries",
@@ -54,7 +54,7 @@ export const streamMeasures = {
     ),
     role: "dropped",
   },
-  "most lost": {
+  "max-lost": {
     ...measured("counter", "messages lost by the group that lost the most", ({ groups }, firstOffsets) =>
       Math.max(0, ...groups.map((group) => countLost(group, firstOffsets))),
     ),
@@ -96,7 +96,7 @@ export const streamMeasures = {
     ),
     role: "in-flight",
   },
-  slots: gauge("maximum number of messages in flight at consumers", ({ groups, logs }) =>
+  concurrency: gauge("maximum number of messages in flight at consumers", ({ groups, logs }) =>
     groups.reduce((sum, { options }) => sum + options.maxPollRecords * logs.length, 0),
   ),
 } satisfies Readonly<Record<string, Measured>>;

@@ -260,18 +260,19 @@ describe("rare events", () => {
 
   it.each([
     ["queue-lenght of s", 1, 'unknown gauge "queue-lenght"', "queue-length"],
-    ["active + waiting for cpi", 10, 'unknown gauge "waiting for cpi"', "waiting for cpu"],
+    ["active + waiting for cpu", 10, 'unknown gauge "waiting for cpu"', "run-queue-length"],
     ["waiting + busy of s", 1, 'unknown gauge "waiting"', "queue-length"],
     ["queue-length + busy of s", 16, 'unknown gauge "busy"', "active"],
+    ["in flight", 1, 'unknown gauge "in flight"', "in-flight"],
     ["lag", 1, 'unknown gauge "lag"', "consumer-lag"],
     ["alive", 1, 'unknown gauge "alive"', "healthy"],
     ["arrived of s", 1, 'unknown gauge "arrived"', undefined],
     ["active of ss", 11, 'unknown system or node "ss"', "s"],
-    ["active of s + slots of s", 21, '"of" is given twice', undefined],
-    ["slots - active", 7, "gauges can only be added", undefined],
+    ["active of s + concurrency of s", 27, '"of" is given twice', undefined],
+    ["concurrency - active", 13, "gauges can only be added", undefined],
     ["active / 2", 8, "gauges can only be added", undefined],
     ["0.5 * active", 5, "gauges can only be added", undefined],
-    ["active * slots", 8, "gauges can only be added", undefined],
+    ["active * concurrency", 8, "gauges can only be added", undefined],
     ["active + 1", 8, "gauges can only be added", undefined],
     ["active > 1", 1, "a gauge must be a number", undefined],
     ["3", 1, "expected a gauge", undefined],
@@ -282,14 +283,14 @@ describe("rare events", () => {
     expect(error?.problem).toContain(problem);
   });
 
-  it("evaluates weights, parentheses and names with spaces", () => {
+  it("evaluates weights and parentheses", () => {
     const { spec, plan } = prepare(source, question);
     const { cluster, levelOf } = startRun(spec, plan, "1");
     while (levelOf() < 3) cluster.step();
     const read = (gauge: string): number =>
       createGaugeReader(cluster, prepare(source, { ...question, gauge }).plan.watched)();
     // The service has one slot, so two of the three requests are queued.
-    expect(["in flight", "3*queue-length + active of s", "(in flight+active) * 2"].map(read)).toEqual([
+    expect(["in-flight", "3*queue-length + active of s", "(in-flight+active) * 2"].map(read)).toEqual([
       3, 7, 8,
     ]);
   });
@@ -317,9 +318,9 @@ function reachedIn({
   run.advance({ untilUs: reachedUs });
   const { queue, inUse } = run.cluster.nodes[0]!.state as {
     queue: { length: number };
-    inUse: { present: number };
+    inUse: { inSystem: number };
   };
-  return queue.length + inUse.present;
+  return queue.length + inUse.inSystem;
 }
 
 it("sums each observed gauge over all nodes that have it", () => {

@@ -4,6 +4,7 @@ import { metricNames, scenarioReference } from "../../../src/scenario/index.ts";
 import {
   migrateCheckName,
   migrateExpression,
+  migrateGaugeSum,
   migrateMetricName,
 } from "../../../src/scenario/migrate/v1-names.ts";
 
@@ -34,6 +35,18 @@ describe("migrateMetricName", () => {
   it("returns other text unchanged", () => {
     const texts = [...Object.values(metrics), "", "of answered", "answered twice", "constructor"];
     expect(texts.map(migrateMetricName)).toEqual(texts);
+  });
+});
+
+describe("migrateGaugeSum", () => {
+  it.each([
+    [
+      "waiting + waiting for cpu + in flight of slots",
+      "queue-length + run-queue-length + in-flight of slots",
+    ],
+    ["out+overdue age + overdue", "in-flight-deliveries+overdue-age + overdue"],
+  ])("converts %s", (text, expected) => {
+    expect(migrateGaugeSum(text)).toBe(expected);
   });
 });
 

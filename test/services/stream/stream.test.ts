@@ -297,6 +297,11 @@ b: { serviceTime: 2ms }`,
     const write =
       "people: { calls: orders, count: [c], timeout: 100ms, deadline: 2s, script: [{ at: 1s, client: c, write: [a, 1] }] }";
     const run = runOf(services("", ", disk: { fsyncLatency: 350ms }, durable: true"), write, "", "2s");
-    expect(numbersOf(run)).toMatchObject({ arrived: 4, repeated: 3, processed: 1, "consumer-lag": 0 });
+    expect(numbersOf(run)).toMatchObject({
+      arrived: 4,
+      "arrived-retries": 3,
+      processed: 1,
+      "consumer-lag": 0,
+    });
   });
 });

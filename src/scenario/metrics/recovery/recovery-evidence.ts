@@ -743,7 +743,7 @@ export function discardsOf(view: RunView): Discards[] {
     Object.values(program.metrics?.measures ?? {}).forEach(({ outcome }, index) => {
       const count = values[index]!;
       if (outcome === undefined || count === 0) return;
-      if (outcome === "refused") counts.rejected += count;
+      if (outcome === "rejected") counts.rejected += count;
       else if (outcome === "unflushed" || outcome === "unconfirmed") counts[outcome] += count;
       else {
         counts.discarded += count;

@@ -124,7 +124,7 @@ function measurements(
     if (isHeldBack) continue;
     const measured = { capacity, callsPerRequest: offered / systemOffered };
     all.push(measured);
-    const isAmplified = load.groups.some(({ name }) => rate(name, "offered retries") > 0);
+    const isAmplified = load.groups.some(({ name }) => rate(name, "offered-retries") > 0);
     if (!isAmplified) withoutRetries.push(measured);
   }
   return withoutRetries.length > 0 ? withoutRetries : all;

@@ -65,9 +65,9 @@ export function findOverloadOnset(load: RunLoad, service: string, from: number, 
   };
   return {
     saturation: since(
-      (at) => hasSlots && level("slots", at) > 0 && level("active", at) >= level("slots", at),
+      (at) => hasSlots && level("concurrency", at) > 0 && level("active", at) >= level("concurrency", at),
     ),
-    retries: since((at) => growth("offered retries", at) > MIN_RETRY_FRACTION * growth("offered", at)),
-    rejections: since((at) => growth("refused", at) > 0),
+    retries: since((at) => growth("offered-retries", at) > MIN_RETRY_FRACTION * growth("offered", at)),
+    rejections: since((at) => growth("rejected", at) > 0),
   };
 }

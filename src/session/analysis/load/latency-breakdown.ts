@@ -45,12 +45,12 @@ export function residenceTimeBreakdown(
   if (residenceUs === undefined || !isSteady) return [];
   const usPerRequest = residenceUs / inFlight;
   const slotRate =
-    (load.rate(name, "time in slots", row) ?? 0) - (load.rate(name, "time in checks", row) ?? 0);
+    (load.rate(name, "busy-slot-time", row) ?? 0) - (load.rate(name, "health-check-time", row) ?? 0);
   const slotUs = (slotRate / 1e6) * usPerRequest;
   // The time spent in concurrency slots is measured exactly. The rest of the time is split between queueing and
   // non-blocking calls by means of the queue length, which is less exact because it is only sampled.
   const restUs = residenceUs - slotUs;
-  const [sampled, waiting] = [load.meanOf(name, "in flight", row), load.meanOf(name, "queue-length", row)];
+  const [sampled, waiting] = [load.meanOf(name, "in-flight", row), load.meanOf(name, "queue-length", row)];
   // Do not split the remaining time if the sampled mean of requests in flight is far from the exact mean. That can
   // happen with a periodic workload.
   const isUnknown =

@@ -20,7 +20,7 @@ const MAX_LITTLE_ERROR = 0.05;
  */
 const MIN_COMPLETIONS_PER_SLOT = 10;
 /**
- * The counters of completed work that occupied a concurrency slot. All of this work contributes to the "time in slots"
+ * The counters of completed work that occupied a concurrency slot. All of this work contributes to the "busy-slot-time"
  * measure.
  */
 const COMPLETIONS = ["served", "failed", "checked"];
@@ -282,7 +282,7 @@ export class RunLoad {
   callerRequestRate(system: string, row: number): number {
     if (this.#requestRate?.system !== system || this.#requestRate.row !== row) {
       const rate = this.#ratesAt(row);
-      const perSecond = sum(this.callersOf(system).map(({ name }) => rate(this.series(name), "begun")));
+      const perSecond = sum(this.callersOf(system).map(({ name }) => rate(this.series(name), "started")));
       this.#requestRate = { system, row, perSecond };
     }
     return this.#requestRate.perSecond;
@@ -293,17 +293,17 @@ export class RunLoad {
     // Slot counts and queue limits also apply before the first sample (row -1), so they are read from row 0 in that
     // case.
     const level = (measure: string, at = row): number => this.#series.get(group)?.at(measure, at) ?? 0;
-    const [served, failed, slots] = [rate("served"), rate("failed"), level("slots", Math.max(0, row))];
+    const [served, failed, slots] = [rate("served"), rate("failed"), level("concurrency", Math.max(0, row))];
     const expired = rate("expired");
-    const inFlight = rate("time inside") / 1e6;
-    const rejected = rate("refused") + rate("throttled") + rate("shed");
+    const inFlight = rate("in-flight-time") / 1e6;
+    const rejected = rate("rejected") + rate("throttled") + rate("shed");
     const departed = rate("departed");
-    const departedUs = rate("time of departed");
+    const departedUs = rate("residence-time");
     return {
       offered: rate("offered"),
-      repeated: rate("offered retries"),
+      repeated: rate("offered-retries"),
       rejected,
-      overflowed: rate("refused"),
+      overflowed: rate("rejected"),
       expired,
       failed,
       served,
@@ -335,13 +335,13 @@ export class RunLoad {
     const [series, rateOf] = [this.#series.get(group), this.#ratesAt(row, meanUs)];
     const rate = (measure: string): number => rateOf(series, measure);
     return {
-      started: rate("begun"),
+      started: rate("started"),
       ok: rate("ok"),
       failed: rate("failed") + rate("unknown"),
       late: rate("late"),
       repeated: rate("resent"),
       sent: rate("attempts"),
-      completedAttempts: rate("completed attempts"),
+      completedAttempts: rate("completed-attempts"),
       // The target load also applies before the first sample (row -1), so read it from row 0 in that case.
       load: series?.at("load", Math.max(0, row)) ?? 0,
     };
@@ -463,7 +463,7 @@ export class RunLoad {
         startUs <= timeUs &&
         (timeUs < endUs || (kind === "reconfigure" && endUs === startUs)),
     );
-    const slots = this.#systems.map(({ name }) => this.series(name).at("slots", Math.max(0, row)));
+    const slots = this.#systems.map(({ name }) => this.series(name).at("concurrency", Math.max(0, row)));
     return `${faults.map(({ id }) => id).join()} ${slots.join()}`;
   }
 
@@ -479,10 +479,10 @@ export class RunLoad {
    */
   #isUneven(nodes: readonly number[], from: number, to: number): boolean {
     const growth = (measure: string): number[] => this.#growth(measure, nodes, from, to);
-    const [offered, slotUs] = [growth("offered"), growth("time in slots")];
+    const [offered, slotUs] = [growth("offered"), growth("busy-slot-time")];
     const parts = COMPLETIONS.map(growth);
     const done = nodes.map((_, index) => sum(parts.map((part) => part[index]!)));
-    const demands = this.levels("slots", nodes, Math.floor((from + to) / 2)).flatMap((slots, index) =>
+    const demands = this.levels("concurrency", nodes, Math.floor((from + to) / 2)).flatMap((slots, index) =>
       slots === 0 ? [] : (offered[index]! * slotUs[index]!) / Math.max(1, done[index]!) / slots,
     );
     // The standard error of a replica's demand relative to the mean, for a random split and exponential service times.
@@ -513,7 +513,7 @@ export class RunLoad {
     if (paused.length === nodes.length) return undefined;
     const running = nodes.filter((node) => !paused.includes(node));
     const at = this.#totalsWithout(group, paused);
-    const [slots, busyAtEnd] = [at("slots", row), at("active", row)];
+    const [slots, busyAtEnd] = [at("concurrency", row), at("active", row)];
     if (slots === 0 || this.isUnevenlyLoaded(group, row)) return undefined;
     const windowOf = (spanUs: number): { from: number; done: number; busy: number; slotSeconds: number } => {
       const from = this.rowAt(this.timeAt(row) - spanUs);
@@ -522,7 +522,7 @@ export class RunLoad {
         from,
         done: sum(COMPLETIONS.map(growth)),
         busy: at("active", from),
-        slotSeconds: (growth("time in slots") - this.#pausedSlotUs(running, from, row)) / 1e6,
+        slotSeconds: (growth("busy-slot-time") - this.#pausedSlotUs(running, from, row)) / 1e6,
       };
     };
     const recent = windowOf(meanUs);
@@ -568,7 +568,7 @@ export class RunLoad {
     const done = (first: number, last: number): number =>
       sum(COMPLETIONS.map((measure) => at(measure, last) - at(measure, first)));
     const slotUs = (first: number, last: number): number =>
-      at("time in slots", last) - at("time in slots", first);
+      at("busy-slot-time", last) - at("busy-slot-time", first);
     if (done(from, to) < MIN_COMPLETIONS_PER_SLOT * Math.max(1, at("active", from), at("active", to)))
       return undefined;
     const meanUs = slotUs(from, to) / done(from, to);
@@ -579,7 +579,7 @@ export class RunLoad {
         slotUs(start + index, start + index + 1) - meanUs * done(start + index, start + index + 1),
     );
     return meanUs > 0 && Math.abs(sum(residuals)) <= 3 * Math.hypot(...residuals)
-      ? (at("slots", Math.max(0, row)) * 1e6) / meanUs
+      ? (at("concurrency", Math.max(0, row)) * 1e6) / meanUs
       : undefined;
   }
 
@@ -626,7 +626,7 @@ export class RunLoad {
       const series = this.series(name);
       const load = series.at("load", row) ?? 0;
       if (load > this.maxLoad(name)) this.#maxLoads.set(name, load);
-      this.peak = Math.max(this.peak, rate(series, "begun") + rate(series, "resent"));
+      this.peak = Math.max(this.peak, rate(series, "started") + rate(series, "resent"));
     }
     for (const [name, longest] of this.#maxQueueLengths) {
       const series = this.series(name);

@@ -22,8 +22,8 @@ function waitFacts(load: RunLoad, { name, kind }: CallGroup, row: number): reado
     "waiting for CPU or resume": waiting === undefined ? queued : 0,
     "waiting for CPU": waiting === undefined ? 0 : queued - waiting,
     "waiting for a connection or resume": kind === "load-balancer" ? waiting : 0,
-    "running in excess of cores": gauge("waiting for cpu"),
-    "calls waiting in bulkheads": gauge("waiting for pool"),
+    "running in excess of cores": gauge("run-queue-length"),
+    "calls waiting in bulkheads": gauge("bulkhead-queue-length"),
   };
   return Object.entries(counts).flatMap(([label, count = 0]) =>
     count > 0 ? [{ label, value: formatInteger(count), isLong: true }] : [],
@@ -57,10 +57,10 @@ function balancerFacts(load: RunLoad, name: string, row: number): readonly Sampl
   const gauge = (measure: string): string => formatInteger(load.series(name).at(measure, row) ?? 0);
   return [
     { label: "offered", value: counterRate("offered") },
-    { label: "responses", value: counterRate("answered") },
+    { label: "responses", value: counterRate("responses") },
     { label: "no response", value: counterRate("failed") },
     { label: "retried", value: counterRate("retried") },
-    { label: "in flight", isGauge: true, value: gauge("in flight") },
+    { label: "in flight", isGauge: true, value: gauge("in-flight") },
     { label: "servers in use", isGauge: true, value: formatInteger(load.serversInUse(name, row)) },
   ];
 }

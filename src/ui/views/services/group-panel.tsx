@@ -110,7 +110,9 @@ function sizeOf(load: RunLoad, { kind, nodes }: CallGroup, row: number): string 
   if (kind === "clients") return nodes.length === 1 ? "one client" : `${count} clients`;
   if (kind !== "service") return nodes.length === 1 ? "one node" : `${count} nodes`;
   // A replica that is down has no slots.
-  const sizes = [...new Set(load.levels("slots", nodes, Math.max(0, row)))].filter((slots) => slots > 0);
+  const sizes = [...new Set(load.levels("concurrency", nodes, Math.max(0, row)))].filter(
+    (slots) => slots > 0,
+  );
   const each = sizes.length === 1 ? pluralize(sizes[0]!, "slot") : "";
   return nodes.length === 1 ? each : `${count} replicas${each === "" ? "" : `, ${each} each`}`;
 }

@@ -81,7 +81,7 @@ function overloadEvents(load: RunLoad, service: string, from: number, to: number
     at === undefined ? [] : [{ kind: "load", timeUs: load.timeAt(at), text: text(at) }];
   return [
     ...eventAt(saturation, (at) => {
-      const slots = gauge("slots", at);
+      const slots = gauge("concurrency", at);
       return slots === 1 ? "the only slot is busy" : `all ${formatInteger(slots)} slots are busy`;
     }),
     ...eventAt(retries, () => "callers retry"),

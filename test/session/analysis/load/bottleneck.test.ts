@@ -27,8 +27,8 @@ function timeInSlots(node: number, seconds: number): number {
 
 function value(node: number, name: string, row: number): number {
   const seconds = (row + 1) / 10;
-  if (name === "slots") return 10;
-  if (name === "time in slots") return timeInSlots(node, seconds);
+  if (name === "concurrency") return 10;
+  if (name === "busy-slot-time") return timeInSlots(node, seconds);
   return name === "offered" || name === "served" ? ASKED[node]! * seconds : 0;
 }
 

@@ -20,10 +20,10 @@ test("splits a service's time in system into queue time and service time", () =>
     arrived: 100,
     offered: 100,
     served: 100,
-    "time in slots": 5e6,
-    "time inside": 35e6,
+    "busy-slot-time": 5e6,
+    "in-flight-time": 35e6,
     departed: 100,
-    "time of departed": 35e6,
+    "residence-time": 35e6,
   };
   data.samples!.append(
     samplesOf(info, 50, (_, name, row) =>
@@ -54,14 +54,14 @@ test.each([
     const totals: Readonly<Record<string, number>> = {
       arrived: 100,
       served: 100,
-      "time in slots": 1e6,
-      "time inside": 4e6,
+      "busy-slot-time": 1e6,
+      "in-flight-time": 4e6,
       departed: 100,
-      "time of departed": 4e6,
+      "residence-time": 4e6,
     };
     data.samples!.append(
       samplesOf(caller, 50, (_, name, row) =>
-        name === "in flight" ? inFlight : ((totals[name] ?? 0) * (row + 1)) / 10,
+        name === "in-flight" ? inFlight : ((totals[name] ?? 0) * (row + 1)) / 10,
       ),
     );
     const load = new RunLoad(caller, data);

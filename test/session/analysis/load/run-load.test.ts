@@ -16,14 +16,14 @@ function value(_node: number, name: string, row: number): number {
   const values: Readonly<Record<string, number>> = {
     arrived: 100 * seconds,
     offered: 100 * seconds,
-    "offered retries": 20 * seconds,
+    "offered-retries": 20 * seconds,
     served: 50 * seconds,
     "queue-length": row,
     queued: row,
     active: 5,
-    slots: 10,
-    "time in slots": 5e6 * seconds,
-    begun: 160 * seconds,
+    concurrency: 10,
+    "busy-slot-time": 5e6 * seconds,
+    started: 160 * seconds,
     ok: 30 * seconds,
     failed: 100 * seconds,
     unknown: 30 * seconds,
@@ -107,7 +107,7 @@ function capacities(completedPerSlot: (seconds: number) => number): (number | un
     samplesOf(workers, 1_200, (_, name, row) => {
       const seconds = (row + 1) / 10;
       const served = 4 * Math.floor(completedPerSlot(seconds));
-      return { served, active: 4, slots: 4, "time in slots": 4e6 * seconds }[name] ?? 0;
+      return { served, active: 4, concurrency: 4, "busy-slot-time": 4e6 * seconds }[name] ?? 0;
     }),
   );
   const load = new RunLoad(workers, data);

@@ -12,9 +12,9 @@ const info = loadInfo([
 /** All slots are busy briefly at 1 s, and permanently from 2 s on. From 3 s on, half of the requests are retries. */
 function value(_: number, name: string, row: number): number {
   if (name === "active") return row === 9 || row >= 19 ? 4 : 1;
-  if (name === "slots") return 4;
+  if (name === "concurrency") return 4;
   if (name === "offered") return row * 10;
-  return name === "offered retries" ? Math.max(0, row - 29) * 5 : 0;
+  return name === "offered-retries" ? Math.max(0, row - 29) * 5 : 0;
 }
 
 test("lists the sustained symptoms after the last fault in time order", () => {

@@ -12,7 +12,7 @@ const info = loadInfo([
 /** 100 requests per second, each with a latency of 50 ms. */
 function value(_: number, name: string, row: number): number {
   const seconds = (row + 1) / 10;
-  if (name === "time of departed") return 5e6 * seconds;
+  if (name === "residence-time") return 5e6 * seconds;
   return ["offered", "arrived", "served", "departed"].includes(name) ? 100 * seconds : 0;
 }
 
@@ -43,7 +43,12 @@ test("shows and labels the mean latency if individual responses are not recorded
 
 test("shows 3 s means at the playhead and counts the attempts of completed requests", () => {
   // 100 requests per second, each completing after 3 attempts, and a burst of 60 arrivals in the last sample.
-  const perSample: Record<string, number> = { offered: 30, begun: 10, unknown: 10, "completed attempts": 30 };
+  const perSample: Record<string, number> = {
+    offered: 30,
+    started: 10,
+    unknown: 10,
+    "completed-attempts": 30,
+  };
   const chart = chartFrom(
     (_, name, row) => (perSample[name] ?? 0) * (row + 1) + (name === "offered" && row === 99 ? 60 : 0),
     false,

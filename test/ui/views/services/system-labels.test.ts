@@ -56,7 +56,14 @@ test("shows 100% and 0% only for exact values", () => {
 });
 
 test("shows a queue's length, oldest message age and dead letters", () => {
-  const levels = { "queue-length": 12, queued: 12, out: 3, age: 2_500_000, "dead-letters": 1, limit: 50 };
+  const levels = {
+    "queue-length": 12,
+    queued: 12,
+    "in-flight-deliveries": 3,
+    age: 2_500_000,
+    "dead-letters": 1,
+    limit: 50,
+  };
   const load = loadWith("queue", { offered: 20, redelivered: 4 }, levels);
   expect(wordsOf(load)).toBe("12 queued, oldest: 2.5 s, 3 with consumers, 1 dead letter, 4 redelivered");
   const now = queueLoad(load, load.groups[0]!, ROWS - 1);

@@ -28,7 +28,7 @@ interface RowsProps extends LoadNow {
 export function ServiceRows({ group, load, row, timeUs, box, now }: RowsProps): ReactNode {
   const waiting = mergeReplicaRows(load.levels("queued", group.nodes, row));
   const busy = mergeReplicaRows(load.levels("active", group.nodes, row));
-  const slots = mergeReplicaRows(load.levels("slots", group.nodes, row));
+  const slots = mergeReplicaRows(load.levels("concurrency", group.nodes, row));
   const running = mergeReplicaRows(group.nodes.map((node) => Number(load.statusOf(node, timeUs) !== "down")));
   const stale = mergeReplicaRows(group.nodes.map((node) => Number(load.isStale([node], timeUs))));
   const hasRowPerReplica = waiting.length === group.nodes.length;
