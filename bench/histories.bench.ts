@@ -19,7 +19,7 @@ interface ResourceUsage {
   readonly megabytes: number;
 }
 
-if (task === "judge") {
+if (task === "check") {
   const startMs = cpuMs();
   const verdict = checkFile(file);
   if (verdict !== "valid") throw new Error(`${file}: ${verdict}`);
@@ -49,7 +49,7 @@ async function reportLists(count: number): Promise<void> {
   for (let from = 0; from < entries.length; from += 50_000)
     writeFileSync(name, writeJsonLines(entries.slice(from, from + 50_000)), { flag: "a" });
   entries.length = 0;
-  const { seconds, megabytes } = await run("judge", name);
+  const { seconds, megabytes } = await run("check", name);
   rmSync(name);
   reportFigure({ what, value: seconds, unit: "s of CPU time" });
   reportFigure({ what: "the same, memory", value: megabytes, unit: "MB", atMost: 2048 });

@@ -122,7 +122,7 @@ browserTest(
       await page.emulateMedia({ colorScheme });
       for (const what of ["Topology", "Space-time diagram"]) {
         const svg = await save(page, `${what} as SVG`);
-        expect(svg.name).toBe(`leader-partition.seed-42.${what === "Topology" ? "stage" : "diagram"}.svg`);
+        expect(svg.name).toBe(`leader-partition.seed-42.${what === "Topology" ? "topology" : "diagram"}.svg`);
         const read = await readSvg(page, svg.bytes.toString());
         expect(read.errors).toBe(0);
         expect(read.foreign).toBe(0);

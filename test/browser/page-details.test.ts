@@ -74,7 +74,7 @@ browserTest(
     const stem = saved.suggestedFilename().replace(/\.yaml$/, ".seed-9");
     for (const [button, ending] of [
       ["CSV", "events.csv"],
-      ["Topology as SVG", "stage.svg"],
+      ["Topology as SVG", "topology.svg"],
       ["Download run", "run.json"],
     ] as const) {
       const next = page.waitForEvent("download");

@@ -115,11 +115,11 @@ describe("lightcone export", () => {
     expect(err).toContain("output directory does not exist");
   });
 
-  it("writes the events within the budget, warns, and exits with 2", async () => {
+  it("writes the events within the limit, warns, and exits with 2", async () => {
     write("budget.yaml", small.replace("until: 2s", "until: 2s, limits: { events: 300 }"));
     const { code, out, err } = await run("export", "budget.yaml", "--format", "csv");
     expect(code).toBe(2);
-    expect(err).toContain("the budget of 300 events ran out (run.limits)");
+    expect(err).toContain("the limit of 300 events was reached (run.limits)");
     expect(out.match(/^\d+,/gm)).toHaveLength(300);
   });
 });

@@ -121,7 +121,7 @@ claims: [{ description: "It is no longer linearizable", expect: "violated(linear
     expect(told).toMatch(/x = \d+ at n\d/);
   });
 
-  it("exits with 2 and names the budget that ran out", async () => {
+  it("exits with 2 and names the limit that was reached", async () => {
     write("budget.yaml", small.replace("until: 2s", "until: 2s, limits: { events: 300 }"));
     const { code, out } = await run("run", "budget.yaml");
     expect(code).toBe(2);
@@ -134,7 +134,7 @@ claims: [{ description: "It is no longer linearizable", expect: "violated(linear
     write("endless.yaml", endless);
     const ran = await run("run", "endless.yaml", "--time-limit", "100ms");
     expect(ran.code).toBe(2);
-    expect(ran.out).toMatch(/wall time ran out \(--time-limit\)/);
+    expect(ran.out).toMatch(/wall time limit was reached \(--time-limit\)/);
     const verified = await run("check-determinism", "endless.yaml", "--time-limit", "100ms", "--json");
     expect(verified.code).toBe(2);
     expect(JSON.parse(verified.out)).toMatchObject({ same: null, exceededLimit: "wall time" });

@@ -158,7 +158,7 @@ describe("optimize", () => {
       "run: { until: 2s, limits: { events: 2500 } }",
     );
     const result = cheapest(text, "metric(latency max) < 100ms", "services.s.serviceTime", ["10ms", "5ms"]);
-    const reason = "a run of 20s exceeds the budget of 2500 events (see run.limits)";
+    const reason = "a run of 20s exceeds the limit of 2500 events (see run.limits)";
     expect(formatOptimizeResult(result, (set) => set[0]![1])).toContain(
       `Longer runs were not checked: ${reason}.`,
     );

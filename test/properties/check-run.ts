@@ -110,7 +110,7 @@ function falseViolations(
     !WEAKENS_CONSISTENCY.test(JSON.stringify(data.services)) &&
     new Set(storing.map(({ spec }) => spec.group)).size === 1 &&
     storing.every(
-      ({ program, spec }) => (program.store?.tokens?.(spec.options) ?? "needless") === "needless",
+      ({ program, spec }) => (program.store?.tokens?.(spec.options) ?? "unnecessary") === "unnecessary",
     ) &&
     // Caches, queues and streams can respond before a write reaches the store.
     replicas.every(

@@ -64,7 +64,7 @@ function describeVerification({
   const why =
     exceededLimit === "interrupted"
       ? `stopped ${STOP_REASON_TEXT.interrupted}`
-      : `the budget of ${exceededLimit} ran out`;
+      : `the limit of ${exceededLimit} was reached`;
   if (same === null)
     return `? unknown  ${why}; no difference in the ${formatThousands(events)} events until then`;
   if (same) return `✓ same  ${formatThousands(events)} events, fingerprint ${fingerprint}`;

@@ -355,7 +355,7 @@ export class JobRunner {
     const claims = longer.value.claims.flatMap((claim) => [claim, delayClaim(claim, (factor - 1) * untilUs)]);
     const result = this.#execute({ ...longer.value, claims }, job);
     if (result.exceededLimit !== undefined)
-      return `a run of ${extendedTo} exceeds the budget of ${result.exceededLimit} (see run.limits)`;
+      return `a run of ${extendedTo} exceeds the limit of ${result.exceededLimit} (see run.limits)`;
     const [whole, last] = result.claims;
     const finalWindowNote =
       last?.found === whole?.found ? "" : `; in its last ${formatDuration(untilUs)}, ${last!.found}`;
@@ -433,7 +433,7 @@ function needsLongerRun({ claims: [claim], recovery }: RunResult): boolean {
 }
 
 function evidenceOf({ exceededLimit, claims: [claim], metrics, recovery }: RunResult): string {
-  if (exceededLimit !== undefined) return `the run stopped early, at its budget of ${exceededLimit}`;
+  if (exceededLimit !== undefined) return `the run stopped early, at its limit of ${exceededLimit}`;
   if (claim !== undefined) return claim.found;
   if (recovery !== undefined && recovery.kind !== "recovered") return recovery.reason;
   const [name, value] = Object.entries(metrics)[0] ?? ["the condition", null];

@@ -60,7 +60,7 @@ function describeMessage(message: AnyMessage, names: NodeNames): string {
     case "Update":
       return `${message.key} ${formatVersion(message.version, names)}`;
     case "UpdateReply":
-      return "kept";
+      return "ack";
     case "Request":
       return `${message.f} ${describeRequest(message)}`;
     case "Response":

@@ -75,7 +75,7 @@ export const causal: Program<CausalState, CausalMessage, CausalOptions> = {
     keepsLatestWrite: ({ conflicts }) => conflicts === "lww",
     contents: ({ store }) => new Map(Array.from(store, ([key, { value }]) => [key, value])),
     appliedLogs: ({ visible }) => visible.map((length) => ({ length })),
-    tokens: () => "kept",
+    tokens: () => "honored",
   },
   server: { unsupportedOperations: ["cas"] },
   safety: { invariants: [causalOrder, logMatching] },

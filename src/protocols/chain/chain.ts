@@ -74,7 +74,7 @@ export const chain: Program<ChainState, AnyMessage, ChainOptions> = {
     contents: (state) => (state.kind === "master" ? undefined : state.machine.store),
     log: (state) => (state.kind === "master" ? undefined : commandsOf(state.log)),
     committedCount: (state) => (state.kind === "master" ? 0 : state.acknowledged),
-    tokens: ({ reads }) => (reads === "any" ? "ignored" : "needless"),
+    tokens: ({ reads }) => (reads === "any" ? "ignored" : "unnecessary"),
   },
   replication: {
     roleOf: (state) =>

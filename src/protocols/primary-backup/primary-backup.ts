@@ -147,7 +147,7 @@ export const primaryBackup: Program<PrimaryBackupState, AnyMessage, PrimaryBacku
     appliedLogs: ({ log, acknowledged }) => [appliedLog(log, acknowledged)],
     log: ({ log }) => commandsOf(log),
     committedCount: ({ acknowledged }) => acknowledged,
-    tokens: () => "kept",
+    tokens: () => "honored",
   },
   replication: {
     roleOf,

@@ -129,7 +129,7 @@ export const quorum: Program<QuorumState, AnyMessage, QuorumOptions> = {
   store: {
     contents,
     ownsKey: ({ placement, self }, key) => homesOf(placement, key).includes(self),
-    tokens: () => "kept",
+    tokens: () => "honored",
     keepsLatestWrite: ({ conflicts }) => conflicts === "lww",
   },
   server: { unsupportedOperations: ["cas"] },
@@ -269,7 +269,7 @@ function describeMessage(message: AnyMessage, names: NodeNames): string {
     case "Write":
       return `${message.key} ${formatValues(message.copy)}${message.hintFor === OWN_COPY ? "" : `, for ${names(message.hintFor)}`}`;
     case "WriteReply":
-      return "kept";
+      return "ack";
     case "Read":
       return `${message.key} ?`;
     case "ReadReply":

@@ -102,7 +102,7 @@ export const raft: Program<RaftState, AnyMessage, RaftOptions> = {
     appliedLogs: ({ lastApplied }) => [{ length: lastApplied }],
     log: ({ log }) => valuesOf(log.entries).map(({ command }) => command),
     committedCount: ({ lastApplied }) => lastApplied,
-    tokens: ({ reads }) => (reads === "local" ? "ignored" : "needless"),
+    tokens: ({ reads }) => (reads === "local" ? "ignored" : "unnecessary"),
   },
   replication: {
     roleOf: ({ role, currentTerm }) => ({ role, term: currentTerm }),

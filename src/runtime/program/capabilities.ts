@@ -187,11 +187,11 @@ export interface StoreCapability<S, O> {
   /**
    * Returns how the program treats session tokens (see `ClientRequest`):
    *
-   * - `kept`: replicas honor them.
-   * - `needless` (default): no token is needed, because responses are never stale.
+   * - `honored`: replicas honor them.
+   * - `unnecessary` (default): no token is needed, because responses are never stale.
    * - `ignored`: tokens are ignored, and responses may be stale.
    */
-  tokens?(options: O): "kept" | "needless" | "ignored";
+  tokens?(options: O): "honored" | "unnecessary" | "ignored";
 }
 
 /** Has roles such as leader and follower, or needs several replicas. */

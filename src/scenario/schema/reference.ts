@@ -50,8 +50,8 @@ const DISTRIBUTIONS: readonly (readonly [string, string])[] = [
 ];
 
 const TOKENS = {
-  kept: "honored",
-  needless: "not needed",
+  honored: "honored",
+  unnecessary: "not needed",
   ignored: "rejected, because responses may be stale",
 };
 
@@ -127,7 +127,7 @@ function clientsPart(): string[] {
     .filter(([, { program }]) => Object.hasOwn(program.messages, "Response"))
     .map(([name, { program, options }]) => {
       const defaults = options.safeParse({}).data ?? {};
-      const tokens = program.store?.tokens?.(defaults) ?? "needless";
+      const tokens = program.store?.tokens?.(defaults) ?? "unnecessary";
       return [code(name), formatWorkloads(program, defaults), TOKENS[tokens]];
     });
   return [

@@ -14,7 +14,7 @@ export function storeCapabilities({ document, replicaOptions }: Scenario): Store
   if (program === undefined || others.length > 0) return { supportsSessionTokens: false, hasRoles: false };
   return {
     supportsSessionTokens: replicaOptions.every(
-      (options) => program.store?.tokens?.(options as never) === "kept",
+      (options) => program.store?.tokens?.(options as never) === "honored",
     ),
     hasRoles: program.replication?.roleOf !== undefined,
   };

@@ -253,7 +253,7 @@ function checkGroup(
 function honorsTokens(name: string): boolean {
   const { program, options } = programs[name]!;
   const defaults = options.safeParse({});
-  return defaults.success && program.store?.tokens?.(defaults.data) === "kept";
+  return defaults.success && program.store?.tokens?.(defaults.data) === "honored";
 }
 
 /** The session settings of a workload, with per-client overrides. */

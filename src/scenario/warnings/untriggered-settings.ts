@@ -188,7 +188,7 @@ function whyTokensUnused(callee: System, topology: Topology): string | false {
   const { program } = store;
   const areTokensUnneeded = topology
     .optionsOf(store)
-    .every((options) => (program.store?.tokens?.(options) ?? "needless") === "needless");
+    .every((options) => (program.store?.tokens?.(options) ?? "unnecessary") === "unnecessary");
   return !isService(store) && areTokensUnneeded && `${program.name} does not use tokens`;
 }
 

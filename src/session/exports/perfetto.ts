@@ -93,7 +93,7 @@ function formatArgs({ cluster, trace }: ExportInput, index: number): string {
   if (!isMessage(trace.kind(index))) return `{"event":${index}}`;
   const from = JSON.stringify(cluster.nameOf(trace.peer(index)));
   const detail = formatMessagePayload(cluster, trace.peer(index), trace.payload(index));
-  return `{"event":${index},"from":${from}${detail === "" ? "" : `,"says":${JSON.stringify(detail)}`}}`;
+  return `{"event":${index},"from":${from}${detail === "" ? "" : `,"payload":${JSON.stringify(detail)}`}}`;
 }
 
 function formatFlowEvent(exportInput: ExportInput, message: number, end: string, location: string): string {

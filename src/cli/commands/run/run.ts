@@ -458,7 +458,8 @@ export function formatStopCause(limit: string): string {
   if (limit === INTERRUPTED) return STOP_REASON_TEXT.interrupted;
   if (limit === LIVELOCK_LIMIT)
     return `virtual time is not advancing: ${limit}. A repeating event requires a delay greater than 0`;
-  return `the budget of ${limit} ran out (${limit === WALL_TIME ? "--time-limit" : "run.limits"})`;
+  if (limit === WALL_TIME) return "the wall time limit was reached (--time-limit)";
+  return `the limit of ${limit} was reached (run.limits)`;
 }
 
 /**

@@ -182,7 +182,7 @@ function useHistoryCheck(request: LinkedHistory): HistoryCheckState {
   const isCanceled = canceled === request;
   useEffect(() => {
     if (isCanceled) return;
-    const worker = startRemote<HistoryWorkerApi>(workerUrl, "judge");
+    const worker = startRemote<HistoryWorkerApi>(workerUrl, "checker");
     const { source, question } = request;
     let isCurrent = true;
     const finish = (patch: Partial<CheckOutcome>): void => {

@@ -260,11 +260,11 @@ function ThresholdDetails({ search }: { readonly search: ThresholdPageState }): 
           <p className="threshold-files">
             <DownloadButton
               text={formatThresholdCsv(vary, searchState.result)}
-              fileName={`${name}.boundary.csv`}
+              fileName={`${name}.threshold.csv`}
             >
               CSV
             </DownloadButton>
-            <DownloadButton text={jsonOf(search)} fileName={`${name}.boundary.json`}>
+            <DownloadButton text={jsonOf(search)} fileName={`${name}.threshold.json`}>
               JSON
             </DownloadButton>
             {!isInGallery && (

@@ -131,6 +131,6 @@ export function fullValues({
 }: WitnessOperation): readonly (readonly [string, string])[] {
   const [inputJson, outputJson] = [input, output].map((value) => JSON.stringify(value ?? null));
   if (type !== "ok" || inputJson === outputJson) return inputJson === "null" ? [] : [["Value", inputJson!]];
-  const outputEntry = ["Answered", outputJson!] as const;
-  return inputJson === "null" ? [outputEntry] : [["Asked", inputJson!], outputEntry];
+  const outputEntry = ["Output", outputJson!] as const;
+  return inputJson === "null" ? [outputEntry] : [["Input", inputJson!], outputEntry];
 }

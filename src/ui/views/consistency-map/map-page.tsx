@@ -158,7 +158,7 @@ function Progress({ levels }: { readonly levels: RunLevels | undefined }): React
         </p>
       );
     case "done":
-      return <p className="map-progress">{partialNote === "" ? "" : `Judged${partialNote}.`}</p>;
+      return <p className="map-progress">{partialNote === "" ? "" : `Checked${partialNote}.`}</p>;
     case "stopped":
     case "failed":
       return (
@@ -192,7 +192,7 @@ function Legend({ states, family }: Props): ReactNode {
       </Entry>
       {hasUnknown && (
         <Entry status="unknown" label="unknown">
-          no verdict within the budget
+          no verdict within the limits
         </Entry>
       )}
       <Entry status="idle" label="not checked">

@@ -29,7 +29,7 @@ const SNIFF_BYTES = 1 << 16;
  * as a recorded history.
  */
 const NON_HISTORY_PATTERN =
-  /\blightcone(?:\.run\b|-path\b|"?\s*:)|(?:^|[{,])\s*"?(?:title|cluster|clients|services)"?\s*:|"(?:traceEvents|resourceSpans)"|^\[\s*\{[^}]*"ph"|\(\?<(?:event|host|clock)>|^time_us,/m;
+  /\blightcone(?:\.run\b|-(?:course|path)\b|"?\s*:)|(?:^|[{,])\s*"?(?:title|cluster|clients|services)"?\s*:|"(?:traceEvents|resourceSpans)"|^\[\s*\{[^}]*"ph"|\(\?<(?:event|host|clock)>|^time_us,/m;
 
 /** Returns whether a file is a recorded history, based on its extension and first bytes. */
 export async function isHistory(file: File): Promise<boolean> {

@@ -11,7 +11,7 @@ import { comparedEventAt } from "../../run/state/difference-store.ts";
 import { playheadNow } from "../../run/state/playhead-store.ts";
 import { useCompared } from "../../run/state/run-store.ts";
 
-export type ImageSubject = "stage" | "diagram";
+export type ImageSubject = "topology" | "diagram";
 export type ImageFormat = "svg" | "png";
 
 export interface ImageFile {
@@ -38,9 +38,9 @@ export async function exportImage(
   { side, isPhone }: ExportSource,
 ): Promise<ImageFile | undefined> {
   const sides = sidesToExport(side);
-  const drawings = subject === "stage" ? topologies(sides.length) : diagrams(sides, isPhone);
+  const drawings = subject === "topology" ? topologies(sides.length) : diagrams(sides, isPhone);
   const style = { fill: token("ink-2"), style: `font: 600 12px ${token("sans")}` };
-  const drawing = arrange(drawings, sideNames(sides), subject === "stage" ? "row" : "column", style);
+  const drawing = arrange(drawings, sideNames(sides), subject === "topology" ? "row" : "column", style);
   const { info } = side.run.getState();
   if (drawing === undefined || info === undefined) return undefined;
   const { timeUs } = side.playhead.getState();

@@ -103,7 +103,7 @@ function ProjectedKeys(): ReactNode {
 const PROJECTED_SHORTCUTS: readonly (readonly [keys: readonly string[], does: string])[] = [
   [["Space"], "play"],
   [["Left", "Right"], "event"],
-  [["PgUp", "PgDn"], "moment"],
+  [["PgUp", "PgDn"], "key event"],
   [["Ctrl+K"], "find"],
 ];
 

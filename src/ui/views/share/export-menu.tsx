@@ -19,7 +19,7 @@ const TRACES: readonly (readonly [format: ExportFormat, name: string, opensIn: s
 ];
 
 const IMAGES: readonly (readonly [what: ImageSubject, name: string])[] = [
-  ["stage", "Topology"],
+  ["topology", "Topology"],
   ["diagram", "Space-time diagram"],
 ];
 const IMAGE_FORMATS: readonly ImageFormat[] = ["svg", "png"];

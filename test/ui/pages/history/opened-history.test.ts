@@ -14,6 +14,7 @@ const histories = {
 const others = {
   "a scenario": "# A comment\nlightcone: 2\ntitle: Two leaders\n",
   "a scenario as JSON": '{"title": "Two leaders", "cluster": {"nodes": 3}}',
+  "a course": "lightcone-course: 1\nsteps: []\n",
   "a saved run": '{\n "lightcone": "run",\n "version": 1}',
   "a Jepsen history that carries its run":
     '; A title; seed 7\n; lightcone.run={"lightcone":"run"}\n{:process 0}',
