@@ -1,4 +1,4 @@
-import { addValue, pluralize, createMoments, type Moments } from "../../base/index.ts";
+import { addValue, pluralize, createMoments, type Moments, groupDigits } from "../../base/index.ts";
 import { formatCoverage, type Coverage } from "../../scenario/index.ts";
 import { isSatisfied, type Condition } from "../threshold/condition.ts";
 import { observedValue, sumCoverage } from "../sweep/cell.ts";
@@ -460,7 +460,7 @@ function formatConclusion(result: OptimizeResult, formatSetting: (set: SweepSet)
     return `Inconclusive: the cost of ${formatSetting(set)} is unbounded${best.whyUnbounded === undefined ? note : ` (${best.whyUnbounded})`}, and no combination with a finite cost was shown to meet the constraint. Add capacity, or use a lower percentile as the cost.`;
   const found = `${formatSetting(set)}, at a cost of ${Number(cost.toPrecision(6))}${note}`;
   if (verdict !== "holds")
-    return `Perhaps ${found}${scope === "" ? "" : `,${scope}`}: it passed in ${passed} of ${runs} runs, too few to be sure.`;
+    return `Perhaps ${found}${scope === "" ? "" : `,${scope}`}: it passed in ${groupDigits(passed)} of ${groupDigits(runs)} runs, too few to be sure.`;
   const confirmation = scope === "" ? "" : ` ${formatConfirmation(best.longRuns, best.longRunsSkipped)}`;
   return kind === "found"
     ? `The cheapest${scope}: ${found}.${confirmation}`
@@ -470,7 +470,10 @@ function formatConclusion(result: OptimizeResult, formatSetting: (set: SweepSet)
 /** Returns the caveats of a measured cost, in parentheses after a space, or an empty string if there are none. */
 export function formatCostNote({ costBounds, coverage, missingCosts, runs }: EvaluatedSetting): string {
   const bounds = costBounds === undefined ? "" : `known only within bounds: ${formatBounds(...costBounds)}`;
-  const missing = missingCosts === undefined ? "" : `${missingCosts} of ${runs} runs gave no cost`;
+  const missing =
+    missingCosts === undefined
+      ? ""
+      : `${groupDigits(missingCosts)} of ${groupDigits(runs)} runs gave no cost`;
   const note = [bounds, formatCoverage(coverage), missing].filter((text) => text !== "").join("; ");
   return note === "" ? "" : ` (${note})`;
 }
@@ -478,7 +481,7 @@ export function formatCostNote({ costBounds, coverage, missingCosts, runs }: Eva
 /** Formats the number of runs in which a setting met the constraint, for the CLI and the web app. */
 export function formatPassCount({ passed, runs, undecided, longRuns }: EvaluatedSetting): string {
   const long = longRuns && `; ${formatLongRuns(longRuns)}`;
-  return `${passed} of ${runs}${undecided === 0 ? "" : `, ${undecided} undecided`}${long ?? ""}`;
+  return `${groupDigits(passed)} of ${groupDigits(runs)}${undecided === 0 ? "" : `, ${groupDigits(undecided)} undecided`}${long ?? ""}`;
 }
 
 function addCost(candidate: Candidate, row: SweepRow, metric: string): void {

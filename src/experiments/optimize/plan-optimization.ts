@@ -8,6 +8,7 @@ import {
   parseRate,
   type InputError,
   type Result,
+  groupDigits,
 } from "../../base/index.ts";
 import {
   argumentsToClauses,
@@ -64,7 +65,7 @@ export function parseOptimization(
     return err([
       problemOf(
         "--vary",
-        `this gives ${countCombinations(vary)} combinations; the maximum is ${MAX_COMBINATIONS}`,
+        `this gives ${groupDigits(countCombinations(vary))} combinations; the maximum is ${groupDigits(MAX_COMBINATIONS)}`,
       ),
     ]);
   const cost = parseCost(

@@ -1,4 +1,4 @@
-import { toPercent } from "../../base/index.ts";
+import { toPercent, groupDigits } from "../../base/index.ts";
 import { DEADLINE_ADVICE, formatCoverage } from "../../scenario/index.ts";
 import type { Factor } from "../sampling/factor.ts";
 import type { Effect, MetricSensitivity, SensitivityResult } from "./sensitivity.ts";
@@ -68,10 +68,10 @@ function findingOf({ kind }: Factor, effect: Effect, format: (value: number) => 
   if (verdict === "inconclusive")
     return levels.some(({ excluded }) => excluded > 0)
       ? "inconclusive: too many of its runs gave no value, were censored or stopped early"
-      : `inconclusive: too few runs (${runs}) varied this setting`;
+      : `inconclusive: too few runs (${groupDigits(runs)}) varied this setting`;
   // For a range, say that only a few values were tested, because the metric can have a peak or a dip between them.
   const tested = kind === "list" ? "" : ` at the ${levels.length} values tested`;
-  return `not detected in ${runs} runs${size!.high > 0 ? `; on average at most ${format(size!.high)}${tested}` : ""}`;
+  return `not detected in ${groupDigits(runs)} runs${size!.high > 0 ? `; on average at most ${format(size!.high)}${tested}` : ""}`;
 }
 
 const INCONCLUSIVE: Readonly<Record<NonNullable<MetricSensitivity["inconclusive"]>, string>> = {
@@ -92,21 +92,26 @@ export function sensitivityNotes(
   const { effects, variance, inconclusive, missing, censored, tooFew, coverage } = metrics[metric]!;
   const notes: string[] = [];
   if (stoppedEarly > 0)
-    notes.push(`${stoppedEarly} of ${runs} runs stopped early and are left out. Raise run.limits.`);
-  if (missing > 0) notes.push(`${missing} of ${runs} runs gave no value and are left out.`);
+    notes.push(
+      `${groupDigits(stoppedEarly)} of ${groupDigits(runs)} runs stopped early and are left out. Raise run.limits.`,
+    );
+  if (missing > 0)
+    notes.push(`${groupDigits(missing)} of ${groupDigits(runs)} runs gave no value and are left out.`);
   if (censored !== undefined)
     notes.push(
-      `${censored} of ${runs} runs are censored and left out: too many of their requests were still in flight at the end. ${DEADLINE_ADVICE}, or increase run.until if the system keeps up.`,
+      `${groupDigits(censored)} of ${groupDigits(runs)} runs are censored and left out: too many of their requests were still in flight at the end. ${DEADLINE_ADVICE}, or increase run.until if the system keeps up.`,
     );
   for (const [index, { decidesExclusion, levels }] of effects.entries()) {
     if (!decidesExclusion) continue;
-    const counts = levels.map((level) => `${level.excluded} of ${level.runs} at ${level.value}`);
+    const counts = levels.map(
+      (level) => `${groupDigits(level.excluded)} of ${groupDigits(level.runs)} at ${level.value}`,
+    );
     notes.push(`${factors[index]!.path} decides which runs are left out: ${counts.join(", ")}.`);
   }
   if (formatCoverage(coverage) !== "") notes.push(`Over all runs, the metric ${formatCoverage(coverage)}.`);
   if (tooFew !== undefined)
     notes.push(
-      `This percentile is underestimated: it needs ${tooFew.required} successful requests per run, and the runs average ${Math.round(tooFew.operations)}.`,
+      `This percentile is underestimated: it needs ${groupDigits(tooFew.required)} successful requests per run, and the runs average ${groupDigits(Math.round(tooFew.operations))}.`,
     );
   if (inconclusive !== undefined)
     notes.push(`The shares of the variance are inconclusive: ${INCONCLUSIVE[inconclusive]}.`);

@@ -426,7 +426,10 @@ export function findLargeBacklog(
       return backlog.slice(from).every((length) => length > Math.max(MIN_REPORTED_BACKLOG, work));
     })
     .sort((one, other) => other.backlog.at(-1)! - one.backlog.at(-1)!);
-  return largest && `${formatBacklog(largest)} is ${largest.backlog.at(-1)!} at ${formatInstant(lastUs)}`;
+  return (
+    largest &&
+    `${formatBacklog(largest)} is ${groupDigits(largest.backlog.at(-1)!)} at ${formatInstant(lastUs)}`
+  );
 }
 
 /**
@@ -718,12 +721,12 @@ function checkBacklog(
     const index = evidence.isLasting && isRoutine(level, settled) ? 0 : drained;
     return { state: "normal", normalFromUs: timeOfIndex(index, evidence), signal: label };
   }
-  const last = `${label} is ${after.at(-1)!} at ${formatInstant(level.lastSampleUs)}`;
+  const last = `${label} is ${groupDigits(after.at(-1)!)} at ${formatInstant(level.lastSampleUs)}`;
   const description = `${last}, with ${describeMean(level)}`;
   if (blocks.length === 0)
     return {
       state: "improving",
-      description: `${label} is still ${after.at(-1)!} at ${formatInstant(level.lastSampleUs)}`,
+      description: `${label} is still ${groupDigits(after.at(-1)!)} at ${formatInstant(level.lastSampleUs)}`,
     };
   if (driftScore(level) < (blocks.at(-1)! < 0.95 * blocks[0]! ? -2 : -5))
     return drainingFinding(label, level);
@@ -844,11 +847,11 @@ function isMeanReverting({ blocks, late }: GaugeSummary): boolean {
 }
 
 function describeMean({ late, lateFromUs, lastSampleUs }: GaugeSummary): string {
-  return `a mean of ${formatNumber(Math.round(mean(late)))} ${formatSpan(lateFromUs, lastSampleUs)}`;
+  return `a mean of ${groupDigits(Math.round(mean(late)))} ${formatSpan(lateFromUs, lastSampleUs)}`;
 }
 
 function compareMeans(level: GaugeSummary): string {
-  return `${describeMean(level)} against ${formatNumber(Math.round(level.baselineMean))} ${formatSpan(...level.baselineUs)}`;
+  return `${describeMean(level)} against ${groupDigits(Math.round(level.baselineMean))} ${formatSpan(...level.baselineUs)}`;
 }
 
 function wanderingFinding(label: string, level: GaugeSummary): Finding {
@@ -857,10 +860,10 @@ function wanderingFinding(label: string, level: GaugeSummary): Finding {
   const detail =
     last <= normal && mean(late) > normal
       ? `but has ${describeMean(level)}`
-      : `and was ${late[0]!} halfway through the observation`;
+      : `and was ${groupDigits(late[0]!)} halfway through the observation`;
   return {
     state: "wandering",
-    description: `${label} is ${last} at ${formatInstant(lastSampleUs)}, ${detail}`,
+    description: `${label} is ${groupDigits(last)} at ${formatInstant(lastSampleUs)}, ${detail}`,
   };
 }
 

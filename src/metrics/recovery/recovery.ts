@@ -1,4 +1,4 @@
-import { formatInstant, formatList, formatTime, pluralize } from "../../base/index.ts";
+import { formatInstant, formatList, formatTime, pluralize, groupDigits } from "../../base/index.ts";
 
 /** A span of virtual time in which no request started, µs. */
 export interface Silence {
@@ -244,7 +244,7 @@ function describeStragglers({ atUs, requests, inFlight, untilUs, hasNoTimeout }:
   const subject = `${pluralize(requests, "request")} in flight at ${formatInstant(atUs)}`;
   return inFlight === 0
     ? `the ${subject} took until ${formatInstant(untilUs)} to succeed or fail`
-    : `new requests succeed, but ${inFlight === requests ? "" : `${inFlight} of `}the ${subject} had not completed by ${formatInstant(untilUs)}${hasNoTimeout ? ` and ${inFlight === 1 ? "has" : "have"} no client timeout` : ""}`;
+    : `new requests succeed, but ${inFlight === requests ? "" : `${groupDigits(inFlight)} of `}the ${subject} had not completed by ${formatInstant(untilUs)}${hasNoTimeout ? ` and ${inFlight === 1 ? "has" : "have"} no client timeout` : ""}`;
 }
 
 /** The change that an inconclusive verdict recommends to the user. */

@@ -1,5 +1,13 @@
 /** Checks the signals that clients see: the success rate and the latency of each client group and operation. */
-import { countLeading, formatNumber, formatPercent, formatTime, ln, mean } from "../../base/index.ts";
+import {
+  countLeading,
+  formatNumber,
+  formatPercent,
+  formatTime,
+  ln,
+  mean,
+  groupDigits,
+} from "../../base/index.ts";
 import { MIN_OVERDUE_US } from "../coverage.ts";
 import {
   inFlightAt,
@@ -326,7 +334,7 @@ function describeTogether(
   const general = descriptions.map((description, index) =>
     description?.replace(`${operations[index]!} ${groupLabel}`, () => groupLabel),
   );
-  const symptomOf = (text: string | undefined) => text?.replaceAll(/\d[\d.]*( [µm]?s\b)?/g, "");
+  const symptomOf = (text: string | undefined) => text?.replaceAll(/\d(?:[\d.]|,\d)*( [µm]?s\b)?/g, "");
   const symptoms = general.map(symptomOf);
   const overall = symptoms.every((one) => one === symptoms[0]) ? checkMerged().description : undefined;
   const clauses = symptoms.flatMap((symptom, index) => {
@@ -526,7 +534,7 @@ function checkGoodput(
   if (isSucceeding && endUs - last.toUs > (evidence.isLasting ? 2 : 1) * maxQuietUs)
     return {
       state: "improving",
-      description: `${description}, but ${since.succeeded} ${formatSpan(last.toUs, endUs)} succeeded and ${since.failed} failed`,
+      description: `${description}, but ${groupDigits(since.succeeded)} ${formatSpan(last.toUs, endUs)} succeeded and ${groupDigits(since.failed)} failed`,
     };
   const isRecent =
     last.toUs >=
@@ -666,7 +674,7 @@ function describeFailureRate({ label, bins }: Stream, fromUs: number, endUs: num
     (us, row) => us >= fromUs && bins.succeeded[row]! + bins.failed[row]! < bins.requests[row]!,
   )!;
   if (sumBins(bins, fromUs, settledUs).requests < requests / 2)
-    return `${describe(rate, endUs)}, not counting ${inFlight} in flight`;
+    return `${describe(rate, endUs)}, not counting ${groupDigits(inFlight)} in flight`;
   const settledRate = rateUntil(settledUs);
   return Math.abs(settledRate - rate) > MAX_CENSORING_BIAS * rate
     ? describe(settledRate, settledUs)
@@ -1193,9 +1201,9 @@ function checkHanging(
   if (!isSteady)
     return {
       state: "unclear",
-      description: `some ${label} are very slow or hang without a response (${countInFlight(bins, 0, oldUs)} of the ${inFlight} in flight started before ${formatTime(oldUs)})`,
+      description: `some ${label} are very slow or hang without a response (${groupDigits(countInFlight(bins, 0, oldUs))} of the ${groupDigits(inFlight)} in flight started before ${formatTime(oldUs)})`,
     };
-  const description = `${label} keep hanging without a response (${inFlight} in flight)`;
+  const description = `${label} keep hanging without a response (${groupDigits(inFlight)} in flight)`;
   // Look only at the first half of the time before the fault, because the fault itself can block requests that started
   // just before it.
   return countInFlight(bins, 0, faultStartUs / 2) === 0
@@ -1310,18 +1318,22 @@ export function describeImpact(
     count("failed", laterUs, Infinity),
   ];
   const others = [
-    ...(earlier === 0 ? [] : [`${earlier} before ${(hasSpan ? fromUs : startUs) / 1e6} s`]),
-    ...(later === 0 ? [] : [`${later} from ${laterUs / 1e6} s on`]),
+    ...(earlier === 0 ? [] : [`${groupDigits(earlier)} before ${(hasSpan ? fromUs : startUs) / 1e6} s`]),
+    ...(later === 0 ? [] : [`${groupDigits(later)} from ${laterUs / 1e6} s on`]),
   ].join(" and ");
   if (!hasSpan) return others === "" ? undefined : `failed requests: ${others}`;
   const stepUs = slowestUs < 100_000_000 ? REQUEST_BIN_US : 1_000_000;
   const [span, isSingle] = [formatSpan(fromUs, toUs), count("requests") === 1];
   const slowest = formatTime(slowestUs - (slowestUs % stepUs));
   const symptoms = [
-    ...(count("failed") === 0 ? [] : [`${isSingle ? "" : `${count("failed")} `}failed or timed out`]),
+    ...(count("failed") === 0
+      ? []
+      : [`${isSingle ? "" : `${groupDigits(count("failed"))} `}failed or timed out`]),
     ...(slowestUs === 0 ? [] : [`${isSingle ? "" : "the slowest "}took at least ${slowest}`]),
   ];
-  const subject = isSingle ? `the only request ${span}` : `of the ${count("requests")} requests ${span},`;
+  const subject = isSingle
+    ? `the only request ${span}`
+    : `of the ${groupDigits(count("requests"))} requests ${span},`;
   return `${subject} ${symptoms.join(" and ")}${others === "" ? "" : `; other failed requests: ${others}`}`;
 }
 
@@ -1610,7 +1622,7 @@ function describeHarm(
     closedLoopClients > 0 &&
     found.succeeded + 2 * Math.sqrt(normal.succeeded) < MIN_CLOSED_LOOP_GOODPUT * normal.succeeded
   )
-    return `${found.succeeded} of the ${label} ${formatSpan(fromUs, toUs)} succeed, against ${normal.succeeded} without the faults`;
+    return `${groupDigits(found.succeeded)} of the ${label} ${formatSpan(fromUs, toUs)} succeed, against ${groupDigits(normal.succeeded)} without the faults`;
   // Exclude requests that started before the span, because their latency reflects the system's earlier state.
   const samplesOf = (one: RequestSeries): LatencySample[] =>
     latencySamples(one, fromUs, toUs).filter(({ endUs, latencyUs }) => endUs - latencyUs >= fromUs);
@@ -1698,7 +1710,7 @@ function checkBlockedClients(
     );
     return { state: "normal", normalFromUs: Math.max(last.doneUs, maximum(endsUs)) };
   }
-  const description = `${blockedSince(endUs)} of ${closedLoopClients} clients${formatOwner(group)} are blocked waiting for a response`;
+  const description = `${groupDigits(blockedSince(endUs))} of ${groupDigits(closedLoopClients)} clients${formatOwner(group)} are blocked waiting for a response`;
   return { state: blockedSince((faultEndUs + endUs) / 2) > tolerated ? "degraded" : "unclear", description };
 }
 

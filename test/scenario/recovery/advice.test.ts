@@ -53,7 +53,7 @@ it("reports the failures without advising a longer run if a fraction of the call
     40,
   );
   expect(verdict).toMatch(
-    /"d" is still down or paused, and \d\d? of the 1(49\d|500) completed .*own objective$/,
+    /"d" is still down or paused, and \d\d? of the 1,(49\d|500) completed .*own objective$/,
   );
 });
 

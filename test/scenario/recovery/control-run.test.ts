@@ -36,7 +36,7 @@ it("finds closed-loop clients that are slower than without the fault", () => {
       "{ at: 3500ms, reconfigure: s, to: { serviceTime: 2400ms } }",
       70,
     ),
-  ).toMatch(/^Recovery inconclusive.*succeed, against \d+ without the faults/);
+  ).toMatch(/^Recovery inconclusive.*succeed, against [\d,]+ without the faults/);
 });
 
 it("does not blame a fault that only lengthens the queue of an overloaded service", () => {

@@ -137,7 +137,7 @@ it("does not count the failures of a system without a fault toward the impact", 
     return recovery?.kind === "recovered" ? recovery.impact : undefined;
   };
   const alone = impactOf("z: { calls: t, rate: 0/s }");
-  expect(alone).toMatch(/^of the \d+ requests from 9.9 s to 13.1 s, the slowest took at least [\d.]+ s$/);
+  expect(alone).toMatch(/^of the [\d,]+ requests from 9.9 s to 13.1 s, the slowest took at least [\d.]+ s$/);
   // About 1% of these requests time out.
   expect(impactOf("z: { calls: t, rate: 100/s, policy: { timeout: 20ms } }")).toBe(
     `${alone!} (not counting systems that no fault affected)`,

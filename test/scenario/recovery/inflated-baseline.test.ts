@@ -77,7 +77,7 @@ it("does not report a recovery while cold starts keep rebuilding a large backlog
       "{ at: 12s, pause: s1, for: 2s }",
       120,
     ),
-  ).toMatch(/^Recovery inconclusive: the backlog of "s" is \d+ at 120 s/);
+  ).toMatch(/^Recovery inconclusive: the backlog of "s" is [\d,]+ at 120 s/);
 });
 
 it("keeps the standing backlog of closed-loop clients as their baseline, even if they stop later", () => {

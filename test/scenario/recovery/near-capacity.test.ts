@@ -82,7 +82,7 @@ run: { until: 200s }`;
     const evidence = recoveryEvidence(cluster, findSubgraphs(cluster.nodes)[0]!, undefined, 200_000_000)!;
     expect(compareWithControl({ cluster, options: undefined, cachedRuns: new Map() }, evidence)).toEqual({
       isAsDegraded: false,
-      symptom: expect.stringMatching(/^the backlog of "kafka" is \d+ at 200 s$/) as string,
+      symptom: expect.stringMatching(/^the backlog of "kafka" is [\d,]+ at 200 s$/) as string,
     });
   });
 });

@@ -23,7 +23,7 @@ it("does not count the gaps between failing requests as healthy", () => {
 it("reports all hanging requests", () => {
   const verdict = verdictOf(SERVICE, `p: { ${steady(20)}, policy: {} }`, "{ at: 5s, crash: s1 }", 55);
   // 20 requests per second for 50 s, plus possibly one that was in flight at the crash.
-  expect(verdict).toMatch(/\(100[01] in flight\)/);
+  expect(verdict).toMatch(/\(1,00[01] in flight\)/);
 });
 
 it("does not report all in-flight requests as hanging because a few are slow", () => {
@@ -35,7 +35,7 @@ it("does not report all in-flight requests as hanging because a few are slow", (
   );
   // About 5,000 requests are in flight, and a fraction e^-6.7 of them are older than 34 s.
   expect(verdict).toMatch(
-    /^Recovery inconclusive.*very slow or hang.*\(\d of the \d{4} in flight started before 86/,
+    /^Recovery inconclusive.*very slow or hang.*\(\d of the \d,\d{3} in flight started before 86/,
   );
 });
 

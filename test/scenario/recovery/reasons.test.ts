@@ -12,7 +12,9 @@ it("reports the measured backlog if it has no clear trend", () => {
       "{ at: 30s, reconfigure: s, to: { serviceTime: 200ms } }",
       45,
     ),
-  ).toMatch(/"q" is \d+ at 45 s, with a mean of \d+ from 37.5 s to 45 s against 0 from 15 s to 29.9 s$/);
+  ).toMatch(
+    /"q" is [\d,]+ at 45 s, with a mean of [\d,]+ from 37.5 s to 45 s against 0 from 15 s to 29.9 s$/,
+  );
 });
 
 it.each([
@@ -173,7 +175,7 @@ it("reports two measurements instead of a trend for a noisy, slowly growing back
       "{ at: 10s, pause: portal1, for: 3s }",
       40,
     ),
-  ).toMatch(/"portal" is \d+ at 40 s, and was \d+ halfway through the observation/);
+  ).toMatch(/"portal" is [\d,]+ at 40 s, and was [\d,]+ halfway through the observation/);
 });
 
 it("suggests a longer run in an experiment if consumers are down and the load has ended", () => {
@@ -251,7 +253,7 @@ it("does not expect in-flight requests to drain at a service that has no queue",
     80,
     1_000_000,
   );
-  expect(verdict).toMatch(/failed; the backlog of "db" is 199\d at 80 s/);
+  expect(verdict).toMatch(/failed; the backlog of "db" is 1,99\d at 80 s/);
   expect(verdict).not.toContain('requests in "web"');
 });
 
@@ -268,7 +270,7 @@ it("names a down dependency that only a few requests need", () => {
 
 it.each([
   // The request at the start of the pause waits for all 3 s of it.
-  ["pause", /; of the \d+ requests from 5 s to [78](\.\d)? s, the slowest took at least 3 s$/],
+  ["pause", /; of the [\d,]+ requests from 5 s to [78](\.\d)? s, the slowest took at least 3 s$/],
   // All requests sent during the 3 s are lost and time out after 5 s.
   [
     "crash",
@@ -296,7 +298,7 @@ it.each([
   [
     "a crash and background failures",
     "loss: 1%",
-    /^of the \d+ requests from (\S+) s to 12\.1 s, \d+ failed or timed out; other failed requests: \d+ before \1 s and \d+ from 12\.1 s on$/,
+    /^of the [\d,]+ requests from (\S+) s to 12\.1 s, \d+ failed or timed out; other failed requests: \d+ before \1 s and \d+ from 12\.1 s on$/,
   ],
 ])("accounts for every failed request of a run with %s", (_, network, expected) => {
   const run = createRun(

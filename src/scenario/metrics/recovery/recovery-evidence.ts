@@ -8,6 +8,7 @@ import {
   formatList,
   formatTime,
   valuesOf,
+  groupDigits,
 } from "../../../base/index.ts";
 import { RPC_TIMERS, hasTimeout, type CallPolicy } from "../../../rpc/index.ts";
 import {
@@ -1396,7 +1397,7 @@ function maskOf(
     );
     const failed = totals.reduce((sum, one) => sum + one.failed, 0);
     const completed = totals.reduce((sum, one) => sum + one.succeeded, failed);
-    const failures = `, and ${failed} of the ${completed} completed requests${group ? formatOwner(group) : ""} ${formatSpan(faultEndUs, endUs)} failed`;
+    const failures = `, and ${groupDigits(failed)} of the ${groupDigits(completed)} completed requests${group ? formatOwner(group) : ""} ${formatSpan(faultEndUs, endUs)} failed`;
     return { description: completed === 0 ? down : down + failures, advice: OWN_OBJECTIVE };
   }
   const isHiddenForever =
