@@ -8,7 +8,7 @@ import {
 } from "../../run/saved-runs/stored-runs.ts";
 import { formatSeconds } from "../../shared/format/time.ts";
 import { savedFileName, serializeRunFile } from "../../run/link/run-file.ts";
-import { saveFile } from "../../shared/browser/save-file.ts";
+import { saveText } from "../../shared/browser/save-file.ts";
 import { storedRunHash } from "../../shared/navigation/route.ts";
 import { loadStoredRun } from "../../run/saved-runs/load-stored-run.ts";
 import "./saved-runs-section.css";
@@ -223,5 +223,5 @@ async function download(run: StoredRun): Promise<void> {
   const read = await loadStoredRun(run.id);
   if (!read.ok) return;
   const { state } = read.value;
-  saveFile(savedFileName(state.run), new Blob([serializeRunFile(state)], { type: "application/json" }));
+  saveText(savedFileName(state.run), serializeRunFile(state));
 }

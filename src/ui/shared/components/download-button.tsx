@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { saveFile } from "../browser/save-file.ts";
+import { saveText } from "../browser/save-file.ts";
 
 interface Props {
   readonly text: string;
@@ -10,7 +10,7 @@ interface Props {
 
 /** Saves text as a local file without any network request. */
 export function DownloadButton({ text, fileName, children, className = "textual" }: Props): ReactNode {
-  const save = (): void => saveFile(fileName, new Blob([text], { type: "text/yaml" }));
+  const save = (): void => saveText(fileName, text);
   return (
     <button type="button" className={className} title={fileName} onClick={save}>
       {children}

@@ -28,7 +28,7 @@ import { captureLinkState, shortestHashFor } from "../../../run/link/capture-sta
 import { MAX_LINK_LENGTH } from "../../../run/link/write-link.ts";
 import { announce } from "../../../shared/components/announcer.tsx";
 import { copyText } from "../../../shared/browser/copy-text.ts";
-import { saveFile } from "../../../shared/browser/save-file.ts";
+import { saveText } from "../../../shared/browser/save-file.ts";
 import { isFile } from "../../../shared/navigation/url.ts";
 import { saveScenario } from "../../../views/share/save-scenario.ts";
 import { toAbsoluteUrl } from "../../../views/share/use-shared.ts";
@@ -139,5 +139,5 @@ async function downloadRun(info: RunInfo): Promise<void> {
   pause();
   const state = await captureLinkState();
   if (state === undefined) setShareOpen(true);
-  else saveFile(runFileName(info), new Blob([serializeRunFile(state)], { type: "text/yaml" }));
+  else saveText(runFileName(info), serializeRunFile(state));
 }
