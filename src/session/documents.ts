@@ -4,6 +4,7 @@
  */
 export {
   addNode,
+  callPolicy,
   dataOf,
   editData,
   resetNodePositions,
@@ -11,6 +12,7 @@ export {
   setNodePosition,
   policyPresets,
   removeNode,
+  retryBackoffUs,
   schemasAt,
   type JsonSchema,
 } from "../scenario/index.ts";

@@ -90,17 +90,18 @@ const WIDTH = 240;
 function AttemptsBar({ policy }: { readonly policy: Data }): ReactNode {
   const attempts = attemptsOf(policy);
   if (attempts === undefined) return <p className="attempts second">Waits indefinitely for a response.</p>;
-  const { timeoutUs, backoffsUs, maxAttempts } = attempts;
+  const { timeoutsUs, backoffsUs, isBounded, maxAttempts } = attempts;
   const starts = [0];
-  for (const waitUs of backoffsUs) starts.push(starts.at(-1)! + timeoutUs + waitUs);
-  const endUs = starts.at(-1)! + timeoutUs;
+  for (const [index, waitUs] of backoffsUs.entries())
+    starts.push(starts[index]! + timeoutsUs[index]! + waitUs);
+  const endUs = starts.at(-1)! + timeoutsUs.at(-1)!;
   const scale = WIDTH / endUs;
   const showsAllAttempts = maxAttempts === starts.length;
   return (
     <figure className="attempts">
       <svg viewBox={`0 0 ${WIDTH + 14} 16`} aria-hidden="true">
         {starts.map((startUs, index) => {
-          const [from, to] = [startUs * scale, (startUs + timeoutUs) * scale];
+          const [from, to] = [startUs * scale, (startUs + timeoutsUs[index]!) * scale];
           return (
             <g key={startUs}>
               <path className={index === 0 ? "attempt" : "attempt retry"} d={`M${from} 8H${to}`} />
@@ -111,7 +112,7 @@ function AttemptsBar({ policy }: { readonly policy: Data }): ReactNode {
         {showsAllAttempts && <path className="attempt-end" d={`M${WIDTH + 5} 5l6 6m0 -6l-6 6`} />}
       </svg>
       <figcaption className="xs second">
-        {showsAllAttempts
+        {showsAllAttempts && isBounded
           ? `No response: fails within ${formatTime(endUs)}`
           : maxAttempts === Infinity
             ? "No response: retries indefinitely"

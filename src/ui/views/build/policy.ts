@@ -1,5 +1,4 @@
-import { parseDuration } from "../../../base/index.ts";
-import { policyPresets } from "../../../session/index.ts";
+import { callPolicy, policyPresets, retryBackoffUs } from "../../../session/index.ts";
 import { mapAt, withSettings, type Component, type Data } from "./systems.ts";
 
 /** One setting in a call policy. */
@@ -87,30 +86,41 @@ export function defaultPolicyValue(
   return textOf(valueAt(preset, path)) || (hasLayer ? defaultWithLayer : defaultWithoutLayer);
 }
 
-/** The attempts of a call that gets no response. */
+/** The attempts of a call that gets no response. The lists include only the attempts that are drawn. */
 export interface Attempts {
-  readonly timeoutUs: number;
-  /** Maximum backoff before each retry. Includes only the retries that are drawn. */
+  readonly timeoutsUs: readonly number[];
+  /** The backoff before each retry: its maximum if `isBounded`, and otherwise its mean. */
   readonly backoffsUs: readonly number[];
+  /** False for exponential jitter, which has no maximum. */
+  readonly isBounded: boolean;
   /** Total number of attempts, or Infinity if the policy retries forever. */
   readonly maxAttempts: number;
 }
 
 const MAX_DRAWN_ATTEMPTS = 5;
 
-/** Returns the attempt schedule of a policy, or undefined if its timeout is absent or not a fixed duration. */
+/** Returns the attempt schedule of a policy, or undefined if it is invalid or has no timeout. */
 export function attemptsOf(policy: Data): Attempts | undefined {
-  const [timeout, tries, wait] = POLICY_FIELDS.map(
-    (field) => explicitPolicyValue(policy, field) || defaultPolicyValue(policy, field),
+  const parsed = callPolicy.safeParse(policy);
+  if (!parsed.success || parsed.data.timeoutUs === Infinity) return undefined;
+  const { timeoutUs, timeoutMultipliers, retry } = parsed.data;
+  const maxAttempts = retry?.maxAttempts ?? 1;
+  const timeoutsUs = Array.from(
+    { length: Math.min(MAX_DRAWN_ATTEMPTS, maxAttempts) },
+    (_, index) => timeoutUs * (timeoutMultipliers[index] ?? timeoutMultipliers.at(-1)!),
   );
-  const timeoutUs = parseDuration(timeout!);
-  if (!timeoutUs.ok || timeoutUs.value === 0) return undefined;
-  const count = tries === UNLIMITED ? Infinity : Number(tries);
-  const waitUs = parseDuration(wait!);
-  const firstUs = waitUs.ok ? waitUs.value : 0;
-  const retries = Math.min(MAX_DRAWN_ATTEMPTS, count) - 1;
-  const backoffsUs = Array.from({ length: Math.max(0, retries) }, (_, index) => firstUs * 2 ** index);
-  return { timeoutUs: timeoutUs.value, backoffsUs, maxAttempts: count };
+  const isBounded = retry?.jitter !== "exponential";
+  // The mean of an exponential distribution is its quantile at 1 - 1/e.
+  const quantile = isBounded ? 1 : 1 - 1 / Math.E;
+  const backoffsUs: number[] = [];
+  for (let count = 1; count < timeoutsUs.length; count++)
+    backoffsUs.push(Math.round(retryBackoffUs(retry!, count, false, backoffsUs.at(-1) ?? 0, quantile, 1)));
+  return {
+    timeoutsUs,
+    backoffsUs,
+    isBounded,
+    maxAttempts: maxAttempts < Number.MAX_SAFE_INTEGER ? maxAttempts : Infinity,
+  };
 }
 
 /**

@@ -47,8 +47,39 @@ it("computes the number of retries that a retry budget allows", () => {
 
 it("computes the timeout, backoffs and number of attempts", () => {
   const backoffsUs = [50_000, 100_000];
-  expect(attemptsOf(written)).toEqual({ timeoutUs: 1_000_000, backoffsUs, maxAttempts: 3 });
+  expect(attemptsOf(written)).toEqual({
+    timeoutsUs: [1e6, 1e6, 1e6],
+    backoffsUs,
+    isBounded: true,
+    maxAttempts: 3,
+  });
   expect(attemptsOf({ timeout: "1s" })).toMatchObject({ backoffsUs: [], maxAttempts: 1 });
   expect(attemptsOf({ timeout: "1s", preset: "cockatiel-retry" })).toMatchObject({ maxAttempts: Infinity });
   expect(attemptsOf({})).toBeUndefined();
+});
+
+it.each([
+  [{ multiplier: 1 }, [100, 100, 100]],
+  [{ multiplier: 3 }, [100, 300, 900]],
+  [{ multiplier: "linear" }, [100, 200, 300]],
+  [{ multiplier: 3, maxBackoff: "250ms" }, [100, 250, 250]],
+  [{ additiveJitter: "10ms" }, [110, 210, 410]],
+  [{ jitter: "decorrelated" }, [300, 900, 2700]],
+])("computes the longest backoffs for %j", (retry, backoffsMs) => {
+  const attempts = attemptsOf({
+    timeout: "1s",
+    retry: { maxAttempts: 4, initialBackoff: "100ms", ...retry },
+  });
+  expect(attempts).toMatchObject({ backoffsUs: backoffsMs.map((ms) => ms * 1_000), isBounded: true });
+});
+
+it("computes the mean backoffs for exponential jitter", () => {
+  expect(attemptsOf({ timeout: "1s", retry: { jitter: "exponential" } })).toMatchObject({
+    backoffsUs: [50_000, 100_000],
+    isBounded: false,
+  });
+});
+
+it("applies the timeout multipliers", () => {
+  expect(attemptsOf({ ...written, timeoutMultipliers: [1, 2] })?.timeoutsUs).toEqual([1e6, 2e6, 2e6]);
 });
